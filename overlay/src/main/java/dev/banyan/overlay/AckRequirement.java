@@ -22,19 +22,20 @@ public final class AckRequirement {
         this.awaitsStore = awaitsStore;
     }
 
-    /** Returns the default requirement: on a durable topic, one store has synced the message to disk. */
+    /** Returns the default requirement: on a durable topic, one node has synced the message to disk. */
     public static AckRequirement defaults() {
         return DEFAULTS;
     }
 
-    /** Returns the requirement that adds nothing. Even on a durable topic, an acknowledged message can then be lost with its publisher's node. */
+    /** Adds no requirement: even on a durable topic, an acknowledged message can be lost if its source node fails. */
     public static AckRequirement none() {
         return NONE;
     }
 
     /**
      * Returns {@link #defaults} plus the requirement that at least this many subscribing members have received the message. Other
-     * members may lack the message, unless the options have {@link Ack#ALL}. If recipients are selected, only they count.
+     * members may lack the message, unless the options have {@link Ack#ALL}. If it has named recipients, only they
+     * count.
      */
     public static AckRequirement members(int count) {
         return new AckRequirement(count, 0, true);

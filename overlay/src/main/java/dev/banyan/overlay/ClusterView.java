@@ -38,7 +38,9 @@ public record ClusterView(
         JOINING,
         /** The node is a member of the cluster. */
         MEMBER,
-        /** The node was downed and is rebuilding its control plane. Links and transfers continue. */
+        /**
+         * The cluster has removed (downed) the node, which is restarting its control plane. Links and transfers go on.
+         */
         REBUILDING,
         /** The node is shutting down. */
         LEAVING

@@ -22,8 +22,8 @@ public sealed interface Delivery<T> {
     }
 
     /**
-     * Returns whether this is a {@linkplain #marksInterruption notice of interruption} that affects no message that was acknowledged as
-     * stored. Only subscriptions with a durable name receive such a notice, after a period in which no store was recording the topic.
+     * Returns whether this is a {@linkplain #marksInterruption notice of interruption} that guarantees that no message
+     * acknowledged as stored was missed. Only durable subscriptions get it, after a period without a storing node.
      */
     default boolean sparesStoredMessages() {
         return this instanceof Gap<T> gap && marksInterruption() && gap.from() == 0;
@@ -59,8 +59,8 @@ public sealed interface Delivery<T> {
             /** The buffer for partly received messages was full. It holds 64 MiB, or the maximum message size if that is larger. */
             NO_ROOM,
             /**
-             * The value could not be decoded, and the subscription is a listener or its supervision strategy is to
-             * resume.
+             * The value could not be decoded. This is reported to a listener, and to a Pekko stream whose supervision
+             * strategy is to resume.
              */
             UNDECODABLE
         }

@@ -18,12 +18,12 @@ public record DeliveryLimit(int attempts, String deadLetterTopic) {
     public static final String NUMBER = "dead-letter-number";
     /** The header with the number of failed deliveries. */
     public static final String ATTEMPTS = "dead-letter-attempts";
-    /** The header with the durable name. */
+    /** The header with the name of the durable subscription. */
     public static final String NAME = "dead-letter-name";
 
     private static final int ATTEMPTS_MAX = 1000;
 
-    /** @throws IllegalArgumentException if the number is out of range, or the topic is blank or has a wildcard */
+    /** @throws IllegalArgumentException if {@code attempts} is out of range, or the topic is blank or a pattern */
     public DeliveryLimit {
         Objects.requireNonNull(deadLetterTopic, "deadLetterTopic");
         if (attempts < 2 || attempts > ATTEMPTS_MAX) {

@@ -308,7 +308,7 @@ public final class DeployOptions {
         return copy;
     }
 
-    /** Returns a copy that stops sharing up to 32 paths. Their data remains in {@code NAME.shared}. */
+    /** Returns a copy that stops sharing up to 32 paths. Their data stays in the deployment's {@code NAME.shared}. */
     public DeployOptions withUnshared(Collection<String> paths) {
         DeployOptions copy = new DeployOptions(this);
         copy.unshared = withShared(paths).shared;
@@ -341,7 +341,7 @@ public final class DeployOptions {
         return copy;
     }
 
-    /** Returns the hooks of the version; if empty (the default), they are inherited from the running or promoted version. */
+    /** Returns the version's hooks; if absent (the default), it inherits those of the running or promoted version. */
     public Optional<Map<DeployHook, List<String>>> hooks() {
         return hooks;
     }
@@ -374,7 +374,7 @@ public final class DeployOptions {
         return copy;
     }
 
-    /** Returns the images that the version needs; if empty (the default), they are inherited from the running or promoted version. */
+    /** Returns the required images; if absent (the default), those of the running or promoted version are inherited. */
     public Optional<List<String>> images() {
         return images;
     }

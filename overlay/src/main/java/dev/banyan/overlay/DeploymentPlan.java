@@ -23,7 +23,7 @@ public record DeploymentPlan(
         List<String> offline,
         List<String> refusing,
         List<String> notes) {
-    /** Returns the note that names the members that a changed selector adds and drops; empty if the selector does not change. */
+    /** Returns the note that lists the members that a new selector adds and drops; empty if it is unchanged. */
     public Optional<String> selectorChange() {
         return notes.stream()
                 .filter(note -> note.startsWith("the selector of "))

@@ -2,7 +2,7 @@ package dev.banyan.overlay;
 
 /** The states of a {@link DeploymentGeneration}. */
 public enum DeploymentState {
-    /** The targets are downloading the version. */
+    /** The targets, the members that the deployment selects, are downloading the version. */
     STAGING,
     /** The targets are activating the version in waves. */
     ROLLING_OUT,
@@ -16,7 +16,7 @@ public enum DeploymentState {
     ROLLING_BACK,
     /** The members that respond have returned to the earlier version. */
     ROLLED_BACK,
-    /** The rollout has stopped, and either rollback on failure is disabled or there is no earlier deployment to return to. */
+    /** The rollout has failed and is not rolled back: rollback is disabled, or there is no earlier deployment. */
     FAILED,
     /** Another generation has replaced this one before it finished, or took precedence when a network partition healed. */
     SUPERSEDED,

@@ -9,7 +9,7 @@ import java.util.List;
  *     of {@link Deployments} for existing deployments accept this form
  * @param reason why the rollout is paused, has stopped, or starts no wave; otherwise empty
  * @param driver the node that last changed the rollout
- * @param wave the number of waves that have started
+ * @param wave the number of waves (batches of targets that activate the version together) that have started
  * @param waveSizes the sizes of the last 50 waves, oldest first
  * @param members the known targets, and the members that refuse to be targets, sorted by name
  * @param unnamedOffline the number of offline targets that {@code members} omits, because their names are unknown in a very large group
@@ -69,7 +69,10 @@ public record DeploymentStatus(
         DRIFTED,
         /** The member matches the selector, but its settings do not allow the deployment, or it matches another environment too. */
         REFUSED,
-        /** No earlier version was deployed to the member. It runs what it ran before, or the withdrawn version if {@link Member#detail} is not empty. */
+        /**
+         * There is no earlier deployed version to return to. The member runs what it ran before the rollout or, if
+         * {@link Member#detail} is not empty, still the withdrawn version.
+         */
         UNCHANGED,
         /** The member does not respond. It catches up when it returns. */
         OFFLINE

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The deployments of a group. A deployment declares which version of a file or directory the members that match a selector should run. Members
- * converge to it whenever they are online, whether or not the deploying node is. Thread-safe.
+ * converge to it whenever they are online, whether or not the deploying node is. Each deploy, rollback or removal
+ * creates a generation, an entry in the deployment's history. Thread-safe.
  *
  * <pre>{@code
  * Deployments deployments = group.deployments();
@@ -16,8 +17,9 @@ import java.util.concurrent.CompletionStage;
  * DeploymentStatus result = deployments.deploy(Path.of("dist"), "shop", options).thenCompose(deployments::completion).toCompletableFuture().join();
  * }</pre>
  *
- * <p>Stages fail with an {@link OverlayException} if a command does not apply, or the members do not accept commands from this node
- * ({@code banyan.deploy.from}). A rollout that fails is reported in the status, not as an exception.
+ * <p>The returned stages fail with an {@link OverlayException} if a command is invalid in the current state, or the
+ * members do not accept commands from this node ({@code banyan.deploy.from}). A rollout that fails is reported in the
+ * status, not as an exception.
  */
 public interface Deployments {
     /**
@@ -36,11 +38,12 @@ public interface Deployments {
      *
      * <ul>
      *   <li>The history records the requester's subject and job.
-     *   <li>The requester's limit is the selector of a first deployment, and is added to any other selector. A command fails with
+     *   <li>{@link Requester#limit} is added to every selector, and is the default selector of a new deployment. A
+     *   command fails with
      *       {@link OutsideLimitException} if the deployment currently targets members outside the limit. Queries are not restricted.
-     *   <li>A command whose request key has already taken effect returns that generation's status.
-     *   <li>While a rollout is running, {@link #deploy} and {@link #promote} fail with {@link DeploymentBusyException}, and repeated requests are
-     *       admitted in the order of their arrival.
+     *   <li>A repeated command, identified by its request key, returns the status of the generation that it created.
+     *   <li>While a rollout is running, {@link #deploy} and {@link #promote} fail with {@link DeploymentBusyException},
+     *   and clients that retry are admitted in the order of their first attempts.
      * </ul>
      */
     Deployments onBehalfOf(Requester requester);
@@ -74,8 +77,9 @@ public interface Deployments {
     CompletionStage<DeploymentPlan> plan(Path source, String name, DeployOptions options);
 
     /**
-     * Waits until the generation of a status has succeeded, failed or been superseded, and a rollback or repair has ended on the members that respond.
-     * It continues to wait while the rollout is paused or awaits promotion.
+     * Waits until the generation of {@code started} has succeeded, failed or been superseded. For a rollback or repair,
+     * also waits until it has ended on the members that respond. It continues to wait while the rollout is paused or
+     * awaits promotion.
      *
      * @return the last status, whose {@link DeploymentStatus#succeeded} gives the outcome
      */
@@ -120,7 +124,7 @@ public interface Deployments {
     /** Returns whether this node, or a node from which it accepts deployments, has deployed the name and not removed it. */
     boolean isDeployed(String name);
 
-    /** Lets the current wave finish, and starts no other. */
+    /** Lets the current wave, the batch of members that is being updated, finish, and starts no other. */
     CompletionStage<DeploymentStatus> pause(String name);
 
     /**

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param digest the expected digest of the content: {@code sha256:} and 64 hexadecimal digits, normalized to lower
  *     case. With a digest, members that downloaded the same content from another URL can serve it
  * @param onlyFromGroup whether to fail instead of downloading if no member has the content. With a digest, the origin
- *     is not contacted at all
+ *     (the server in the URL) is not contacted at all
  * @param limitBitsPerSecond the maximum rate at which each member sends this content to others; 0 for no limit, at most
  *     {@value SendOptions#LIMIT_MAX}
  */

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param byMember the responses, by member name
  * @param without the members that have no responder for this query, or whose response failed or could not be decoded
- * @param silent the members that did not respond before the timeout, including those that failed in the last 24 hours
+ * @param silent the members that did not respond in time, including members lost to a failure in the last 24 hours
  * @param <A> the type of the responses
  */
 public record GatheredAnswers<A>(SortedMap<String, A> byMember, List<String> without, List<String> silent) {

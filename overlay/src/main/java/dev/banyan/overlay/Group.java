@@ -147,13 +147,13 @@ public interface Group {
     CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory);
 
     /**
-     * Rolls a directory back on the selected members, including this node. Members that do not have the directory are not in the result
-     * unless they download it. A member whose retained copy of the version was modified still switches to that copy, but counts as
-     * failed.
+     * Rolls a directory back on the selected members, including this node. A member that lacks the directory appears in
+     * the result only if it downloads the version. A member whose retained copy of the version was modified still
+     * switches to that copy, but counts as failed.
      *
      * @param directory the directory's name
-     * @param version a prefix of a version ID that {@link #releases} reports; empty to undo the latest release that is
-     *     current on a selected member
+     * @param version a prefix of a version ID that {@link #releases} reports; empty to undo the newest of the versions
+     *     that are current on the selected members
      * @return a stage that completes when the rollback has started, or fails with an {@link OverlayException} if no
      *     member has such a version
      */
@@ -205,7 +205,7 @@ public interface Group {
      * consumer has {@code banyan.event-buffer} elements pending, new ones are dropped and logged. {@link #transfers}
      * lists all transfers, including earlier ones.
      *
-     * <p>A file that is still offered when this node restarts or rejoins the group, also automatically after an error,
+     * <p>A file that is still offered when this node restarts or rejoins the group (even automatically, after an error)
      * can be emitted again with the same {@link ReceivedFile#transfer}.
      */
     Source<ReceivedFile, NotUsed> received();
@@ -292,7 +292,10 @@ public interface Group {
     /** Returns the event log: the last 500 events, oldest first. */
     List<OverlayEvent> journal();
 
-    /** Returns the last 64 rollouts that this node has resumed, taken over, or lost to another deployer while it was disconnected, oldest first. */
+    /**
+     * Returns the last 64 rollouts, oldest first, that this node has resumed or taken over, or that another deployer
+     * took over while this node was disconnected.
+     */
     default List<RolloutTakeover> takeovers() {
         return List.of();
     }

@@ -19,7 +19,7 @@ public record HookResult(State state, OptionalInt exitCode, List<String> output)
     public enum State {
         /** The hook is running or queued. If the transfer has already ended, the outcome will not be reported. */
         RUNNING,
-        /** The hook exited with code 0. */
+        /** The hook succeeded: it exited with code 0. */
         WORKED,
         /** The hook exited with another code, timed out or could not be started, or the transfer's source is not permitted to start it. */
         FAILED

@@ -46,7 +46,7 @@ public final class ListenOptions {
         return copy;
     }
 
-    /** Returns options with this start position and slow policy. */
+    /** Returns options with this start position and {@link SlowPolicy}. */
     public static ListenOptions of(SubscribeOptions options) {
         return new ListenOptions(options);
     }
@@ -93,7 +93,7 @@ public final class ListenOptions {
         return options;
     }
 
-    /** Returns the slow policy and the basic start position. Options such as {@link #startTime} narrow that position. */
+    /** Returns the {@link SlowPolicy} and start position. Options such as {@link #startTime} can start later. */
     public SubscribeOptions basic() {
         return basic;
     }
@@ -123,7 +123,7 @@ public final class ListenOptions {
         return durableName;
     }
 
-    /** Returns the limit on the deliveries of one message. */
+    /** Returns the limit on the attempts to deliver one message; see {@link #withDeliveryLimit}. */
     public Optional<DeliveryLimit> deliveryLimit() {
         return deliveryLimit;
     }

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  *
  * @param member the member's name
  * @param detail why the member does not have the file; empty on success
- * @param hook the result of its hook; empty if it runs none for this transfer
+ * @param hook the result of the program that the member runs for received files; empty if it runs none
  * @param lackingBytes for a dry run, the number of bytes that the member would have to receive; empty otherwise, or if the member or a
  *     relay runs a Banyan version that does not report this number
  */

@@ -4,9 +4,9 @@ import java.util.Locale;
 
 /** The role of a node ({@code banyan.role}). Both roles have all features. */
 public enum NodeRole {
-    /** A member of the Pekko cluster. It has a control channel and a link port. */
+    /** A member of the Pekko cluster. It listens on a Pekko remoting port, and on a port for data links. */
     CORE,
-    /** A node outside the Pekko cluster, which finds its groups through {@code banyan.edge-seeds} and uses only links. */
+    /** A node outside the Pekko cluster. It joins through {@code banyan.edge-seeds}, without Pekko remoting. */
     EDGE;
 
     /** Returns the name as in the configuration and in JSON: {@code core} or {@code edge}. */

@@ -47,8 +47,8 @@ public interface Overlay extends AutoCloseable {
      * Changes the node's bandwidth limits, including for running transfers. The change lasts until the node stops; the next start uses
      * the configured limits again.
      *
-     * <p>The new up-limit is reported to the members that plan transfers. A link that is paused because it exceeded the
-     * previous down-limit first completes that pause, which lasts at most 15 s.
+     * <p>The new upload limit is reported to the members that plan transfers. A link that is paused because it exceeded
+     * the previous download limit first completes that pause, which lasts at most 15 s.
      *
      * @see NodeLimits#withUp
      */
@@ -124,7 +124,8 @@ public interface Overlay extends AutoCloseable {
      * <p>Partial files remain on disk. A node with the same name and receive directory resumes them, as it would after
      * a crash.
      *
-     * <p>This method blocks for at most about the sum of the leave timeouts. A second call waits for the first one.
+     * <p>This method waits for each step of leaving only up to that step's timeout. A second call waits for the first
+     * one.
      *
      * <p>Closing the last node also waits for the library's threads to end, except for the calling thread and for threads that stay
      * blocked, such as in a listener.

@@ -150,8 +150,8 @@ public final class OverlayMetrics implements MeterBinder {
             all = all.and(label.getKey(), label.getValue());
         }
         return switch (metric.kind()) {
-            // A counter refers to this binder only weakly; the gauges' strong references prevent its garbage
-            // collection.
+            // A counter refers to this binder only weakly; the gauges' strong references keep the binder
+            // from being garbage collected.
             case COUNTER ->
                 FunctionCounter.builder(dotted, this, self -> self.value(key))
                         .description(metric.help())

@@ -12,11 +12,11 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>{@code LEAST_COST}: the parent had the lowest cost among the members with a free slot.
- *   <li>{@code FREED}: the parent had the lowest cost, and a slot had become free when the node asked to attach.
+ *   <li>{@code FREED}: the parent had the lowest cost and had been full, but had a free slot when the node asked.
  *   <li>{@code TOOK_OVER}: the node displaced {@code other}, which became its child.
  *   <li>{@code EXCHANGED}: the node swapped positions with {@code other}.
  *   <li>{@code ADVISED}: another member recommended the parent.
- *   <li>{@code SPREAD}: the node only dials out, and chose among the nearby members by their free outbound slots.
+ *   <li>{@code SPREAD}: the node accepts no connections, and chose a random nearby member with a slot for such nodes.
  * </ul>
  *
  * <p>For a root, {@code basis} is one of:
@@ -30,8 +30,8 @@ import java.util.Optional;
  *
  * @param basis the deciding reason
  * @param other the member that the basis refers to, if any
- * @param cost the cost of the position for each member of the node's subtree, which is the delay from the root plus a fraction of the
- *     delay of the node's own link; zero for a root
+ * @param cost the position's cost per member of the node's subtree: the delay from the root, plus a fraction of the
+ *     delay of the link to the parent; zero for a root
  * @param turnedDown up to 8 rejected candidates, cheapest first
  */
 public record PlaceReason(String basis, Optional<String> other, Duration cost, List<Option> turnedDown) {

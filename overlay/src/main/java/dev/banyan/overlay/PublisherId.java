@@ -8,7 +8,7 @@ package dev.banyan.overlay;
  * @param number distinguishes the publishers of one incarnation
  */
 public record PublisherId(String node, long life, int number) {
-    /** Stands for no publisher, in the notices of a subscription; see {@link Delivery#marksInterruption}. */
+    /** The placeholder in a delivery that has no publisher; see {@link Delivery#marksInterruption}. */
     public static final PublisherId NONE = new PublisherId("", 0, 0);
 
     @Override

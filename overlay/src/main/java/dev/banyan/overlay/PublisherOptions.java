@@ -74,8 +74,8 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String>
      * {@link #withReceivers}, a member must match both. The publisher resolves the selector to names at most one second
      * before it publishes a message.
      *
-     * @param selector {@link Topic#publisher(PublisherOptions)} fails if no member matches it. If none matches later,
-     *     the messages are not delivered anywhere
+     * @param selector must match a member when {@link Topic#publisher(PublisherOptions)} is called. If it matches none
+     *     later, the messages are not delivered anywhere
      */
     public PublisherOptions withSelector(Selector selector) {
         return new PublisherOptions(ack, timeout, selector.restrict(receivers));

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The progress of a purge; see {@link Topic#purge}. Immutable.
+ * The progress of a purge, which deletes the stored messages of a topic; see {@link Topic#purge}. Immutable.
  *
  * @param topic a name or a pattern
  * @param author the node on which the purge was requested
- * @param matched false if no store knows a matching topic, which suggests a mistyped name
- * @param purged the stores (nodes that record the topic) whose files no longer contain the messages
+ * @param matched false if no store (a node that records topics) knows a matching topic, which suggests a mistyped name
+ * @param purged the stores whose files no longer contain the messages
  * @param pending the other stores of the topic, each with the reason for its delay. They complete the purge without a further request
  */
 public record PurgeResult(

@@ -13,7 +13,7 @@ import org.apache.pekko.util.ByteString;
  * @param transfer the ID of the transfer
  * @param source the name of the node that sent it
  * @param path its location; the content is complete, verified and synced to disk. For a directory, this is a symbolic
- *     link to the current version; use {@link Path#toRealPath} for a path that later releases do not change
+ *     link to the current version; use {@link Path#toRealPath} for a path that stays on this version
  * @param bytes its size in bytes; for a directory, this includes the manifest
  * @param isDirectory whether it is a directory
  */
@@ -24,8 +24,8 @@ public record ReceivedFile(String transfer, String source, Path path, long bytes
     }
 
     /**
-     * Returns a source that reads the verified file from {@link #path} on each materialization. The source fails if the
-     * file has been deleted or is a directory. If a later transfer has replaced the file, it reads the new one.
+     * Returns a Pekko source that reads the verified file from {@link #path} on each materialization. The source fails
+     * if the file has been deleted or is a directory. If a later transfer has replaced the file, it reads the new one.
      */
     public Source<ByteString, CompletionStage<IOResult>> content() {
         return FileIO.fromPath(path);

@@ -41,7 +41,7 @@ public final class RollbackOptions {
         return message;
     }
 
-    /** Returns a copy that returns to the stable version whose ID begins with these digits. */
+    /** Returns a copy that rolls back to the stable version whose ID begins with these digits. */
     public RollbackOptions withVersion(String digits) {
         return new RollbackOptions(Optional.of(digits), selector, immediate, message);
     }
@@ -56,7 +56,7 @@ public final class RollbackOptions {
         return new RollbackOptions(version, selector, now, message);
     }
 
-    /** Returns a copy with this {@link #message}, which is reduced as in {@link DeployOptions#withMessage}. */
+    /** Returns a copy with this {@link #message}, which is reduced to one line of at most 200 characters. */
     public RollbackOptions withMessage(String text) {
         return new RollbackOptions(version, selector, immediate, DeployOptions.toHistoryLine(text));
     }

@@ -13,10 +13,9 @@ import java.util.Set;
  *
  * @param limitBitsPerSecond the maximum rate at which each node sends this transfer, over all its links; 0 for no
  *     limit, at most {@value #LIMIT_MAX}
- * @param receivers the recipients: member names, or labels such as {@code role=web}, which select the members that have
- *     them when the transfer starts. A member that matches any entry is a recipient, unless a {@link Selector}
- *     restricts the list. Empty for all members, including those that join while the file is offered
- *     ({@code banyan.bulk.keep})
+ * @param receivers the recipients: member names, or labels such as {@code role=web}, which are evaluated when the
+ *     transfer starts. A member that matches any entry is a recipient, unless a {@link Selector} restricts the list.
+ *     Empty for all members, including those that join while the file is offered ({@code banyan.bulk.keep})
  * @param directory the options that apply if a directory is sent
  * @param rehearsal whether this is a dry run, in which members only report {@link MemberResult#lackingBytes}
  * @param allowed the conditions that would normally fail a send, but that this send tolerates
@@ -34,11 +33,12 @@ public record SendOptions(
         /** The file, stream or directory is empty. Unless this is allowed, the send is refused, and the members keep what they have. */
         EMPTY,
         /**
-         * A member is still absent after it failed in the last 24 hours, or was stopped by a signal in the last 15 minutes. Unless
-         * this is allowed, the member counts as a recipient with the outcome {@link MemberResult.Outcome#GONE}.
+         * An absent member crashed or became unreachable in the last 24 hours, or was stopped by a signal in the last
+         * 15 minutes. Unless this is allowed, the member counts as a recipient with the outcome {@link
+         * MemberResult.Outcome#GONE}.
          */
         UNREACHABLE,
-        /** A recipient has a hook that this node may not start. Unless this is allowed, that hook is reported as failed. */
+        /** This node may not trigger a recipient's receive hook. Unless allowed, the hook counts as failed. */
         SKIPPED_HOOK,
         /** A directory is sent to all members, although its last release went only to some. Unless this is allowed, the send is refused. */
         ALL_MEMBERS
@@ -61,7 +61,7 @@ public record SendOptions(
         }
     }
 
-    /** Creates options that allow nothing and have no stream mode. */
+    /** Creates options without {@link Allow} conditions and without a stream mode. */
     public SendOptions(long limitBitsPerSecond, List<String> receivers, DirectoryOptions directory, boolean rehearsal) {
         this(limitBitsPerSecond, receivers, directory, rehearsal, Set.of(), OptionalInt.empty());
     }

@@ -65,7 +65,7 @@ final class SettingValues {
                             .toList(),
                     depth);
         }
-        // A path is an Iterable of paths.
+        // A Path is also an Iterable, but must become one string.
         return value instanceof Iterable<?> elements && !(value instanceof Path)
                 ? list(elements, depth)
                 : convertToString(value);

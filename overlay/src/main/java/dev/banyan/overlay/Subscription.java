@@ -33,8 +33,8 @@ public interface Subscription extends AutoCloseable {
     CompletionStage<Done> ended();
 
     /**
-     * Ends the subscription after it has delivered the messages that this node has already received. For a listener of anything but
-     * a topic, this is the same as {@link #cancel}.
+     * Ends the subscription after it has delivered the messages that this node has already received. For a listener
+     * that is not subscribed to a topic, this is the same as {@link #cancel}.
      *
      * @return {@link #ended}; a listener must not wait for it
      */
@@ -61,7 +61,7 @@ public interface Subscription extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Ends the subscription and discards undelivered messages. Its source completes. Idempotent. */
+    /** Ends the subscription and discards undelivered messages. Its Pekko Streams source completes. Idempotent. */
     void cancel();
 
     /** Calls {@link #cancel}. It does not wait for a running call of the listener, so the listener itself may call it. */

@@ -133,8 +133,9 @@ public interface Topic<T> {
     Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage);
 
     /**
-     * Deletes the messages that are stored so far, on all stores of this durable topic. A store that is offline does so when it
-     * returns. Subscriptions with a durable name receive a gap. Messages that are published after the stage completes are not affected.
+     * Deletes this durable topic's messages so far from all nodes that store it (its stores). An offline store does so
+     * when it returns. Subscriptions with a durable name receive a gap. Messages that are published after the stage
+     * completes are not affected.
      *
      * @return a stage that completes when the online stores have finished, or after 8 s with the unfinished stores listed as pending;
      *     it fails with an {@link OverlayException} if no node stores the topic, or no store has recorded the purge

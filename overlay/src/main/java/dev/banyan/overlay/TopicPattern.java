@@ -17,8 +17,8 @@ import org.apache.pekko.stream.javadsl.Source;
  * {@linkplain Subscription#ready ready}, it also receives all messages of topics that are created later. There is no order between
  * topics. All matching topics share one buffer and one {@link SlowPolicy}.
  *
- * <p>The subscription fails if a member between this node and the root of the group's tree runs a version without
- * wildcard subscriptions, or has no room for the pattern within {@code banyan.live.topic-limit}.
+ * <p>The subscription fails if a member between this node and the root of the group's tree runs a Banyan version
+ * without wildcard subscriptions, or has no room for the pattern within {@code banyan.live.topic-limit}.
  *
  * @param <T> the type of the message values
  */
@@ -62,8 +62,8 @@ public interface TopicPattern<T> {
     Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options);
 
     /**
-     * As {@link #listen(SubscribeOptions, Consumer)}, with further options. For a notice, such as of an interruption,
-     * {@link TopicDelivery#topic} is the pattern.
+     * As {@link #listen(SubscribeOptions, Consumer)}, with further options. For a delivery without a topic, such as an
+     * interruption, {@link TopicDelivery#topic} is the pattern.
      */
     Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener);
 

@@ -9,7 +9,7 @@ package dev.banyan.overlay;
  * @param subscriptions the number of subscriptions on this node
  * @param memoryBytes the memory that streams use or have reserved as credit, beyond the minimum that each stream is guaranteed
  * @param memoryLimitBytes the limit of {@code memoryBytes}, derived from {@code banyan.live.memory}
- * @param demotions how often this node stopped waiting for a slow child or local subscription
+ * @param demotions how often this node stopped waiting for a slow child node or local subscription
  * @param refused the number of streams, topics, members, subscriptions and acknowledgements that were refused because
  *     of a limit
  * @param duplicateBytes the number of bytes that were received more than once

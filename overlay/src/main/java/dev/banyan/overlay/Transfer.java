@@ -27,7 +27,7 @@ public interface Transfer {
         return Optional.empty();
     }
 
-    /** Returns the bytes that compression, reuse and patches have saved the recipients that have the file. */
+    /** Returns the bytes saved by compression, reuse and patches, summed over the recipients that have the file. */
     default Savings savings() {
         return Savings.NONE;
     }
@@ -53,10 +53,10 @@ public interface Transfer {
     Duration elapsed();
 
     /**
-     * Returns a stage that completes when every recipient has the file, has failed, has left or is gone. It completes
-     * immediately if this node is alone in the group. A recipient's failure does not fail the stage: check
-     * {@link TransferResult#succeeded}. The stage can fail if the transfer is cancelled or superseded before all
-     * recipients are known.
+     * Returns a stage that completes when every recipient has the file, has failed, has left the group or is gone (it
+     * died or did not reconnect in time). It completes immediately if this node is alone in the group. A recipient's
+     * failure does not fail the stage: check {@link TransferResult#succeeded}. The stage can fail if the transfer is
+     * cancelled or superseded before all recipients are known.
      */
     CompletionStage<TransferResult> completion();
 

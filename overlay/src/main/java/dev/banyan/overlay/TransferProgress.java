@@ -10,7 +10,7 @@ package dev.banyan.overlay;
  * @param verifiedBytes the number of verified bytes, summed over all live recipients
  * @param bytesSent the number of payload bytes that the source has sent
  * @param done whether these values are final
- * @param hooks the states of the hooks on the recipients that have the file
+ * @param hooks the states of the hooks, the programs that recipients run once they have the file
  */
 public record TransferProgress(
         long fileBytes,

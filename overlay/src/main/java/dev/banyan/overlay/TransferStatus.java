@@ -19,14 +19,14 @@ import java.util.Optional;
  * @param rejectedChunks the number of chunks that failed verification and were requested again
  * @param bytesSent the number of payload bytes that this node has sent
  * @param limitBitsPerSecond the maximum rate at which each node sends this transfer; 0 for no limit
- * @param links the number of open bulk links
+ * @param links the number of open connections that carry this transfer
  * @param longestStall the longest time between two verified chunks, excluding the wait for the first
  * @param detail why the transfer failed or ended early; empty otherwise
  * @param outcome the outcome as far as this node knows; empty while the transfer is running
  * @param receivers on the source, the progress of all recipients, including late joiners; empty on other nodes
  * @param isDirectory whether a directory is transferred
  * @param growing whether the content is a stream whose final length this node does not know yet
- * @param hook the result of this node's hook; empty if none runs for this transfer
+ * @param hook the result of the program that this node runs for a received file; empty if none runs
  */
 public record TransferStatus(
         String id,
@@ -110,7 +110,7 @@ public record TransferStatus(
     public enum Outcome {
         /** On the source: every recipient has the file. On a recipient: this node has the file. */
         COMPLETE,
-        /** Some recipients failed, left or are gone. Only on the source. */
+        /** Some recipients failed, left or disappeared. Only on the source. */
         PARTIAL,
         /** There were no recipients. Only on the source. */
         NOBODY,

@@ -7,7 +7,8 @@ import java.util.List;
  * failed, restarted or not responded, the senders report the links instead, but only those that cross sites.
  *
  * @param links sorted by recipient, then by sender
- * @param unreported the members that did not respond or run an older Banyan version; {@code links} lacks their links within their site
+ * @param unreported the members that did not respond or run an older Banyan version; {@code links} omits what they
+ *     received from within their own site
  */
 public record TransferTraffic(List<Link> links, List<String> unreported) {
     public TransferTraffic {

@@ -12,14 +12,14 @@ import java.util.OptionalDouble;
  * @param self the name of this node
  * @param root the name of the root; empty until the node knows one
  * @param attached whether the node has recently received a root heartbeat
- * @param parent the name of its parent; empty on the root
+ * @param parent the name of this node's parent; empty on the root
  * @param parentRtt the measured round-trip time to the parent; zero on the root
  * @param delayToRoot the one-way delay from the root along the tree, estimated from round-trip times
  * @param coordinateErrorP50 the median relative error of the round-trip times recently predicted from network
  *     coordinates; empty until a prediction has been compared with a measurement
  * @param fanOut the maximum number of children
- * @param children its children, sorted by name
- * @param subtree all its descendants, sorted by name; on the root, all other members
+ * @param children this node's children, sorted by name
+ * @param subtree all descendants of this node, sorted by name; on the root, all other members
  */
 public record TreeSnapshot(
         String group,

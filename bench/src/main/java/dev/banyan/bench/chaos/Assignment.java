@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param unavailable the faults that the machine cannot provide, with the reasons
  * @param build the build with which the nodes start
  * @param upgrade the build to which the nodes are upgraded during the run; null if there is no upgrade
+ * @param directory the path of the run's working directory, which receives the history and the logs
  * @param commandLine the command that started the run, shown in the HTML report
  */
 record Assignment(

@@ -47,8 +47,8 @@ public final class ChaosBench {
      * @throws BenchException if the run cannot be set up; violations are in the report
      */
     public Outcome run(String commandLine) {
-        // Admit all users, because a mirror cannot identify the user of a client in another network namespace.
-        // The build to upgrade from gets no such option: 0.3.0 lacks the setting, and serves everyone.
+        // Open the nodes' mirrors to all users: a mirror cannot identify the user of a client in another network
+        // namespace. The build to upgrade from gets no such option: 0.3.0 lacks the setting, and serves everyone.
         Build tested = build(options.build(), List.of("--set", "banyan.mirror.users=[\"*\"]"));
         Build first = options.upgradeFrom() != null ? build(options.upgradeFrom(), List.of()) : tested;
         try (Facilities facilities = new Facilities(options.nodes() + 1, options.faults());

@@ -137,7 +137,7 @@ public record ChaosOptions(
         }
     }
 
-    /** Chooses a random seed if none was given. */
+    /** Validates the options, and chooses a random seed if none was given. */
     public ChaosOptions {
         Require.workingDirectory(directory);
         Require.writable("--html", html);
@@ -169,7 +169,7 @@ public record ChaosOptions(
     }
 
     /**
-     * Refuses a run that would pass without a fault that the user has asked for.
+     * Refuses the run if a requested fault cannot be injected, because the run could then pass without testing it.
      *
      * @param unavailable the faults that the machine cannot provide, with the reasons
      * @throws BenchException if {@code --faults} names an unavailable fault

@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a run.
+ * The result of a chaos run, which injects faults and checks the system's promises (guarantees).
  *
  * @param seconds for how long faults were injected
  * @param operations the number of commands and requests of all workloads
  * @param violations for each violated promise, up to three examples; {@code promises} has the full counts
  * @param upgraded the number of nodes that were upgraded; null if the run had no upgrade
- * @param convergedSeconds how long after the faults and workloads the nodes had converged; null if they did not
+ * @param convergedSeconds from the end of faults and workloads until the nodes converged; null if they did not
  * @param directory where the logs and the history were kept; null if they were not
  */
 public record ChaosReport(
@@ -45,7 +45,7 @@ public record ChaosReport(
      */
     public record Fault(String name, long count, @Nullable String notRun) {}
 
-    /** The median use of a resource by a steady node, in each sixth of the run. */
+    /** The median use of a resource, in each sixth of the run, by a node that is never restarted. */
     public record Usage(String node, String resource, List<Long> medians) {}
 
     /** Returns the report as text, with the lines of {@code diagnosis} between the violations and the verdict. */

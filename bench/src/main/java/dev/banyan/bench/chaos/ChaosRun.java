@@ -45,7 +45,7 @@ final class ChaosRun {
     record Progress(int done, int total, String what) {}
 
     /**
-     * @param pids the processes of the nodes
+     * @param pids the process IDs of the nodes
      * @param outcome null until the run has ended
      */
     record Status(
@@ -192,7 +192,7 @@ final class ChaosRun {
         }
     }
 
-    /** Upgrades one node after the other, in the middle half of the run if the machine is fast enough. */
+    /** Upgrades the nodes one by one, from 25% to 75% of the run's duration, or later on a slow machine. */
     private void upgrade(Build next) {
         faultPeriod.sleepUnlessEnded(options.duration().dividedBy(4));
         for (Node node : cluster.nodes()) {

@@ -65,6 +65,7 @@ final class RunStatistics {
         return faults;
     }
 
+    /** Returns each node's median use of each resource, in consecutive periods of the run. */
     static List<ChaosReport.Usage> usage(History history) {
         List<ChaosReport.Usage> usage = new ArrayList<>();
         history.byNode(Observation.Usage.class).forEach((node, samples) -> {

@@ -61,7 +61,7 @@ final class BenchmarkCommand<O extends BenchOptions, R> implements Runnable {
     @Override
     public void run() {
         CommandSpec spec = output.spec();
-        // A subcommand would ignore the options of its parent.
+        // Reject options given to the parent command, because this subcommand would silently ignore them.
         if (spec.parent().commandLine().getParseResult().matchedOptions().stream()
                 .anyMatch(option -> !option.inherited())) {
             throw output.usageError("options must follow '" + spec.name() + "'");

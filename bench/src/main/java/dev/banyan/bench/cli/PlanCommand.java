@@ -103,7 +103,7 @@ final class PlanCommand implements Runnable {
                     return Double.parseDouble(text.substring(0, text.length() - 1)) / 100;
                 }
             } catch (NumberFormatException e) {
-                // Reported below, like a missing sign.
+                // Reported below, like a missing percent sign.
             }
             throw new TypeConversionException("'" + text + "' is not a percentage such as 10%");
         }

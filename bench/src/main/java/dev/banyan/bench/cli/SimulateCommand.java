@@ -66,9 +66,9 @@ import picocli.CommandLine.Option;
 final class SimulateCommand implements Runnable {
     /** The generated topologies. */
     enum TopologyKind {
-        /** World cities, delays by great circle. */
+        /** World cities, with delays derived from great-circle distances. */
         CITIES,
-        /** Routers of a generated internet. */
+        /** A generated router network in the transit-stub model of the Internet. */
         TRANSIT_STUB;
 
         @Override

@@ -20,7 +20,7 @@ final class SiteSimulation {
 
     private final SiteScenario scenario;
 
-    /** @throws IllegalArgumentException if the layout is malformed or needs more members */
+    /** @throws IllegalArgumentException if the layout is malformed or the plan has too few members for it */
     SiteSimulation(String layout, SimulationPlan plan) {
         Matcher counts = LAYOUT.matcher(layout);
         if (!counts.matches()) {

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses a range such as {@code 8..2048} into the first number and its doublings up to the last. */
+/** Parses a range such as {@code 8..2048} into the doubling sequence 8, 16, 32, ..., 2048. */
 final class SweepConverter implements ITypeConverter<SweepConverter.Sweep> {
     private static final Pattern RANGE = Pattern.compile("([1-9]\\d{0,6})\\.\\.([1-9]\\d{0,6})");
 

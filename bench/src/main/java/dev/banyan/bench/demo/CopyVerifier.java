@@ -57,7 +57,7 @@ final class CopyVerifier {
                 }
             });
             if (Thread.currentThread().isInterrupted()) {
-                // An interrupted demo deletes its copies, so a missing copy is no fault of its node.
+                // An interrupted demo deletes its copies, so a missing copy does not mean that its node failed.
                 throw new DemoException("the demo was interrupted");
             }
             return faults;

@@ -25,7 +25,7 @@ public final class Demo {
     /** The size of the random file that is sent if the running JDK has no {@code lib/modules}. */
     private static final long GENERATED_BYTES = 64L * 1024 * 1024;
 
-    /** For more nodes, the copies of {@code lib/modules} would take more than 8 GB of disk. */
+    /** The most nodes that are sent the JDK's {@code lib/modules} by default; more copies would exceed 8 GB. */
     private static final int MODULES_NODES_MAX = 64;
 
     /** The size of the random file above {@link #MODULES_NODES_MAX}: 250 copies take as much space as 16 of {@code lib/modules}. */
@@ -233,7 +233,7 @@ public final class Demo {
                         .withFallback(ConfigFactory.load()));
     }
 
-    /** Deletes the copies first, in case of a second Ctrl-C, and again after the nodes have stopped writing. */
+    /** Deletes the workspace at once, in case a second Ctrl-C kills the JVM, and again once the nodes have stopped. */
     private static void cleanUp(Thread runner, Workspace workspace, Fleet fleet) {
         runner.interrupt();
         removeQuietly(workspace);

@@ -31,7 +31,7 @@ final class DemoNode {
         return location.node();
     }
 
-    /** Returns the node's name in the output. */
+    /** Returns the city name that stands for the node in the demo's output. */
     String city() {
         return location.label();
     }
@@ -48,7 +48,7 @@ final class DemoNode {
         return !killed;
     }
 
-    /** Excludes the node from the survivors. The caller then calls {@link #crash}, which takes a while. */
+    /** Makes {@link #alive} return false at once. The caller then calls {@link #crash}, which takes a while. */
     void markKilled() {
         killed = true;
     }

@@ -14,9 +14,9 @@ package dev.banyan.bench.demo;
  * @param maxFanOut most children any node had at once
  * @param orphans how often a survivor lost its parent after the start of the transfer
  * @param reattachments how often a survivor found a new parent after such a loss
- * @param stretchP50 median over receivers of emulated delay along the tree / direct delay from the source, right before the
- *     first kill
- * @param stretchP90 the 90th percentile of that ratio
+ * @param stretchP50 the median stretch of the receivers just before the first kill. Stretch is the emulated delay from
+ *     the source along the tree, divided by the direct delay.
+ * @param stretchP90 the 90th percentile of the stretch
  * @param longestStallMillis longest time between two chunks at any surviving receiver
  */
 public record DemoReport(

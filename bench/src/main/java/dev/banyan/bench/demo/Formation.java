@@ -3,14 +3,14 @@ package dev.banyan.bench.demo;
 import java.time.Duration;
 import java.util.List;
 
-/** Waits until all nodes are attached to the tree: before the transfer, and again after the kills. */
+/** Waits until all nodes are attached to the tree: before the transfer, and again after nodes are killed. */
 final class Formation {
     private static final String NOT_ATTACHED = "not attached to the tree";
 
     /** Bounds the wait for a stable tree, because some node may always be moving to a better parent. */
     private static final Duration SETTLE_TIMEOUT_PER_NODE = Duration.ofMillis(125);
 
-    /** Long, because a poll queries every node. */
+    /** Polls are infrequent, because each one queries every node. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final TreeHistory history;

@@ -24,8 +24,8 @@ record Location(String node, String label, City city) {
     }
 
     /**
-     * Spreads locations over the world, deterministically, by Mitchell's best-candidate algorithm (1991): each is the one
-     * of several random cities that is farthest from the earlier locations.
+     * Spreads locations over the world, deterministically, by Mitchell's best-candidate algorithm (1991): each step
+     * samples several random cities, and picks the one farthest from the earlier locations.
      *
      * <p>A city gets a second node only when all cities have one. The first node stays alone in its city, because delays along the
      * tree are divided by the direct delay from that node, which must not be zero.

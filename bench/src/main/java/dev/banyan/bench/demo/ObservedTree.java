@@ -76,7 +76,7 @@ final class ObservedTree {
         return Optional.ofNullable(nodes.get(name));
     }
 
-    /** Returns the living nodes that are not attached below the source, or are unknown to the source, in start order. */
+    /** Returns the living nodes that are not attached below the source or not known to it, in start order. */
     List<DemoNode> unattachedNodes() {
         Set<String> known = new TreeSet<>();
         snapshotOf(source).ifPresent(root -> root.subtree().forEach(member -> known.add(member.name())));

@@ -183,7 +183,7 @@ final class TreeHistory {
         return living().mapToInt(state -> state.orphaned).sum();
     }
 
-    /** Repairs at living nodes, since {@link #startCounting}. */
+    /** Repairs (re-attachments after the loss of a parent) at living nodes, since {@link #startCounting}. */
     synchronized int reattachments() {
         return living().mapToInt(state -> state.reattached).sum();
     }
@@ -195,7 +195,7 @@ final class TreeHistory {
                 .orElse(Duration.ZERO);
     }
 
-    /** The number of events dropped because this JVM was too slow. If it is positive, the other counts may be too low. */
+    /** Events dropped because this JVM was slow, plus failed event streams. If positive, other counts may be low. */
     synchronized long missedEvents() {
         return missedEvents;
     }

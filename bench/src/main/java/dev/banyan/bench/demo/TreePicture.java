@@ -55,7 +55,7 @@ final class TreePicture {
         return text;
     }
 
-    /** Expands breadth first, with all children of a node or none, and returns the number of nodes to draw. */
+    /** Fills {@link #expanded} breadth first while the lines fit, and returns the number of nodes to draw. */
     private int expandFromTheTop() {
         List<String> drawn = new ArrayList<>(List.of(tree.source()));
         for (int i = 0; i < drawn.size(); i++) {
@@ -69,7 +69,7 @@ final class TreePicture {
         return drawn.size();
     }
 
-    /** Returns the names of the children, except the source, which would create a cycle if its snapshot named a parent. */
+    /** Returns the children's names. Omits the source: if it reported a parent, the drawing would have a cycle. */
     private List<String> childrenOf(String node) {
         return tree.childrenOf(node).stream()
                 .map(DemoNode::name)

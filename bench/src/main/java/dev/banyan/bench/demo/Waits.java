@@ -19,12 +19,12 @@ final class Waits {
     private static final Duration NOTE_INTERVAL = Duration.ofSeconds(20);
 
     /**
-     * The minimum number of polls without progress before a timeout. A late poll means that the JVM was suspended, and
-     * the nodes had no chance to progress either.
+     * The minimum number of polls without progress before a timeout. A long gap between two polls must not cause a
+     * timeout: it means that the JVM was suspended, and the nodes with it.
      */
     private static final int POLLS_MIN = 24;
 
-    /** The maximum length of the list of nodes in a note. */
+    /** The maximum number of nodes that a progress note names. */
     private static final int NAMED_MAX = 4;
 
     /** Messages mention other programs if they use at least this fraction of the CPUs. */

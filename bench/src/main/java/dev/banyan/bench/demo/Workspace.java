@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 
 /** The directory of one run of the demo: it has a subdirectory for each receiver, and is removed at the end. */
 final class Workspace implements AutoCloseable {
-    /** Free space wanted beyond the copies, so that the demo does not fill the disk of a working machine. */
+    /** Free space required in addition to the copies of the file, so that the demo does not fill the disk. */
     private static final long MARGIN_BYTES = 256 * 1024 * 1024;
 
     private static final int WRITE_BYTES = 1024 * 1024;
@@ -42,7 +42,7 @@ final class Workspace implements AutoCloseable {
         }
     }
 
-    /** @throws DemoException if the copies do not fit */
+    /** @throws DemoException if the disk has no room for that many copies of the file */
     static void requireSpace(Path parent, int copies, long fileBytes) {
         try {
             Files.createDirectories(parent);

@@ -25,7 +25,7 @@ import java.util.zip.ZipOutputStream;
  */
 record AppBuild(Path jar, OciImage image) {
     static final String JAR = "app.jar";
-    /** The fraction of the jar that is the application's own classes, not libraries. It is taken from a fat jar of Banyan. */
+    /** The fraction of the jar that is the application's own classes, as measured in Banyan's fat jar. */
     private static final double OWN_SHARE = 0.07;
 
     private static final int LIBRARY_BYTES = 1 << 20;
@@ -86,7 +86,7 @@ record AppBuild(Path jar, OciImage image) {
         zip.closeEntry();
     }
 
-    /** The classes of the running JDK in a fixed order. When they run out, they are reused with every byte incremented. */
+    /** The classes of the running JDK in a fixed order. Each further pass increments all bytes, so none repeats. */
     private static final class JdkClasses {
         private final List<Path> files;
         private int next;

@@ -1,8 +1,8 @@
 package dev.banyan.bench.distribute;
 
-/** Running Banyan nodes that receive successive builds from host 0. Failures throw a {@code BenchException}. */
+/** A group of nodes to which host 0 sends successive builds. Methods throw {@code BenchException} on failure. */
 interface BuildGroup {
-    /** Distributes a build, and returns the patch figures once the source knows that all members have the build. */
+    /** Sends a build, waits until host 0 knows that all members have it, and returns the patch's size and savings. */
     RebuiltReport.Patch deliver(AppBuild build);
 
     /** Compares each member's copy with the build. */

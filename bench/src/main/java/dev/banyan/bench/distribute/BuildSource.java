@@ -35,7 +35,7 @@ final class BuildSource {
         return awaitAndReport(node.group().send(build.jar()));
     }
 
-    /** Preloads one part of the image after the other, as {@code banyan preload} does, and returns the patch figures of the layer. */
+    /** Preloads the image's parts in turn, as {@code banyan preload} does. Returns the layer's patch statistics. */
     RebuiltReport.Patch preload(AppBuild build) throws IOException {
         preload("manifests", build.image().manifest());
         preload("blobs", build.image().config());

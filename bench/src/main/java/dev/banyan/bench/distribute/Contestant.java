@@ -16,7 +16,7 @@ public enum Contestant {
     EDGE(GroupCrew::new),
     /** Like {@link #EDGE}, with TLS and signed transfers, which is the recommended set-up. */
     EDGE_TLS(GroupCrew::new),
-    /** Standalone nodes from {@code init} and {@code join}, with TLS and default settings. They are new in each run. */
+    /** Standalone nodes from {@code init} and {@code join}, with TLS and default settings. Each run has new nodes. */
     INSTALLED(InstalledCrew::new),
     /** Like {@link #INSTALLED}, but with the build of Banyan that {@code --baseline} names. */
     BASELINE(InstalledCrew::new),

@@ -33,7 +33,7 @@ abstract class Crew<H extends Crew.Recipient> {
         long awaitFile(String name) throws Exception;
     }
 
-    /** @param installations the builds of the contestants that run standalone nodes */
+    /** @param installations the Banyan build to use for each contestant that runs standalone nodes */
     record Testbed(BenchHosts network, Harness harness, Map<Contestant, Installation> installations) {
         Testbed(BenchHosts network, Harness harness) {
             this(network, harness, Map.of());
@@ -104,7 +104,7 @@ abstract class Crew<H extends Crew.Recipient> {
     }
 
     /**
-     * Repeats a transfer until JIT compilation has been {@linkplain WarmUp#isSettled settled} for {@code settledTurns} in a row.
+     * Repeats a transfer (a turn) until JIT compilation was negligible in {@code settledTurns} consecutive turns.
      *
      * @param onTurn receives the number of each transfer, from 1, before it starts
      */
@@ -164,7 +164,7 @@ abstract class Crew<H extends Crew.Recipient> {
                 .sum();
     }
 
-    /** Links the file under a new name, because recipients would not receive the same name again. */
+    /** Hard-links the file under a new name, because recipients would skip a name that they have received. */
     final Path linkUnderNewName(Path file) {
         Path name = root.resolve("file-" + ++sentFiles);
         try {

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /** Measures how long each contestant takes to send a file of random bytes from one host to all others. */
 public final class DistributeBench {
-    /** A turn (one transfer) takes seconds, so a single one is enough to show that JIT compilation has settled. */
+    /** Warm-up ends after this many turns (transfers) with little JIT compilation. A turn takes seconds. */
     private static final int SETTLED_TURNS = 1;
 
     private final DistributeOptions options;
@@ -76,6 +76,7 @@ public final class DistributeBench {
         return DistributeReport.of(options, freshTurns, turns, killTurns);
     }
 
+    /** Starts the contestant's processes, one per host. */
     private Crew<?> startCrew(Contestant contestant, BenchHosts network, Harness harness) {
         watcher.progress(
                 runsBefore(contestant),
@@ -114,8 +115,8 @@ public final class DistributeBench {
     }
 
     /**
-     * Kills different recipients in each run, so that both relays and leaves of stripes are hit. Restarted nodes are warmed up
-     * before the next run: with 16 recipients, three cold JVMs added as much time as the kills did.
+     * Kills different recipients halfway through each run, to hit both relaying nodes and leaves. Restarted nodes are
+     * warmed up before the next run: with 16 recipients, three cold JVMs added as much time as the kills did.
      */
     private List<KillTurn> killTurns(GroupCrew crew, List<DistributeTurn> undisturbed, Path file) {
         double seconds = DistributeReport.medianRun(undisturbed, DistributeTurn::secondsOfLast)

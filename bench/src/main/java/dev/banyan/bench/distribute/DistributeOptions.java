@@ -124,7 +124,7 @@ public record DistributeOptions(
     static final long SIZE_MAX = 1L << 40;
     private static final int QUARTER = 4;
 
-    /** The estimated time to start all processes of a contestant. */
+    /** The estimated time to start all processes of a contestant, which is one of the compared systems. */
     private static final double START_SECONDS = 10;
 
     /** The estimated time to set up one standalone node. */

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * The results of {@code bench distribute}. In JSON, the figures of {@code own} are at the top level.
  *
  * @param delayMillis the one-way delay
- * @param boundSeconds see {@link DistributeOptions#boundSeconds}
+ * @param boundSeconds the lower bound of the distribution time; see {@link DistributeOptions#boundSeconds}
  * @param warmUpsMax the maximum number of warm-up transfers; with 0, all of Banyan's figures are those of fresh nodes
  * @param killed the runs in which core nodes were killed; null without {@code --kill}
  * @param edgeKilled the runs in which edge nodes were killed; null if there were none
  * @param edgeToCore the time of {@code edge} divided by that of {@code banyan}; null unless both were measured
- * @param own the contestant {@code banyan}; null unless it was measured
+ * @param own the figures of Banyan's core nodes, the contestant {@code banyan}; null unless it was measured
  * @param peers the other contestants by name, in the order of measurement
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -138,7 +138,7 @@ public record DistributeReport(
      * @param members the number of recipients killed in each run
      * @param seconds until the last survivor had the file, in the median run
      * @param ratioToUndisturbed that time divided by the time without kills
-     * @param refetchedMost the highest value of {@link KillTurn#refetched}
+     * @param refetchedMost the highest ratio of the bytes that a restarted recipient received to those it lacked
      */
     public record Killed(
             int members,

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The figures of one transfer.
+ * The measurements of one benchmark turn, in which a file is sent once to all recipients.
  *
  * @param seconds for each recipient, from the start until it had the file
  * @param sourceCopies the bytes that the source sent, including headers, divided by the file size
@@ -21,7 +21,7 @@ record DistributeTurn(
         double firstCpuSecondsPerGigabyte,
         boolean settled,
         List<Double> siteCopies) {
-    /** Returns the time of the slowest recipient with an index from {@code from} to {@code to}, exclusive. */
+    /** Returns the time of the slowest recipient from index {@code from}, inclusive, to {@code to}, exclusive. */
     double secondsOfLast(int from, int to) {
         return Collections.max(seconds.subList(from, to));
     }

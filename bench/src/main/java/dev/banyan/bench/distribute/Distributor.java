@@ -22,7 +22,7 @@ interface Distributor {
         return Optional.empty();
     }
 
-    /** Returns a distributor that uses the processes of a started {@link Crew}. */
+    /** Returns a distributor that uses a measured system's worker processes, which must have been started. */
     static Distributor of(Crew<?> crew) {
         List<CompletableFuture<Path>> copies = new ArrayList<>();
         return new Distributor() {

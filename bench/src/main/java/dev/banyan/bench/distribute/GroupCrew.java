@@ -118,7 +118,7 @@ class GroupCrew extends Crew<GroupHost> {
         return source().call(host -> host.send(file));
     }
 
-    /** Nodes keep the file of a transfer open for late members, so deleting the file frees its memory only after cancellation. */
+    /** Cancels the transfer, because nodes keep its file open for late members, so deleting it would free no memory. */
     @Override
     void endTransfer() {
         source().run(GroupHost::cancelTransfer);

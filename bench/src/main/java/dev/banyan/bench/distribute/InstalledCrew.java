@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Standalone nodes as {@code banyan init} and {@code banyan join} set them up: with TLS, signatures and default settings. */
+/** One standalone node per host, set up by {@code banyan init} or {@code join}: TLS, signatures, default settings. */
 final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
     /** A pause before the transfer, so that the CPU load of the nodes' start-up does not affect the measurement. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
@@ -52,7 +52,7 @@ final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
         List<String> labels =
                 network.site(host).map(site -> "site=" + site).stream().toList();
         Shell.run(launcher(host, network.runner(host)).enrolCommand(command, address, labels));
-        // The worker is already in the host's namespace, so the command that starts its node needs no prefix.
+        // The worker process runs in the host's network namespace, so it starts its node without a command prefix.
         NodeLauncher local = launcher(host, List.of());
         hosts.add(startWorker(host, () -> new InstalledHost(local)));
     }

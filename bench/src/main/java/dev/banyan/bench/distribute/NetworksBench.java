@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 
 /** Measures file distribution on emulated networks with unequal links. Every transfer has new processes and its own network. */
 public final class NetworksBench {
-    /** Banyan's time limit is this multiple of the lower bound, plus {@link Worker#TIMEOUT}. */
+    /** Banyan's time limit is this multiple of the lower bound on the transfer time, plus {@link Worker#TIMEOUT}. */
     private static final int BANYAN_LIMIT_FACTOR = 10;
 
     /** A pause before the transfer, so that the CPU load of the processes' start-up does not affect the measurement. */
@@ -131,7 +131,7 @@ public final class NetworksBench {
         return new StandaloneGroup(installations, network, harness);
     }
 
-    /** Returns a tool's time limit. Other systems get at least Banyan's time, so that one that is stopped is known to be slower. */
+    /** A tool's time limit. A third-party tool gets at least Banyan's time, so one that times out is slower. */
     private double limitSeconds(Tool tool, double boundSeconds, Map<Tool, Result> results) {
         double banyanLimit = BANYAN_LIMIT_FACTOR * boundSeconds + Worker.TIMEOUT.toSeconds();
         if (!tool.isThirdParty()) {

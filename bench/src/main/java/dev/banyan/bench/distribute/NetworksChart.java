@@ -16,8 +16,8 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /**
- * Draws a {@link NetworksReport} as a self-contained SVG, with one group of bars per network on a common scale. Each bar
- * is labelled, so colour carries no information of its own. The background is opaque for pages with a dark theme.
+ * Draws a {@link NetworksReport} as a self-contained SVG, with one group of bars per network on a common scale. Each
+ * bar is labelled, so colour is not essential. An opaque background keeps the text legible on dark pages.
  */
 public final class NetworksChart {
     private static final String TITLE = "Time until the last recipient has the file";
@@ -43,7 +43,7 @@ public final class NetworksChart {
 
     private record Caption(String name, String links) {}
 
-    /** The colours are from the Okabe-Ito palette, which suits colour-blind readers. */
+    /** A tool's label and bar colour. The colours are from the Okabe-Ito palette, for colour-blind readers. */
     private record Series(String name, String colour) {}
 
     private final StringJoiner shapes = new StringJoiner("\n");

@@ -110,10 +110,10 @@ public record NetworksOptions(
     private static final double START_SECONDS = 8;
     private static final double USUAL_RATIO_TO_BOUND = 2;
 
-    /** A measured distribution system. */
+    /** A distribution system to measure; the command line calls it a contestant. */
     public enum Tool {
         BANYAN,
-        /** The hosts with an odd index run the baseline build. */
+        /** The hosts with an odd index run the {@code --baseline} build, and the others the measured build. */
         MIXED,
         /** All hosts run the baseline build. */
         BASELINE,

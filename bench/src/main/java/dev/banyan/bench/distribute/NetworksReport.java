@@ -28,6 +28,8 @@ public record NetworksReport(
      * One network.
      *
      * @param hosts one entry per host, starting with the source
+     * @param loss the probability that a packet is lost
+     * @param boundSeconds the theoretical lower bound on the transfer time
      * @param results the transfers, by tool label
      */
     public record Network(
@@ -55,8 +57,9 @@ public record NetworksReport(
     /**
      * One transfer.
      *
-     * @param seconds until the last awaited recipient had the file, or until the transfer was stopped
+     * @param seconds until the last recipient that is waited for had the file, or until the transfer was stopped
      * @param over whether the transfer was stopped at its time limit
+     * @param ratioToBound {@code seconds} divided by {@link Network#boundSeconds}
      * @param sourceCopies the IP bytes that the source sent, divided by the file size; one copy is about 1.04
      * @param duplicateShare the share of the received payload that the recipients already had; null if unknown
      * @param hosts one entry per host, starting with the source

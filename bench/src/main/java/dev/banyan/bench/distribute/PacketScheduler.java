@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param <P> a packet
  */
 final class PacketScheduler<P> {
-    /** The minimum queue capacity. A queue also holds at least its host's longest round trip, so one TCP connection can fill the link. */
+    /** The minimum queue capacity, as sending time. It is raised to the longest RTT, so TCP can fill the link. */
     private static final long QUEUE_NANOS_MIN = 50_000_000;
 
-    /** Room for TCP's initial window on the slowest links. */
+    /** The minimum queue capacity in bytes: room for TCP's initial window on the slowest links. */
     private static final int QUEUE_BYTES_MIN = 16 * 1024;
 
     /** The access link of a host, with its one-way delay. */

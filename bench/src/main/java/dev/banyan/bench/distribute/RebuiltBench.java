@@ -24,7 +24,10 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the delivery of an application's second build. Every run has new processes, whose only warm-up is the first build. */
+/**
+ * Measures the delivery of an application's second build to members that already have the first. Every run starts new
+ * processes, whose only warm-up is the delivery of the first build.
+ */
 public final class RebuiltBench {
     private static final int DIGITS = 3;
 

@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of {@code bench distribute rebuilt}.
+ * The results of {@code bench distribute rebuilt}, which sends a rebuilt jar to members that have its first build.
  *
- * @param rateBitsPerSecond 0 on loopback
+ * @param rateBitsPerSecond the rate limit of the network's links; 0 on loopback
  */
 public record RebuiltReport(
         int members,
@@ -24,7 +24,7 @@ public record RebuiltReport(
         List<Row> results,
         Machine machine) {
     /**
-     * One contestant's delivery of the second build. All figures except {@code seconds} are from the median run.
+     * One measured system's delivery of the second build. All figures except {@code seconds} are from the median run.
      *
      * @param bytesPerMember the bytes received on all links except the source's, including headers and control traffic,
      *     divided by the number of members behind those links; null on loopback

@@ -17,7 +17,7 @@ public final class ReceiveBench {
     /** The recipients in a chain: the measured relay and its child. */
     private static final int RECEIVERS = 2;
 
-    /** A turn (one transfer) takes only a fraction of a second, so many are needed to show that JIT compilation has settled. */
+    /** Warm-up ends when JIT compilation has been quiet for this many transfers; many, because each is short. */
     private static final int SETTLED_TURNS = 10;
 
     private final ReceiveOptions options;

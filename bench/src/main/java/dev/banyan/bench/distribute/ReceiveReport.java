@@ -24,7 +24,7 @@ public record ReceiveReport(
      * The figures of one relay.
      *
      * @param cpuSecondsPerGb the CPU time of its process per GB received
-     * @param seconds until its child had the whole file
+     * @param seconds the time until its child had the whole file
      */
     public record Figures(Summary cpuSecondsPerGb, Summary seconds) {
         static Figures of(List<DistributeTurn> turns) {

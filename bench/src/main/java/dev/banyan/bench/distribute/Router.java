@@ -48,6 +48,7 @@ final class Router {
     /**
      * @param address where the router listens
      * @param endpoints the address of each host's end of the tunnel
+     * @param loss the probability that a packet is dropped
      */
     record Setup(String address, List<String> endpoints, List<PacketScheduler.AccessLink> hosts, double loss) {}
 
@@ -147,7 +148,7 @@ final class Router {
         return lastOfAddress > 0 && lastOfAddress <= endpoints.size();
     }
 
-    /** Computes the checksum (RFC 1071), which the sender's kernel offloads to a network card. Assumes no IP options or fragments. */
+    /** Fills in the TCP or UDP checksum (RFC 1071), which the sender offloads. Assumes no IP options or fragments. */
     private static void completeChecksum(ByteBuffer packet) {
         int protocol = packet.get(PROTOCOL);
         int field = protocol == TCP ? TCP_CHECKSUM : UDP_CHECKSUM;

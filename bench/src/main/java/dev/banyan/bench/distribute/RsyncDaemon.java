@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** An rsync daemon that serves one jar on the source's host. */
+/** An rsync daemon that serves one jar from host 0, the source of the benchmark's transfers. */
 final class RsyncDaemon {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -52,7 +52,7 @@ final class RsyncDaemon {
         });
     }
 
-    /** Updates all copies at once, each from its member's host. */
+    /** Updates all copies of the jar concurrently. The rsync client for copy i runs on host i + 1. */
     void update(List<Path> copies) {
         List<CompletableFuture<Void>> clients = IntStream.range(0, copies.size())
                 .mapToObj(index -> Parallel.start(

@@ -48,7 +48,7 @@ final class ShapedNetwork implements BenchHosts {
                         host.rates(), host.delay().toNanos()))
                 .toList();
         Router.Setup setup = new Router.Setup(address, endpoints, links, shape.loss());
-        // A router that waits for a CPU adds delay.
+        // Give the router the highest priority, because waiting for a CPU would add delay to the packets.
         Jvm jvm = Jvm.tuned(Jvm.C1_ONLY, "-Xmn16m").on(Shell.words(underlay.switchRunner(), "nice", "-n", "-20"));
         router = harness.startWorker("router", jvm, () -> new Router(setup));
         router.reading(); // waits until it forwards packets
@@ -56,7 +56,7 @@ final class ShapedNetwork implements BenchHosts {
 
     /**
      * Returns the script that creates a host's tunnel. It disables segmentation offload, so that the router sees single packets. It sets
-     * CUBIC on the route, because a namespace's default must be among the machine's allowed congestion control algorithms.
+     * CUBIC on the route, because the machine may not allow it as a namespace's default.
      */
     private static String tunnelScript(int host, String routerAddress) {
         return String.format(Locale.ROOT, """

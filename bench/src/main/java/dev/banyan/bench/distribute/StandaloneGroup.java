@@ -30,7 +30,7 @@ import java.util.function.IntFunction;
 final class StandaloneGroup implements Distributor {
     private static final Duration POLL = Duration.ofMillis(500);
 
-    /** The source's control port, and the link ports. A {@code recipientLink} of 0 selects any free port. */
+    /** The source's control port and each side's link port. A {@code recipientLink} of 0 selects any free port. */
     record Ports(int control, int sourceLink, int recipientLink) {
         static final Ports DEFAULT = new Ports(7350, 7360, 7360);
     }

@@ -22,14 +22,14 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
     private static final long SEED_TIMEOUT_SECONDS = 30;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     /**
-     * The file that marks a complete download. aria2c passes its completion hook the download's ID, the number of files and the
-     * path, so the hook {@code touch} creates a file named 1 in the working directory.
+     * The file that marks a complete download. aria2c's completion hook is {@code touch}, and one of its arguments is
+     * the number of downloaded files, 1. It thus creates a file of that name in the working directory.
      */
     private static final String DONE_FILE = "1";
 
     private static final String LOG = "client.log";
 
-    /** The system's interpreter, for which distributions package the bindings. */
+    /** The system's interpreter, for which Linux distributions package libtorrent's Python bindings. */
     private static final String PYTHON = "/usr/bin/python3";
 
     /**

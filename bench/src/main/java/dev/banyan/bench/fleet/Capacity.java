@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * An amount of memory, disk space and open files: either what a machine has available, or what a fleet run needs.
  *
- * @param openFiles per process
+ * @param openFiles the number of file descriptors per process
  */
 record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     private static final long MIB = 1 << 20;
@@ -32,7 +32,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     private static final int NODE_FILES = 60;
     /** The sockets between two core nodes, which Pekko's remoting (Artery) opens. */
     private static final int CORE_PEER_FILES = 4;
-    /** The pipes of a child process, and a connection to it. */
+    /** File descriptors per child JVM in the benchmark's own process: the child's pipes, and a connection to it. */
     private static final int CHILD_FILES = 4;
 
     /** Estimates what a run needs. */

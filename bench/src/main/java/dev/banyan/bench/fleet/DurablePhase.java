@@ -14,7 +14,8 @@ import java.util.function.ToIntFunction;
 
 /**
  * The phase that tests durable topics. Every node subscribes under a durable name; half of the nodes are then killed, miss
- * messages, and must catch up after their restart. Meanwhile, the source publishes "ticks" on a non-durable topic.
+ * messages, and must catch up after their restart. Meanwhile, the source publishes "ticks" on a plain (non-durable)
+ * topic.
  */
 final class DurablePhase {
     private final Fleet fleet;
@@ -60,7 +61,7 @@ final class DurablePhase {
                         findings.addLine(Format.bytes(findings.putCount("residentBytes", bytes)) + " resident"));
     }
 
-    /** Waits until all nodes know the nodes that store the topic. A durable subscription needs one, and the tree can form earlier. */
+    /** Waits until all nodes know the topic's stores, which subscribing requires. The tree may form before that. */
     private void awaitStores() {
         List<String> stores = layout.stores();
         fleet.await("all nodes to know the stores", _ -> {

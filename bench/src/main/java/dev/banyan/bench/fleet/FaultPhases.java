@@ -11,7 +11,7 @@ import java.util.Optional;
 final class FaultPhases {
     /** Until the kill, the rate is limited so that the whole transfer would take this long. */
     private static final int THROTTLED_SECONDS = 60;
-    /** The nodes are killed once the recipients have verified this fraction of all bytes. */
+    /** The kill phase kills a quarter of the nodes once the recipients have verified this fraction of all bytes. */
     private static final double KILL_AT_FRACTION = 0.05;
 
     private final Fleet fleet;

@@ -27,7 +27,7 @@ final class Fleet {
     private static final Duration TICK = Duration.ofSeconds(1);
     /** The first polling interval. It is shorter than {@link #TICK}, so that short steps are timed more precisely. */
     private static final Duration FIRST_POLL = Duration.ofMillis(125);
-    /** Polling slows down as JVMs are added, because a status request is expensive for a standalone node. */
+    /** The polling interval grows by a tick per this many JVMs: a status request is costly for a standalone node. */
     private static final int JVMS_POLLED_PER_TICK = 10;
 
     private final Layout layout;
@@ -64,7 +64,7 @@ final class Fleet {
         return timeline.now();
     }
 
-    /** Returns the CPU seconds that all JVMs have used since the start of the run. */
+    /** Records the CPU use in the timeline, and returns the CPU seconds of all JVMs since the start of the run. */
     double cpuSeconds() {
         return timeline.readCpu(pids());
     }
@@ -116,7 +116,7 @@ final class Fleet {
         }
     }
 
-    /** Kills JVMs with SIGKILL. */
+    /** Kills JVMs with SIGKILL, after a last sample of their CPU time. */
     void kill(List<Layout.Jvm> jvms) {
         cpuSeconds();
         processes.kill(jvms);
@@ -237,7 +237,7 @@ final class Fleet {
         });
     }
 
-    /** Leaves the nodes alone for a time. Only their CPU time is read, from outside. */
+    /** Waits without sending requests to the nodes. Their CPU time is still read from the operating system. */
     void rest(String what, Duration time) {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {

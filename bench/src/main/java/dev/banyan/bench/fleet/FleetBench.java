@@ -61,7 +61,7 @@ public final class FleetBench {
         }
     }
 
-    /** Creates two network namespaces if the fleet will be partitioned. Nodes must start in them, as they cannot change address. */
+    /** Creates the partition phase's namespaces up front, as nodes cannot change address, or skips that phase. */
     private Optional<HostNetwork> network() {
         if (!options.phases().contains(Phase.PARTITION)) {
             return Optional.empty();
@@ -97,7 +97,7 @@ public final class FleetBench {
             try {
                 showProgress("starting");
                 if (phase != Phase.TREE) {
-                    // After a failed phase, JVMs may be missing.
+                    // Restart any JVMs that a failed phase has left stopped.
                     fleet.start(layout.jvms());
                     fleet.awaitOneTree();
                     wasOneTree = true;

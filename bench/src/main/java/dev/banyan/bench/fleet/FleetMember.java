@@ -20,9 +20,9 @@ final class FleetMember {
     private static final Duration TICK_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * The messages that the node has received in the phase {@code durable}.
+     * The messages that the node has received in the benchmark phase {@code durable}.
      *
-     * @param stored the number of messages of the durable topic
+     * @param stored the number of messages received from the durable topic
      * @param longestPauseMillis the longest time between two ticks
      * @param violation describes a lost, repeated or reordered message; empty if there is none
      */
@@ -31,7 +31,7 @@ final class FleetMember {
     final String name;
     final NodeHandle node;
 
-    /** Checks the messages of the phase {@code topic}. The next two checks belong to the phase {@code durable}. */
+    /** Checks the messages of the benchmark phase {@code topic}; the next two fields, those of {@code durable}. */
     final MessageCheck messages = new MessageCheck();
 
     private final MessageCheck stored = new MessageCheck(MessageCheck.MESSAGES, true);

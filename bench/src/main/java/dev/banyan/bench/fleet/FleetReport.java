@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The results of {@code bench fleet}. Times named {@code at} are seconds since the start of the run.
  *
  * @param socketPeak the highest number of sockets of any node except the seeds; null if none started
- * @param seedSocketPeak the same among the seeds
+ * @param seedSocketPeak the highest number of sockets of any seed (a node through which the others join)
  * @param directory the working directory if it was kept; otherwise null
  */
 public record FleetReport(
@@ -78,7 +78,7 @@ public record FleetReport(
      */
     public record Census(double at, int started, int attached, int largestTree, int sockets) {}
 
-    /** The CPU cores that all JVMs used on average since the previous entry. */
+    /** The average number of CPU cores that all JVMs together used since the previous sample. */
     public record Cpu(double at, double cores) {}
 
     /** Returns the phases that failed. */

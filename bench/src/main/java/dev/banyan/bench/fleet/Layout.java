@@ -17,7 +17,7 @@ record Layout(List<Jvm> jvms) {
     /** The purpose of the nodes in a JVM. */
     enum Kind {
         SEEDS,
-        /** Killed in the phase {@code kill}. */
+        /** A quarter of the nodes, which the phase {@code kill} kills. */
         QUARTER,
         /** Killed together with {@link #QUARTER} in the phase {@code durable}. */
         SECOND_QUARTER,
@@ -27,7 +27,7 @@ record Layout(List<Jvm> jvms) {
     /**
      * One JVM.
      *
-     * @param side its network namespace, 0 or 1; the seeds are on side 0
+     * @param side the index of its network namespace, 0 or 1; the seeds are on side 0
      */
     record Jvm(String name, Kind kind, int side, List<String> nodes) {}
 
@@ -65,7 +65,7 @@ record Layout(List<Jvm> jvms) {
         return jvms.stream().filter(jvm -> jvm.kind() == kind).toList();
     }
 
-    /** Returns the JVMs of half of the nodes, or of all nodes except the seeds and the source if those are fewer. */
+    /** Returns the JVMs that the phase {@code durable} kills: up to half of the nodes, never a seed or the source. */
     List<Jvm> killedHalf() {
         return Stream.concat(of(Kind.QUARTER).stream(), of(Kind.SECOND_QUARTER).stream())
                 .toList();
@@ -90,7 +90,7 @@ record Layout(List<Jvm> jvms) {
         return sourceJvm().nodes().getLast();
     }
 
-    /** Returns the node that is made the root, so that the root is killed with the quarter. */
+    /** Returns the node that is made the root, so that the phase {@code kill} also kills the root. */
     String preferredRoot() {
         return of(Kind.QUARTER).getFirst().nodes().getFirst();
     }

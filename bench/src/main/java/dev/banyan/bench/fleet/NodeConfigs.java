@@ -13,7 +13,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The settings of each node: its identity, addresses and directories. Everything else has its default value. */
+/**
+ * The settings of each node: its identity, addresses and directories. Also what the run's options and phases require.
+ */
 final class NodeConfigs {
     private final RunDirectory directory;
 

@@ -15,9 +15,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of one JVM. Any thread may add nodes; requests come one at a time. */
+/** The nodes of one JVM. Any thread may add nodes; the other methods are called one at a time. */
 final class NodeSet {
-    /** A node that takes longer to report its position counts as not attached in that sample. */
+    /** A node that takes longer to report its tree position counts as not attached in that sample. */
     private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(10);
 
     /** Starting a node includes waits for the disk, so a few threads are faster than one. */

@@ -7,7 +7,7 @@ import java.util.Locale;
 public enum Phase {
     /** All nodes start and form one tree. Always runs. */
     TREE,
-    /** One node lists and surveys all members. */
+    /** One node lists all members, and queries each of them. */
     MEMBERS,
     /** One node sends a file to all others. */
     FILE,

@@ -33,8 +33,8 @@ record Snapshot(Map<String, NodeSample> nodes) {
     }
 
     /**
-     * Checks that the given nodes form one tree: all are attached, they agree on one of them as the root, and the root's roster
-     * lists exactly the other nodes.
+     * Checks that the given nodes form one tree: all are attached, they agree on one of them as the root, and the
+     * root's roster (its list of descendants) has exactly the other nodes.
      *
      * @return a description of the unmet condition; empty if the nodes form one tree
      */

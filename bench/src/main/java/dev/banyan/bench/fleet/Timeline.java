@@ -30,7 +30,7 @@ final class Timeline {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    /** Reads the CPU time of the running processes, and returns the total in seconds, including ended processes. */
+    /** Records a CPU sample if one is due, and returns the total CPU seconds, including ended processes. */
     double readCpu(List<Long> pids) {
         pids.forEach(pid -> cpuByPid.merge(pid, ProcessUsage.cpu(pid), (a, b) -> a.compareTo(b) > 0 ? a : b));
         double total = cpuByPid.values().stream().mapToLong(Duration::toMillis).sum() / 1e3;

@@ -34,7 +34,7 @@ public final class AdminClient {
      */
     public static final String KEEP_ALIVE_OPTION = "-Djdk.httpclient.keepalive.timeout=5";
 
-    /** Longer than the node's own timeouts for acknowledgements. */
+    /** The timeout of a request; longer than the node's own timeouts for acknowledgements. */
     public static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     private static final HttpClient HTTP = HttpClient.newBuilder()
@@ -111,7 +111,7 @@ public final class AdminClient {
         return JsonTrees.parse(sendForText(path, null));
     }
 
-    /** Returns a command that gets a path with curl. */
+    /** Writes the authorization header to a file, and returns a curl command that requests a path with it. */
     public List<String> curlCommand(String path) throws IOException {
         // Other users could read a token on the command line.
         Path header = Files.writeString(node.stateDirectory().resolve("header"), "Authorization: Bearer " + token);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A process that a benchmark has started. {@link #close} kills the process and its descendants. Thread-safe. */
 public final class ChildProcess implements AutoCloseable {
-    /** A script that execs the program under the shell's pid. A background job kills that pid when standard input is closed. */
+    /** Execs the program under the shell's pid. A background job kills it when stdin, a pipe from this JVM, closes. */
     private static final String TETHER_SCRIPT =
             "exec 3<&0; { cat <&3 && kill -9 $$; } 2>/dev/null & exec \"$@\" 3<&- </dev/null";
 
@@ -193,7 +193,7 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Sends SIGTERM, and returns whether the process received the signal and exited in time. */
     public boolean terminate(Duration timeout) {
-        // Process.destroy would close the pipe that keeps a tethered process alive.
+        // Process.destroy would also close stdin, which makes TETHER_SCRIPT send SIGKILL.
         return process.toHandle().destroy() && awaitExit(timeout);
     }
 

@@ -25,7 +25,7 @@ public final class Contestants {
         return type.getEnumConstants()[labels.indexOf(label)];
     }
 
-    /** Returns the problem and its remedy if this build lacks a class of the Maven profile {@code peers}; otherwise empty. */
+    /** Returns the problem and its remedy if a class from the Maven profile {@code peers} is missing; else empty. */
     public static Optional<String> problemIfMissing(String name) {
         return Contestants.class.getClassLoader().getResource(name.replace('.', '/') + ".class") == null
                 ? Optional.of("it is not built; run the benchmark with ./banyan, or build with mvn -Ppeers")

@@ -4,7 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Digests in the notation of OCI, computed without the nodes' code. */
+/** Computes digests in the OCI form {@code sha256:HEX}, independently of the code under test. */
 public final class Digests {
     public static final String PREFIX = "sha256:";
 

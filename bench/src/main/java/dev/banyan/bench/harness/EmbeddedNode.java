@@ -48,7 +48,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     private static final String BENCH = "bench";
 
     /**
-     * The node's view of the tree. Unknown names are empty.
+     * The node's view of the tree. {@code root} and {@code parent} are empty if there is none or it is unknown.
      *
      * @param parents the parent of each of the node's descendants
      */
@@ -130,7 +130,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
 
     @Override
     public CompletableFuture<Position> position() {
-        // Group.tree hands each result to a callback thread, which would start hundreds of threads for one sample.
+        // Avoid Group.tree: it completes on a callback thread, so sampling all nodes would start hundreds of threads.
         return member().lifecycle()
                 .session()
                 .tree()

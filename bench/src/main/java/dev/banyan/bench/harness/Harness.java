@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class Harness implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(1);
 
-    /** The JDK internals that Aeron and other contestants access. */
+    /** The JDK internals that Aeron and other benchmarked systems access. */
     private static final List<String> ADD_OPENS = List.of(
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
             "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
@@ -24,7 +24,7 @@ public final class Harness implements AutoCloseable {
     /** By default, the JVM writes its warnings to standard output, which carries a worker's responses. */
     private static final List<String> WARNINGS_TO_LOG = List.of("-Xlog:disable", "-Xlog:all=warning:stderr");
 
-    /** A system property that retains the logs for debugging. */
+    /** The system property that, if true, keeps the logs for debugging. */
     private static final String KEEP_LOGS_PROPERTY = "banyan.bench.keep-logs";
 
     private static final Path TMPFS = Path.of("/dev/shm");
@@ -49,7 +49,7 @@ public final class Harness implements AutoCloseable {
         onExit = new ShutdownHook("bench-end", this::cleanUp);
     }
 
-    /** Creates a harness that takes over a directory. Its workers run only Banyan, and so get no access to JDK internals. */
+    /** Creates a harness that owns {@code directory}. Its workers run only Banyan, so they need no JDK internals. */
     public Harness(RunDirectory directory, Path logs) {
         this.logs = logs;
         directories = List.of(directory);
@@ -73,14 +73,14 @@ public final class Harness implements AutoCloseable {
         return scratch;
     }
 
-    /** Starts a worker with the class path of this JVM, without waiting for the factory to create its target. The name must be unique. */
+    /** Starts a uniquely named worker JVM with this class path. Does not wait for {@code factory} to run there. */
     public <T> Worker<T> startWorker(String name, Jvm jvm, Worker.Factory<T> factory) {
         List<String> options = Stream.of(addOpens, WARNINGS_TO_LOG, jvm.options())
                 .flatMap(List::stream)
                 .toList();
         List<String> command = new ArrayList<>(jvm.runner());
         command.addAll(Programs.java(options, System.getProperty("java.class.path"), WorkerMain.class.getName()));
-        // Not tethered: a worker reads its standard input, and exits when that ends.
+        // ChildProcess.tethered is not needed: when this JVM ends, the worker's standard input ends, and it exits.
         return new Worker<>(
                 adopt(new ChildProcess(
                         name,

@@ -18,7 +18,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final String PREFIX = "banyan-bench-";
     /** The longest time for which a packet is queued; further packets are dropped, as in a switch. */
     private static final String QUEUE_TIME_MAX = "100ms";
-    /** The size of the token bucket, which compensates for a late timer. */
+    /** The token bucket holds this much sending time, so that a late kernel timer does not lower the rate. */
     private static final Duration BURST = Duration.ofMillis(2);
     /** The minimum bucket size: one segmentation-offload packet. With less, the kernel splits packets, at five times the CPU cost. */
     private static final long BURST_BYTES_MIN = 80 * 1024;
@@ -143,7 +143,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
         return SWITCH_ADDRESS;
     }
 
-    /** Returns the runner for the switch. A command run with it gets a separate mount namespace. */
+    /** Returns the command prefix that runs a program on the switch, in a separate mount namespace. */
     public List<String> switchRunner() {
         return List.of("ip", "netns", "exec", switchNamespace);
     }

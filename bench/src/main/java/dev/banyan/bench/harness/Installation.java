@@ -46,7 +46,7 @@ public record Installation(List<String> command) {
                 hasLauncher
                         ? List.of(launcher.toString())
                         : Programs.java(List.of(COLLECTOR), jars.resolve("*").toString(), MAIN));
-        // The first use can compile a checkout or create the class archive, which must not delay a measured start.
+        // Run it once now: the first run may compile a checkout or create the CDS archive, which must not be timed.
         Shell.run(FIRST_USE_TIMEOUT, Shell.words(build.command, "version"));
         return build;
     }

@@ -16,7 +16,7 @@ public record Jvm(List<String> options, List<String> runner) {
         return new Jvm(List.of(options), List.of());
     }
 
-    /** Returns a JVM with the options and the class archive of {@code banyan node}, except for its heap sizes. */
+    /** Returns a JVM with the options and CDS archive of {@code banyan node}, but not its heap sizes. */
     public static Jvm tuned(String... options) {
         List<String> all = new ArrayList<>(List.of("-XX:+UseSerialGC", FEW_LEAK_SAMPLES));
         all.addAll(List.of(launcherOptions("banyan.bench.jvm")));
@@ -41,7 +41,7 @@ public record Jvm(List<String> options, List<String> runner) {
         return new Jvm(options, hostRunner);
     }
 
-    /** The launcher passes options in system properties, separated by semicolons. */
+    /** The {@code banyan} script passes JVM options in system properties, separated by semicolons. */
     private static String[] launcherOptions(String property) {
         String options = System.getProperty(property);
         return options == null ? new String[0] : options.split(";");

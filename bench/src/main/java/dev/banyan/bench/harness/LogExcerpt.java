@@ -12,7 +12,7 @@ public final class LogExcerpt {
 
     private LogExcerpt() {}
 
-    /** Returns the first error, or else the last lines, after a semicolon; empty if the log is empty or unreadable. */
+    /** Returns a message suffix with the first error, or else the last lines; empty for an empty or unreadable log. */
     public static String of(Path log) {
         try {
             // Unlike Files.lines, this tolerates a character that a kill has cut in half.

@@ -20,7 +20,7 @@ public final class MessageCheck {
         this(MESSAGES, false);
     }
 
-    /** @param allowInterruptions whether the test kills nodes; if so, an interruption that loses no message is not a violation */
+    /** @param allowInterruptions whether to tolerate notices of possibly missed messages, as when nodes are killed */
     public MessageCheck(int expected, boolean allowInterruptions) {
         this.allowInterruptions = allowInterruptions;
         this.expected = expected;

@@ -47,12 +47,13 @@ public interface NodeHandle {
     /**
      * The state of the latest transfer, as its source reports it.
      *
+     * @param verified the number of recipients that have verified the file
      * @param missing once the transfer is done, the recipients that lack the file, each with the reason
      */
     record Sending(boolean done, int verified, long verifiedBytes, long bytesSent, Map<String, String> missing) {}
 
     /**
-     * The receipt of the last message.
+     * The acknowledgement of the last message published.
      *
      * @param members the number of subscribers that have the message
      * @param departed the members that were not waited for
@@ -73,7 +74,7 @@ public interface NodeHandle {
     /** Returns the names of the members, if possible without contacting the members. */
     List<String> names();
 
-    /** Returns the names of the members that responded to a survey. */
+    /** Sends a survey (a status request) to all members, and returns the names of those that responded. */
     List<String> surveyedNames();
 
     /** Starts to send a file to all members. A limit of 0 means none. */
@@ -84,10 +85,10 @@ public interface NodeHandle {
 
     Sending transferStatus();
 
-    /** Subscribes to new messages, or resumes a durable name. The future completes when the subscription is ready. */
+    /** Subscribes to new messages, or resumes the named durable subscription. Completes when it is ready. */
     CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check);
 
-    /** Publishes the messages of {@link MessageCheck} with these numbers, and waits until {@code copies} stores (0 or more) have each. */
+    /** Publishes these {@link MessageCheck} messages; waits until {@code copies} (0 or more) nodes store each. */
     void publish(String topic, IntStream numbers, int copies, Duration timeout);
 
     /** Waits for this many subscribers, publishes the messages of {@link MessageCheck}, and waits until all are acknowledged. */

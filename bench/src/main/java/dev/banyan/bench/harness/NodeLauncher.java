@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /**
  * Builds the command lines of one standalone node.
  *
- * @param runner the command prefix that selects the host
- * @param directory has the layout that {@code banyan init} creates: {@code node.conf}, {@code stateDirectory} and {@code receivedDirectory}
+ * @param runner the prefix that runs a command on the node's emulated host; empty to run it directly
+ * @param directory holds {@code node.conf}, {@code state/} and {@code received/}, as after {@code banyan init}
  */
 public record NodeLauncher(String name, Installation installation, List<String> runner, Path directory) {
     public Path configFile() {
@@ -29,7 +29,10 @@ public record NodeLauncher(String name, Installation installation, List<String> 
         return directory.resolve("received");
     }
 
-    /** Writes the configuration file with the node's name, its state directory and these fully qualified settings. Returns this. */
+    /**
+     * Writes the configuration file with the node's name, its state directory and these fully qualified settings.
+     * Returns this launcher.
+     */
     public NodeLauncher configure(Map<String, Object> settings) {
         Map<String, Object> all = new TreeMap<>(settings);
         all.put("banyan.name", name);

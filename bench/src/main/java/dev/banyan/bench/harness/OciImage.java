@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 
-/** An image in an OCI layout. Each part is a file that is named by its SHA-256. */
+/** An image in an OCI layout. The manifest, the config and each layer are blobs: files named by their SHA-256. */
 public record OciImage(Path layout, Path manifest, Path config, List<Path> layers) {
     private static final String TYPE_PREFIX = "application/vnd.oci.image.";
 
@@ -40,7 +40,7 @@ public record OciImage(Path layout, Path manifest, Path config, List<Path> layer
         return new OciImage(layout, manifestBlob, configBlob, layers);
     }
 
-    /** Returns the digest of one of the parts. */
+    /** Returns the digest of one of the image's blobs. */
     public static String digest(Path part) {
         return Digests.PREFIX + part.getFileName();
     }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs blocking work on daemon threads. */
 public final class Parallel {
-    /** A last resort, because every step of a run has a shorter timeout. */
+    /** A safety net for {@link #join}; every step of a benchmark run has its own, shorter timeout. */
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
     private static final Logger LOG = LoggerFactory.getLogger(Parallel.class);

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Hands out the ports that nodes keep across restarts. Nothing else may take the port of a node that is down. The ports
- * therefore lie outside the ephemeral range, and are taken from reserved blocks. Until this object is closed, it
- * listens on the first port of each such block, which makes concurrent runs skip the block. Not thread-safe.
+ * Allocates the ports that nodes keep across restarts. Nothing else may take the port of a node that is down. The ports
+ * therefore lie outside the ephemeral range, and are taken from blocks. This object reserves a block by listening on
+ * its first port until it is closed, so that concurrent benchmark runs skip the block. Not thread-safe.
  */
 public final class Ports implements AutoCloseable {
     private static final Path EPHEMERAL_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");

@@ -3,7 +3,7 @@ package dev.banyan.bench.harness;
 import java.io.Serializable;
 
 /**
- * A worker's result, with the worker's wall-clock, CPU and compilation times at the moment the result was produced.
+ * A worker's result, with the worker's monotonic, CPU and compilation times when the result was produced.
  *
  * @param atNanos {@link System#nanoTime}, which all processes of a machine share
  * @param cpuNanos the worker's total CPU time, including its JIT compiler, garbage collector and child processes

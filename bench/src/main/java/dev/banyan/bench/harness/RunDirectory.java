@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  */
 public final class RunDirectory implements AutoCloseable {
     /**
-     * Arguments: the directory, or "" to keep it; then the namespaces. Each input line lists the processes that may
-     * still write to the directory. They end by themselves when this JVM does, and the script waits up to 10 s for them.
+     * Arguments: the directory, or "" to keep it; then the namespaces. The last input line lists the processes that may
+     * still write to the directory. Those processes exit when this JVM does, and the script waits up to 10 s for them.
      */
     private static final String CLEAN_UP_SCRIPT = """
             trap '' HUP INT TERM
@@ -35,7 +35,7 @@ public final class RunDirectory implements AutoCloseable {
 
     private static final Duration REMOVE_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Nodes may still create, rename or delete files in a directory that is being deleted. */
+    /** Deletion is retried, because nodes may still be creating, renaming or deleting files in the directory. */
     private static final int DELETE_ATTEMPTS = 10;
 
     private final Path root;
@@ -101,9 +101,9 @@ public final class RunDirectory implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but also deletes files that were created meanwhile. May be called repeatedly.
+     * Calls {@link #close}, and then deletes any files that were created during the removal. Idempotent.
      *
-     * @throws BenchException if the directory remains although it is not to be kept
+     * @throws BenchException if the directory cannot be removed
      */
     public synchronized void closeAndVerify() {
         close();

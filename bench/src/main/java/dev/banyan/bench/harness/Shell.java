@@ -23,7 +23,7 @@ public final class Shell {
     }
 
     /**
-     * Runs the command made of these {@link #words}, and waits for it to exit. It is killed after one minute.
+     * Runs the command that {@link #words} builds, and waits for it to exit. It is killed after one minute.
      *
      * @return its standard output and error
      * @throws BenchException with its output, if it cannot be run or fails
@@ -32,7 +32,7 @@ public final class Shell {
         return run(TIMEOUT, words(words));
     }
 
-    /** Like {@link #run(Object...)}, with another time limit. */
+    /** Like {@link #run(Object...)}, with the given timeout. */
     public static String run(Duration limit, List<String> command) {
         try {
             Process process =

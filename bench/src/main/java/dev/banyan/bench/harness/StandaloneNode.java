@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
- * A {@code banyan node} process. The operations of {@link NodeHandle} use the client of Banyan's own commands, so they
- * need a node of this build in this network namespace. {@link #admin} reaches any node.
+ * A {@code banyan node} process. The operations of {@link NodeHandle} use the CLI's client, so the node must run this
+ * build in the caller's network namespace. {@link #admin}, the harness's own client, has neither restriction.
  */
 public final class StandaloneNode implements NodeHandle {
     private final NodeLauncher launcher;
@@ -77,7 +77,7 @@ public final class StandaloneNode implements NodeHandle {
         return admin.readCredentials() ? admin.getJson("/v1/tree").path("nodes").size() : 0;
     }
 
-    /** Creates the client that Banyan's commands use. It is not cached, because the node writes its address and token only once started. */
+    /** Creates the CLI's client. Not cached, because the node writes its address and token only after it starts. */
     private dev.banyan.server.cli.client.AdminClient client() {
         return new dev.banyan.server.cli.client.AdminClient(NodeAddress.find(launcher.configFile(), List.of()));
     }
@@ -140,8 +140,8 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check) {
-        // No acknowledgements are needed: a durable name's window of unacknowledged messages holds all messages of a
-        // test.
+        // Messages are never acknowledged here: a test publishes too few to reach a durable subscription's limit on
+        // unacknowledged messages.
         LineStream lines = client().topics()
                 .subscribe(
                         topic, durableName.map(name -> Map.of("durable", name)).orElse(Map.of("from", "latest")));

@@ -60,7 +60,7 @@ public final class Worker<T> {
     private final ChildProcess process;
     private final Queue<CompletableFuture<Reading<?>>> pending = new ConcurrentLinkedQueue<>();
 
-    /** Writes the requests, because a large one can fill the pipe, and would then block the caller while the JVM starts. */
+    /** Writes in the background: a large request can fill the pipe, and block the caller while the JVM starts. */
     private final Executor writer = Parallel.serialExecutor("requests");
 
     private volatile boolean exited;

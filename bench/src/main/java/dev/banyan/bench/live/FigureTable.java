@@ -21,7 +21,7 @@ public final class FigureTable<T> {
     private final List<T> rows;
     private final List<Columns.Align> alignments = new ArrayList<>();
 
-    /** The headings, and then the cells of each row. */
+    /** One list per line: first the headings, and then the cells of each row. */
     private final List<List<String>> cells = new ArrayList<>();
 
     public FigureTable(Collection<T> rows) {

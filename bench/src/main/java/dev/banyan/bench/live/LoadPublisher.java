@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes without loss under back-pressure, by retrying while the publisher's buffer is full. Not thread-safe. */
 public final class LoadPublisher {
-    /** About the time in which an eighth of the buffer drains. */
+    /** The pause before a retry: about the time in which an eighth of the publisher's buffer drains. */
     private static final long RETRY_NANOS = 100_000;
 
     private static final Duration SUBSCRIBERS_TIMEOUT = Duration.ofSeconds(60);

@@ -7,7 +7,7 @@ import java.util.BitSet;
  * later one. Not thread-safe.
  */
 public final class SequenceCheck {
-    /** The size of the window that starts at the first missing number. That number counts as lost once one beyond the window arrives. */
+    /** A missing number counts as lost once a number arrives that is higher by at least this much. */
     private static final int WINDOW_NUMBERS = 1 << 24;
 
     /** All smaller numbers have arrived or count as lost. */

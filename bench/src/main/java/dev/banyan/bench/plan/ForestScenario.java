@@ -117,6 +117,7 @@ public record ForestScenario(
         return lost;
     }
 
+    /** The fraction of the edges, other than those from the source, whose child has a backup parent. */
     private BigDecimal backupShare(Forest forest) {
         int edges = 0;
         int backed = 0;
@@ -157,7 +158,7 @@ public record ForestScenario(
                 .orElse(0);
     }
 
-    /** The mean and maximum delay divided by those of the Compact Tree; null if all delays are zero. */
+    /** The mean and maximum delay relative to a reference, the {@link CompactTree}; null if all delays are zero. */
     private record DelayRatios(
             @Nullable BigDecimal ofMean, @Nullable BigDecimal ofMax) {}
 

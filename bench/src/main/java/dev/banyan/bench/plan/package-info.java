@@ -1,4 +1,4 @@
-/** The scenario of {@code banyan plan}: runs the planner of {@code tree.forest} and measures its forests. */
+/** The scenario of {@code banyan plan}: runs the planner of {@code tree.forest} and measures the planned trees. */
 @NullMarked
 package dev.banyan.bench.plan;
 

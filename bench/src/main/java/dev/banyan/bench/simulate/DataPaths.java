@@ -9,7 +9,7 @@ interface DataPaths {
 
     /**
      * Returns all transmissions of one packet, in causal order: every sender but the source has received a copy earlier
-     * in the list. A member forwards only its first copy.
+     * in the list. A member forwards only the first copy that it receives.
      */
     List<Copy> copies(int source);
 }

@@ -6,10 +6,10 @@ import java.math.BigDecimal;
  * The effects of a {@link Scenario}'s faults. The source sends two packets per second, which are never retransmitted. The
  * delivery of a packet is the fraction of members that received it, among those that ran throughout its flight.
  *
- * @param ended members that crashed or stopped responding
- * @param deliveryMeanInFaults over the packets sent in a fault window: the 10 s of a churn round, the 10 s after a
- *     mass crash, or the partition
- * @param deliveryMinInCalm over the packets sent outside the fault windows and the 30 s after each
+ * @param ended the number of members that crashed or stopped responding
+ * @param deliveryMeanInFaults the mean delivery of the packets sent in a fault window: the 10 s of a churn round, the
+ *     10 s after a mass crash, or the partition
+ * @param deliveryMinInCalm the lowest delivery of the packets sent outside the fault windows and the 30 s after each
  * @param secondsToFullDelivery from the end of the last window to the last packet that did not reach all members
  * @param orphans members whose parent failed
  * @param orphansLeft the living orphans that had no parent at the end

@@ -23,9 +23,9 @@ final class Faults {
     private static final Duration ROUND_INTERVAL = Duration.ofSeconds(100);
     private static final Duration WINDOW_LENGTH = Duration.ofSeconds(10);
     private static final Duration PARTITION_TIME = Duration.ofSeconds(60);
-    /** A packet sent this long after the faults should reach all members. The target is from NICE's paper. */
+    /** The time after a fault window from which packets should reach all members, as in the NICE paper. */
     private static final Duration CALM_AFTER = Duration.ofSeconds(30);
-    /** Packets start this long before the faults, as a baseline. */
+    /** Probe packets start this long before the faults, as a baseline. */
     private static final Duration BASELINE_TIME = Duration.ofSeconds(20);
     /** Added to the link timeout before a silent member is removed. */
     private static final Duration SILENCE_MARGIN = Duration.ofSeconds(1);
@@ -113,7 +113,7 @@ final class Faults {
     private void massCrash() {
         List<Integer> members =
                 randomMembers((int) Math.round(plan.members() * plan.scenario().crashFraction()));
-        // They crash at the same moment, so none of them counts as an orphan of another.
+        // Record all failures before the first crash, so that no victim counts as another victim's orphan.
         members.forEach(recoveries::beforeFailureOf);
         members.forEach(group::crash);
         failedCount += members.size();

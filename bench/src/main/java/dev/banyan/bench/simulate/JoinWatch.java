@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Records the join time of each member, and counts the parent changes after each member's first attachment. */
+/** Records how long each member takes to attach to its first parent, and counts the later parent changes. */
 final class JoinWatch {
     private static final double NANOS_PER_MILLI = 1e6;
 

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks the invariants of Narada's mesh after the faults (Chu et al. 2000): it is connected, links are symmetric, no member
- * exceeds the maximum degree, and none has a link to a dead member. Only {@link PersistentViolations} count.
+ * Checks the invariants of Narada's mesh (Chu et al. 2000) after the simulated faults: it is connected, links are
+ * symmetric, no member exceeds the maximum degree, and none has a link to a dead member. Violations must persist.
  */
 final class MeshInvariants {
     private final NaradaSettings settings;

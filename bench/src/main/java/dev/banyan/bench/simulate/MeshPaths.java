@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Forwards as in Narada's paper (Chu et al. 2000), for comparison. It is reverse path forwarding: a member forwards a
+ * Reverse path forwarding as in Narada (Chu et al. 2000), as a baseline: a member forwards a
  * packet only if it came from the member's next hop towards the source, and only to neighbours whose next hop is this member.
  */
 final class MeshPaths implements DataPaths {
@@ -77,7 +77,7 @@ final class MeshPaths implements DataPaths {
         return back != null && back.nextHop().equals(sender);
     }
 
-    /** Returns the copies that a member sends, except those to dead members, which cost only the sender and stop within seconds. */
+    /** Omits the copies to dead members: they load only the sender, which stops sending them within seconds. */
     private List<Arrival> forward(MeshView member, NodeId source, Optional<NodeId> from) {
         return member.forwardTo(source, from).stream()
                 .flatMap(to -> view(SimNames.index(to)).stream())

@@ -27,7 +27,7 @@ final class MeshQuality {
         return quality;
     }
 
-    /** Returns the relative delay penalties; see {@link MeshMetrics}. */
+    /** Returns the relative delay penalty (RDP), or stretch, of each pair: delay in the mesh / direct delay. */
     double[] relativeDelays() {
         return relativeDelays.stream().flatMapToDouble(Arrays::stream).toArray();
     }

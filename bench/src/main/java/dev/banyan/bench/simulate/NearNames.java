@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Suggests names for a misspelt one. */
+/** Suggests corrections for a misspelt name, such as that of a location. */
 final class NearNames {
     private static final int SUGGESTIONS_MAX = 3;
-    /** Below this similarity, two location names share little more than their country. */
+    /** Less similar location names usually have only their country in common, and are not suggested. */
     private static final double SIMILARITY_MIN = 0.4;
 
     private NearNames() {}

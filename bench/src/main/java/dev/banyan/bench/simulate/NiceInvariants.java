@@ -10,8 +10,9 @@ import java.util.TreeSet;
 
 /**
  * Checks the invariants of NICE's clusters after the faults (Banerjee et al. 2002). Every member is in a cluster of layer 0,
- * leads its clusters below its highest layer, and agrees with its leaders on the rosters. Clusters have k to 3k-1
- * members, except that the single top cluster may have fewer. Only {@link PersistentViolations} count.
+ * leads each of its clusters except the highest, and agrees with its leaders on the rosters (member lists). Clusters
+ * have k to 3k-1 members, except that the single top cluster may have fewer. A violation is reported only if every
+ * check finds it.
  */
 final class NiceInvariants {
     private final TreeMap<NodeId, List<ClusterRoster>> clusters = new TreeMap<>();
@@ -19,7 +20,7 @@ final class NiceInvariants {
     private final TreeSet<String> found = new TreeSet<>();
     private final PersistentViolations persistent = new PersistentViolations();
 
-    /** Checks the living members, and returns the violations that every check so far has found. */
+    /** Checks the live members, and returns the violations that every check so far has found. */
     List<String> check(SortedMap<NodeId, List<ClusterRoster>> clustersOfLiving) {
         clusters.clear();
         clusters.putAll(clustersOfLiving);

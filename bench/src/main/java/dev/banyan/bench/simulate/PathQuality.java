@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Traces one packet along {@link DataPaths}, and records the delay to each member, and the copies on each link. */
+/** Traces one packet along {@link DataPaths}, recording each member's delay and the copies on each physical link. */
 final class PathQuality {
     private static final long UNREACHED = -1;
 
@@ -58,22 +58,22 @@ final class PathQuality {
         return delayNanos[member] != UNREACHED;
     }
 
-    /** Members that get the packet, the source included. */
+    /** The number of members that get the packet, including the source. */
     int reachedCount() {
         return (int) Arrays.stream(delayNanos).filter(d -> d != UNREACHED).count();
     }
 
-    /** Over all reached members except the source; 0 if there are none. */
+    /** The mean delay to the reached members other than the source; 0 if there are none. */
     double meanDelayNanos() {
         return receivers().mapToLong(m -> delayNanos[m]).average().orElse(0);
     }
 
-    /** Over all reached members except the source; 0 if there are none. */
+    /** The largest delay to a reached member other than the source; 0 if there is none. */
     long maxDelayNanos() {
         return receivers().mapToLong(m -> delayNanos[m]).max().orElse(0);
     }
 
-    /** Returns the stretch of each recipient; see {@link PathMetrics}. */
+    /** Returns each recipient's stretch: its delay along the path divided by its direct delay from the source. */
     double[] stretches() {
         return receivers()
                 .filter(m -> topology.oneWayNanos(source, m) > 0)

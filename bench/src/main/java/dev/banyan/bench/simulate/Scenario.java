@@ -3,7 +3,7 @@ package dev.banyan.bench.simulate;
 import java.time.Duration;
 import java.util.Locale;
 
-/** The faults that follow the formation of a simulated group. The source never fails. */
+/** The faults that a simulation injects after its group has formed. The source never fails. */
 public enum Scenario {
     NONE(0, Duration.ZERO),
     /** Five rounds, 100 s apart; in each, 16 members go silent within 10 s (the schedule of NICE's paper). */
@@ -20,7 +20,6 @@ public enum Scenario {
     PARTITION(0, Duration.ofMinutes(3));
 
     static final int CHURN_ROUNDS = 5;
-    /** Members that fall silent in a round of {@link #CHURN}. */
     static final int CHURN_LEAVERS = 16;
 
     private final double crashFraction;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param joined members in the source's tree at the end, including the source
  * @param source the location of the source
- * @param filledPairs see {@link SimulationWorld}
+ * @param filledPairs the location pairs whose missing round-trip time was estimated; see {@link SimulationWorld}
  * @param maxFanOut the most children that any member had at any time
  * @param meanDelayToCompactTree the mean delay from the source along the final tree, divided by that of the
  *     {@linkplain dev.banyan.tree.forest.CompactTree Compact Tree} with the same source, fan-out and delays; null above
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param parentChangesPerMember the mean number of parent changes after the first attachment
  * @param coordinateErrorP50 the relative error of round-trip times predicted from coordinates: the median over the
  *     members of the median of each member's last samples; 0 if none was predicted
- * @param secondsToFinalQuality from the end of the joins until the mean delay stays at most 1/0.95 times its last value
+ * @param secondsToFinalQuality from the end of the joins until the mean delay stays within 1/0.95 times its last value
  *     before the faults, at the resolution of the samples; null if that never happens
  * @param plainNice the paths over the same clusters with the forwarding of NICE's paper; null with another protocol
  * @param mesh the paths over the same mesh with the forwarding of Narada's paper; null with another protocol

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The parameters of a simulation, except for the members' locations. The source joins first and is the root. The others join
- * at uniformly random times in the first fifth of the duration, at most 200 s, or in the first 10 s of a join storm.
+ * The parameters of a simulation, except for the members' locations. The source joins first and is the root. The others
+ * join at uniformly random times in the first fifth of the duration (at most 200 s). In a join storm, they join in the
+ * first 10 s.
  *
  * @param members 1..{@value #MEMBERS_MAX}
  * @param fanOut the maximum number of children per member; 2..1024
@@ -21,7 +22,7 @@ public record SimulationPlan(
         Duration duration,
         Optional<Duration> heartbeat,
         Scenario scenario) {
-    /** More members do not fit into memory with their rosters. */
+    /** Limited by memory, because each member keeps a roster of its subtree. */
     public static final int MEMBERS_MAX = 100_000;
 
     /** Larger groups are not compared with a Compact Tree, whose construction takes at least quadratic time. */
@@ -74,7 +75,7 @@ public record SimulationPlan(
         return duration.plus(scenario.faultTime()).toNanos();
     }
 
-    /** Whole virtual seconds of the run. */
+    /** Returns the length of the whole run in virtual seconds, rounded down. */
     public long endSeconds() {
         return duration.plus(scenario.faultTime()).toSeconds();
     }

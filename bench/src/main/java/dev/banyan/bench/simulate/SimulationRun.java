@@ -15,10 +15,10 @@ public record SimulationRun(SimulationMetrics figures, Curves curves, Optional<S
     /**
      * The data for the plots.
      *
-     * @param stretch the fraction of members (y) whose stretch is at most x
-     * @param plainStretch the same for the forwarding of NICE's or Narada's paper; empty for other protocols
-     * @param meanDelayMillis the mean delay along the tree by virtual second, until the faults begin
-     * @param delivery the fraction of members that received the packet sent at a virtual second; empty without faults
+     * @param stretch the fraction of members (y) whose stretch (tree delay / direct delay) is at most x
+     * @param plainStretch the same if data is forwarded as in the NICE or Narada paper; empty for other protocols
+     * @param meanDelayMillis the mean delay along the tree (y) at each simulated second (x), until the faults begin
+     * @param delivery the fraction of members (y) that received the packet sent at second x; empty without faults
      */
     public record Curves(
             List<Point> stretch, List<Point> plainStretch, List<Point> meanDelayMillis, List<Point> delivery) {

@@ -11,8 +11,8 @@ import java.util.Optional;
  * The locations of the simulated members, and the choice of the source.
  *
  * @param source the member that joins first and is the root
- * @param filledPairs the pairs of the matrix that had no round-trip time, and use the best path through one other
- *     location; 0 without a matrix
+ * @param filledPairs the number of location pairs for which the latency matrix had no round-trip time, and which use
+ *     the best path through one other location; 0 without a matrix
  * @param options the command-line options that reproduce this world, besides members and seed
  */
 public record SimulationWorld(Topology topology, int source, int filledPairs, List<String> options) {
@@ -51,7 +51,7 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
     /**
      * Places the members at the locations of a latency matrix, in the matrix's order.
      *
-     * @param file the name of the matrix, for {@link #options}
+     * @param file the name of the matrix file, for {@link #options}
      * @param source the location of the source; by default, {@link SourceChoice#median}
      * @throws IllegalArgumentException if no member is at that location
      */

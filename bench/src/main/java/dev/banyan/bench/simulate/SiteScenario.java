@@ -29,9 +29,9 @@ public final class SiteScenario {
     private static final Duration PHASE_MAX = Duration.ofMinutes(10);
 
     /**
-     * One region or site. Copies are bytes divided by the size of the file.
+     * The figures of one site: a region, or a zone in a region. Copies are bytes divided by the size of the file.
      *
-     * @param treeEntries links of the group's tree that enter the site, each of which carries one copy of a topic
+     * @param treeEntries the links of the group's tree that enter the site; each would carry every message of a topic
      * @param copies the copies of the file that entered the site
      * @param minimum the fewest copies that must enter: 0 if the source is in the site, otherwise 1
      * @param unicast the copies that would enter if the source sent every member its own copy
@@ -39,10 +39,11 @@ public final class SiteScenario {
     public record Row(String name, int members, int treeEntries, double copies, int minimum, int unicast) {}
 
     /**
-     * The result.
+     * The result of a run. {@code minimum} and {@code unicast} are sums over the innermost sites; see {@link Row}.
      *
      * @param verified the recipients that have the file
-     * @param crossings the copies that crossed between sites in total; {@code minimum} and {@code unicast} are totals of {@link Row}
+     * @param sourceCopies the copies that the source sent
+     * @param crossings the copies that crossed between sites in total
      * @param seconds the virtual time of the transfer
      */
     public record Report(
@@ -99,7 +100,7 @@ public final class SiteScenario {
                 .max()
                 .orElse(0);
         List<Row> rows = rows();
-        // A link into a region also enters one of its zones.
+        // If there are zones (named REGION/ZONE), sum only those: a link into a region also enters one of its zones.
         List<Row> innermost = rows.stream()
                 .filter(row -> !hasZones || row.name().contains("/"))
                 .toList();

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Finds the member that is the source. */
+/** Chooses the member that sends the data in a simulation, the source. */
 public final class SourceChoice {
     private SourceChoice() {}
 
@@ -31,7 +31,7 @@ public final class SourceChoice {
         return member;
     }
 
-    /** Returns the member with the median mean delay to the others; the upper median for an even number of members. */
+    /** Ranks the members by mean delay to the others, and returns the median (the upper one for an even count). */
     public static int median(DelayFunction delays, int members) {
         long[] sums = new long[members];
         for (int member = 0; member < members; member++) {

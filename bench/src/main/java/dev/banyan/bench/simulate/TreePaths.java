@@ -10,7 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** The paths of Banyan's tree. A child that has already moved to another parent is not followed. */
+/** The paths of Banyan's tree. A listed child that has already moved to another parent gets no copy. */
 final class TreePaths implements DataPaths {
     private final SimGroup group;
 

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class TreeScenario {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final double NANOS_PER_MILLI = 1e6;
-    /** After the run, the group has this many times (heartbeat interval + 1 s) to satisfy the invariants. */
+    /** After the run, the invariants must hold within this many heartbeat intervals plus as many seconds. */
     private static final int SETTLE_HEARTBEATS = 30;
 
     private final SimulationPlan plan;
@@ -92,7 +92,7 @@ public final class TreeScenario {
 
     private Config config() {
         Config ofProtocol = ConfigFactory.defaultReference()
-                // The scenario measures a tree that is in use, but computes its deliveries instead of sending data.
+                // Disable idle mode: the scenario models a busy tree, but computes deliveries instead of sending data.
                 .withValue("banyan.tree.attach.idle-after", ConfigValueFactory.fromAnyRef("0s"))
                 .withValue(
                         "banyan.tree.protocol",

@@ -41,7 +41,7 @@ final class WatchedBuilder implements TreeProtocol {
         return builder.nextWakeNanos();
     }
 
-    /** The clusters of NICE this member is in, layer 0 first; none with another protocol. */
+    /** The NICE clusters that this member is in, layer 0 first; none with another protocol. */
     List<ClusterRoster> clusters() {
         return builder instanceof Nice nice ? nice.clusters() : List.of();
     }

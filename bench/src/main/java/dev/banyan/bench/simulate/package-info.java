@@ -3,7 +3,8 @@
  * only on the {@link SimulationPlan} and the {@link SimulationWorld}, so nothing here may use a clock, the console or the host.
  *
  * <p><i>Stretch</i> is the delay along the tree divided by the direct delay. <i>Stress</i> is the number of copies of a packet on a
- * physical link. A protocol's <i>published</i> or <i>plain forwarding</i> is the forwarding that its paper describes.
+ * physical link. <i>Published</i> and <i>plain</i> forwarding both mean the forwarding that a protocol's paper
+ * describes.
  */
 @NullMarked
 package dev.banyan.bench.simulate;

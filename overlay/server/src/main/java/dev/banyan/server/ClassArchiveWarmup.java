@@ -50,7 +50,7 @@ final class ClassArchiveWarmup {
             List.of("status", "member list", "tree", "transfer list", "limits", "journal");
     private static final int FILE_BYTES = 3 << 20;
 
-    /** A file of this size is sent along planned stripe trees, and is written with direct I/O. */
+    /** Large enough to be striped over several trees, and to be written with direct I/O. */
     private static final int LARGE_FILE_BYTES = 20 << 20;
 
     private ClassArchiveWarmup() {}
@@ -84,7 +84,7 @@ final class ClassArchiveWarmup {
         }
     }
 
-    /** Uses the recommended set-up: an issuer, and an edge node that has joined it with a token. */
+    /** Uses the recommended set-up: a core node that issues certificates, and an edge node that joins with a token. */
     private static void warmUpNodes(Path home) throws IOException {
         Path coreHome = home.resolve("core");
         Path edgeHome = home.resolve("edge");

@@ -12,7 +12,8 @@ public interface CommandProvider {
     CommandGroup commands();
 
     /**
-     * Loads the classes that these commands need, so that the class archive includes them. See {@link ClassArchiveWarmup}.
+     * Loads the classes that these commands need, so that the CDS archive includes them. See {@link
+     * ClassArchiveWarmup}.
      *
      * @param directory an existing temporary directory, which the caller deletes
      */

@@ -4,11 +4,11 @@ import java.security.Security;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Shortens the JVM's DNS cache TTL, so that a peer with a new IP address is reached sooner. The library leaves this to its application. */
+/** Shortens the DNS cache TTL, to reach moved peers sooner. It is JVM-wide, so only the server sets it. */
 final class DnsCache {
     private static final String TTL_SECONDS = "2";
 
-    /** As in the JDK's own {@code java.security}. */
+    /** The default in the JDK's {@code java.security} file. Any other value was set by the operator. */
     private static final String JDK_NEGATIVE_TTL_SECONDS = "10";
 
     private DnsCache() {}

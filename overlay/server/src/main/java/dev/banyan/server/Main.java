@@ -201,7 +201,7 @@ public final class Main implements Runnable {
         return all;
     }
 
-    /** Returns a group with only the command in {@code args}; empty if all are needed. Registering all would dominate a short run. */
+    /** Returns only the named command, because registering all commands is slow; empty if all are needed. */
     private static Optional<CommandGroup> groupOfNamedCommand(String... args) {
         if (args.length == 0 || args[0].equals("completion") || args[0].equals("help")) {
             return Optional.empty();

@@ -46,7 +46,7 @@ public final class PackageFiles {
                 OutputStream.nullOutputStream(),
                 new Console.TerminalFeatures(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
         CommandLine commandLine = Main.commandLine(discarded, new Main());
-        // The script is sourced, not executed.
+        // Strip the shebang line, because the script is sourced, not executed.
         Files.writeString(
                 directory.resolve("banyan"), CompletionScript.of(commandLine).replaceFirst("^#!.*\n", ""));
         compress(directory.resolve("banyan.1.gz"), ManualPage.of(commandLine, BuildVersion.get()));
@@ -78,7 +78,7 @@ public final class PackageFiles {
         Files.write(file, bytes);
     }
 
-    /** Returns a digest of all classes and resources, which the launcher uses to name the class archive. */
+    /** Returns a digest of all classes and resources. The launcher names its class data sharing archive after it. */
     private static String buildId(String classPath) throws IOException {
         MessageDigest digest = Sha256.create();
         try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {

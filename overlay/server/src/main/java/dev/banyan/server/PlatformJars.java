@@ -18,13 +18,13 @@ import java.util.zip.ZipOutputStream;
 public final class PlatformJars {
     private static final Pattern NATIVE_LIBRARY = Pattern.compile(".*\\.(so|dll|dylib|jnilib)");
 
-    /** The names that the libraries use for each architecture. On other architectures, the jars are copied unchanged. */
+    /** For each architecture, matches the paths of its Linux libraries. For others, jars are copied unchanged. */
     private static final Map<String, Pattern> ARCHITECTURES = Map.of(
             "amd64", Pattern.compile("linux.*(amd64|x86_64)"), "aarch64", Pattern.compile("linux.*(aarch_?64|arm64)"));
 
     private PlatformJars() {}
 
-    /** Takes the output directory and Java's name of the architecture. The jars are those of the class path. */
+    /** Copies the jars on the class path. The arguments are the output directory and the {@code os.arch} value. */
     public static void main(String[] args) throws IOException {
         Path directory = Files.createDirectories(Path.of(args[0]));
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
@@ -35,9 +35,9 @@ public final class PlatformJars {
     }
 
     /**
-     * Copies a jar without the native libraries of other platforms, or skips it if it has nothing else. The output is reproducible.
+     * Copies a jar reproducibly, without native libraries of other platforms. Skips a jar that has only those.
      *
-     * @throws IOException if a jar with classes would lose all its native libraries, which means that their names have changed
+     * @throws IOException if a jar with classes would lose all native libraries: the patterns are then outdated
      */
     static void copy(Path jar, Path directory, String architecture) throws IOException {
         Path target = directory.resolve(jar.getFileName());

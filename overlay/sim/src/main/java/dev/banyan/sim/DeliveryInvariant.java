@@ -6,8 +6,8 @@ import dev.banyan.tree.sim.SimView;
 import java.util.Optional;
 
 /**
- * Checks live streams: a subscriber receives no duplicates, and misses messages only if it is notified. A node reads
- * only the bytes that are still in its logs, and its logs stay within its memory limit.
+ * Checks live streams: a subscriber receives no duplicates, and is notified of any messages that it misses. A node
+ * reads only the bytes that are still in its logs, and its logs stay within its memory limit.
  */
 final class DeliveryInvariant implements SimInvariant {
     @Override

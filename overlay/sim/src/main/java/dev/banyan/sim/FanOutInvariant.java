@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * Checks that no node has too many children in the distribution tree. Each child occupies a slot of its
  * parent, and so does a reservation for a joining child. The parent's fan-out limits its ordinary slots. {@code
- * outboundSlots} limits its outbound slots, which are for children that accept no incoming connections or cannot reach
- * a member with a free ordinary slot. The separate slots for children behind NAT are not checked.
+ * outboundSlots} limits its outbound slots, which are for children that accept no incoming connections, or that can
+ * reach no member with a free ordinary slot. The separate slots for children behind NAT are not checked.
  */
 final class FanOutInvariant implements SimInvariant {
     private final SimGroup group;

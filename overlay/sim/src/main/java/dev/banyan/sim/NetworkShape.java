@@ -42,11 +42,11 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
      *
      * @param rates the rates when the transfer starts
      * @param delay the one-way delay of the link; a path has the sum of its two hosts' delays
-     * @param awaited whether the measured transfer time lasts until this host has the file; false for the source
+     * @param awaited whether the transfer counts as finished only once this host has the file; false for the source
      */
     public record Host(Rates rates, Duration delay, boolean awaited) {}
 
-    /** Changes the rates of the host with this index, at the time {@code after} from the start of the transfer. */
+    /** New rates for the host at index {@code host}. {@code after} is the time since the transfer started. */
     public record RateChange(Duration after, int host, Rates rates) {}
 
     /** @throws IllegalArgumentException if a component is out of range */

@@ -34,7 +34,7 @@ final class ReceiptLedger {
 
     /**
      * @param end the stream offset at which the message ends
-     * @param membersByRoot the subscribers that must have the message, for each node that the publisher could take for
+     * @param membersByRoot the subscribers that must have the message, for each node that the publisher may regard as
      *     the root: the root of its tree, and the root that last sent it low watermarks. The two differ after a root change
      */
     private record Expected(long end, Map<NodeId, List<NodeId>> membersByRoot) {}

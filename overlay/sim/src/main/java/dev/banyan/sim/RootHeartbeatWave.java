@@ -16,12 +16,12 @@ import java.util.TreeSet;
  * Speeds up the simulation of the root's heartbeats (beacons), which would be most of the events in a large, stable tree.
  * While the network is quiescent (free of faults and rate limits), this class delivers each beacon to the whole tree in one event.
  *
- * <p>A sender is the root, or a node that still receives beacons as ordinary messages, such as a child of the root
- * whose link is suspect. The descendants of a sender follow one {@link RootHeartbeatStream}: they read the latest
- * beacon from that shared object instead of receiving messages. For each beacon, this class
- * visits only the nodes whose state changes, such as those that start to follow the stream and those below a node
- * whose delay from the root has changed. A beacon delivered this way arrives without the network delay, but has the same content as a
- * real one, counts as the same traffic and reaches the same nodes.
+ * <p>A sender is the root, or a node that still receives beacons as ordinary messages, such as a child of the root that
+ * suspects its link has failed. The descendants of a sender follow one {@link RootHeartbeatStream}: they read the
+ * latest beacon from that shared object instead of receiving messages. For each beacon, this class visits only the
+ * nodes whose state changes, such as those that start to follow the stream and those below a node whose delay from the
+ * root has changed. A beacon delivered this way arrives without the network delay, but has the same content as a real
+ * one, counts as the same traffic and reaches the same nodes.
  */
 final class RootHeartbeatWave {
     private static final double SECOND_NANOS = 1e9;

@@ -36,7 +36,7 @@ public final class SimDisk {
     private Optional<BitSet> earlierVersion = Optional.empty();
 
     /**
-     * The data of a file that is already on disk before its transfer starts.
+     * The part of a file that is already on disk before the file's transfer starts.
      *
      * @param chunks the indices of the valid chunks
      * @param finished whether a complete file with the same name and size exists; its content may differ

@@ -100,7 +100,7 @@ public final class SimFetches {
                 .ifPresent(header -> apply(core.onDownloadRefused(header, reason)));
     }
 
-    /** Called when all of the content has arrived, from other members or from the origin. */
+    /** Caches complete content. For a local preload that another member has supplied, sends it to all members. */
     void completed(TransferHeader header) {
         String key = FetchCore.keyOf(header);
         cached.add(key);
@@ -162,7 +162,7 @@ public final class SimFetches {
         transfers.callCoordinator((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
     }
 
-    /** Downloads the first missing chunk, unless the {@link FetchCore} has stopped the download. */
+    /** Downloads the missing chunks one by one, until the content is complete or the download is stopped. */
     private void downloadNext(TransferHeader header) {
         String key = FetchCore.keyOf(header);
         Optional<SimTransfer> transfer = transfers.transfer(header.id());

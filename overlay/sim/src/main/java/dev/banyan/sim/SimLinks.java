@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Manages the open links of one simulated node and detects their failure, as the Netty handlers do for a real node.
  *
  * <p>On a quiescent network (one without faults or rate limits), a link <em>rests</em> once its round-trip time is known:
- * its pings are counted in the metrics, but not simulated. A link that is suspect, or has just
- * returned from infrequent keep-alives to normal pings, rests only after the peer has responded.
+ * its pings are counted in the metrics, but not simulated. A link that is suspect, or has just left idle mode
+ * (infrequent keep-alives instead of pings), rests only after the peer has responded.
  */
 final class SimLinks {
     /** The component that uses a link. It is notified of changes in the link's liveness. */
@@ -115,7 +115,7 @@ final class SimLinks {
         }
     }
 
-    /** Whether the link is resting, so that the network neither loses nor holds back a message on it. */
+    /** Whether the link is resting, which implies that the network neither loses nor holds back its messages. */
     boolean isResting(long link) {
         LinkState state = find(link);
         return state != null && state.resting;

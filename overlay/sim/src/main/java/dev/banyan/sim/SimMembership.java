@@ -45,7 +45,7 @@ final class SimMembership {
         if (size <= OLDEST_CONTACTS + RANDOM_CONTACTS) {
             return List.copyOf(oldestFirst);
         }
-        // An array, because this runs periodically for every node: a set would cost a tenth of the simulation's time.
+        // Use an array: this runs periodically for every node, and a set would take a tenth of the run time.
         NodeId[] contacts = new NodeId[OLDEST_CONTACTS + RANDOM_CONTACTS + 1];
         int count = 0;
         while (count < OLDEST_CONTACTS) {

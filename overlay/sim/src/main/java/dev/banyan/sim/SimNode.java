@@ -42,8 +42,7 @@ public final class SimNode implements SimProcess {
         void changed(long nowNanos, NodeId node, TreeEvent event);
     }
 
-    // The commands that a test or another scenario gives to a node. The methods of SimGroup that send them describe
-    // them.
+    // The commands that a test or scenario gives to a node. Each is documented at the SimGroup method that sends it.
     record SendFile(long fileBytes, int chunkBytes, int stripes, RecipientSet recipients) {}
 
     record LimitCrossSite(long bitsPerSecond) {}
@@ -187,7 +186,7 @@ public final class SimNode implements SimProcess {
         return shell.index;
     }
 
-    /** Reads root heartbeats from a shared stream, as if {@code from} forwarded them. Returns whether to repeat this on the children. */
+    /** Follows the stream as if {@code from} forwarded it. Returns whether the children need this call too. */
     boolean followHeartbeats(RootHeartbeatStream stream, SimNode from) {
         boolean changed = attachment()
                 .followHeartbeats(stream, from.id(), from.attachment().delayNanos());

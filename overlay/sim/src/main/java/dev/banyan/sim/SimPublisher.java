@@ -12,6 +12,7 @@ import java.util.TreeMap;
 public final class SimPublisher {
     final StreamId stream;
     private final List<LiveEffect.ReceiptReady> receipts = new ArrayList<>();
+    /** The end position of each message that is not yet wholly in the log, by message number. */
     private final TreeMap<Long, StreamPosition> unwritten = new TreeMap<>();
     private Optional<String> failure = Optional.empty();
     private int subscriberCount;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * skipped messages are always reported as a gap.
  */
 public final class SimSubscriber {
-    /** The credit beyond the bytes that the application has consumed. */
+    /** The flow-control credit that the subscriber grants beyond the bytes that it has consumed. */
     static final long AHEAD_BYTES = 256 * 1024;
 
     /** A range of messages that were not delivered, from {@code from} to {@code to} inclusive. */

@@ -24,6 +24,7 @@ import java.util.random.RandomGenerator;
 public final class SimTransfer implements SimLinks.Owner {
     private static final class BulkLink {
         final long link;
+        /** The core's id for the link; {@link #link} is the simulated network's. */
         final int number;
         final NodeId peer;
         long bufferedBytes;
@@ -74,9 +75,9 @@ public final class SimTransfer implements SimLinks.Owner {
     private long lastHandle;
     private int lastNumber;
     private long finishedNanos = -1;
-    /** At the source, the number of leading chunks that it has downloaded or read from a pipe so far. */
+    /** At the source, the number of leading chunks that are available; it grows for a download or a pipe. */
     private int availableChunks;
-    /** At the source, a requested digest page whose chunks are not all available yet; -1 if there is none. */
+    /** At the source, a requested page of chunk digests whose chunks are not all available yet; -1 if none. */
     private int awaitedPage = -1;
     /** Whether this node has finished looking for existing data of the file. */
     private boolean diskChecked;
@@ -125,6 +126,7 @@ public final class SimTransfer implements SimLinks.Owner {
         }
     }
 
+    /** Continues once the recipient's file is open: tells the core which data the disk has, or may have. */
     private void opened(boolean inlineContent) {
         TransferHeader header = core.header();
         diskChecked = true;
@@ -216,7 +218,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 || frame instanceof BulkFrame.Decline;
     }
 
-    /** Like {@link #batch}, but defers the decision until a call that is not gossip, or for at most {@link #GOSSIP_DELAY_NANOS}. */
+    /** Like {@link #batch}, but defers the decision until the next other call, at most {@link #GOSSIP_DELAY_NANOS}. */
     private void batchGossip(TransferCore.Call call) {
         long dueNanos = Math.min(nextWakeNanos(), shell.now() + GOSSIP_DELAY_NANOS);
         execute(core.batch(shell.now(), call));
@@ -514,7 +516,7 @@ public final class SimTransfer implements SimLinks.Owner {
             execute(core.holdBackChunks(shell.now(), Bitmap.none(core.header().chunkCount())));
         }
 
-        /** Reports the chunks found on disk to the core, including any that have meanwhile arrived over a link. */
+        /** Reports chunks found on disk to the core, even those received since. Stops comparing if too few match. */
         private void found(BitSet chunks, int expected) {
             if (!(core.memberState() instanceof MemberState.Failed)) {
                 chunks.stream().filter(core::lacks).forEach(inFile::set);

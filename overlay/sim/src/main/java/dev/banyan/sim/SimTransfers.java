@@ -28,8 +28,8 @@ public final class SimTransfers {
     /**
      * The settings that all nodes share.
      *
-     * @param lowWaterBytes the number of unsent bytes to which a simulated send buffer must drain before the chunks in
-     *     it are reported as sent
+     * @param lowWaterBytes the chunks in a simulated send buffer are reported as sent once the buffer has drained to
+     *     this many bytes
      */
     public record Settings(SimDisk.Rates disk, long lowWaterBytes) {}
 
@@ -52,7 +52,7 @@ public final class SimTransfers {
     private int sendCount;
     private @Nullable Hook hook;
 
-    /** A simulated hook, with its running time and its result. */
+    /** A simulated hook (a command that runs after a file has arrived), with its duration and result. */
     private record Hook(long nanos, HookRun end) {}
 
     SimTransfers(
@@ -84,12 +84,12 @@ public final class SimTransfers {
         hook = new Hook(nanos, end);
     }
 
-    /** Returns the node's cache, and its downloads from the origin. */
+    /** Returns the node's cache, and its downloads from the origin server. */
     public SimFetches fetches() {
         return fetches;
     }
 
-    /** Returns this node's part of a transfer, even after the transfer has ended. */
+    /** Returns this node's state of a transfer, even after the transfer has ended. */
     public Optional<SimTransfer> transfer(TransferId id) {
         return Optional.ofNullable(transfers.get(id));
     }

@@ -35,7 +35,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         void visit(NodeId peer, int index);
     }
 
-    /** A tree link. The {@code GroupCore} identifies it by {@code linkNumber}, and the simulator by {@code link}. */
+    /** A tree link. The {@code GroupCore} identifies it by {@code linkNumber}, and the simulator by {@code linkId}. */
     private final class TreeLink implements TreeBacklog.Wire {
         final int linkNumber;
         final long link;
@@ -369,6 +369,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         node.values().forgotten(shell.now(), shell.id, entry);
     }
 
+    /** Responds by echoing the query. */
     @Override
     public void queryReceived(StateMessage.Asked question) {
         shell.after(

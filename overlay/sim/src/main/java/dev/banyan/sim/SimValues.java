@@ -19,7 +19,7 @@ public interface SimValues {
         public void forgotten(long nowNanos, NodeId member, Entry entry) {}
     };
 
-    /** Called when a table entry has changed, or its owner has left or rejoined. {@code alive} is whether the owner is now a member. */
+    /** Called when {@code member} sees an entry change, or its owner leave or rejoin (see {@code alive}). */
     void changed(long nowNanos, NodeId member, Entry entry, boolean alive);
 
     /** Called when the member has discarded the entry of an owner that has left. */

@@ -45,7 +45,7 @@ sealed interface SimWire {
         }
     }
 
-    /** A message to or from a seed. Unlike {@link Mail}, it has no recipient ID, so a restarted node still accepts it. */
+    /** A message to or from a seed node. It has no recipient ID, so a restarted node still accepts it. */
     record Seed(NodeId from, SeedMessage message) implements SimWire {
         /** The estimated size of all fields of the message except its list of members. */
         private static final int OTHER_BYTES = 64;
@@ -69,7 +69,7 @@ sealed interface SimWire {
     /**
      * The first message on a link, sent by the node that opens it.
      *
-     * @param request a request to become the peer's child in the tree; empty if the peer has already reserved a place
+     * @param request a request to become the peer's child in the tree; empty if the peer has already reserved a slot
      *     for the sender, or if this is not a tree link
      */
     record Hello(NodeId from, NodeId to, LinkKind kind, Optional<TreeMessage> request) implements SimWire {
@@ -84,7 +84,7 @@ sealed interface SimWire {
         static final int BYTES = FRAME_BYTES + 8;
     }
 
-    /** A control message about file transfers, such as an announcement or a result, on a tree link. */
+    /** A transfer coordinator's message, such as an announcement, on a tree link. Not a file system directory. */
     record Directory(TransferMessage message) implements SimWire {}
 
     /** A message about the tables that all members replicate, on a tree link. */
@@ -93,7 +93,7 @@ sealed interface SimWire {
     /** A control frame on a bulk link. */
     record Control(BulkFrame frame) implements SimWire {}
 
-    /** A digest page on a bulk link. */
+    /** A digest page (the digests of consecutive chunks) on a bulk link. */
     record Page(int page, int bytes) implements SimWire {}
 
     /** A chunk on a bulk link; {@code corrupt} if it will fail verification. */

@@ -16,10 +16,10 @@ public interface WireSizes {
     /** The size of a message about the tables that all members replicate. */
     int state(StateMessage message);
 
-    /** The size of a control frame on a bulk link. */
+    /** The size of a control frame on a bulk link, which carries the chunks of a file. */
     int bulk(BulkFrame frame);
 
-    /** The size of a digest page with this many bytes of digests. */
+    /** The size of a page of chunk digests with this many bytes of digests. */
     int page(int digestBytes);
 
     /** The size of a chunk with this many bytes of file data. */

@@ -12,14 +12,14 @@
  *   <dt>Index <dd>A node's number in the simulation. Unlike the node's ID, the index survives a restart.
  *   <dt>Core node, edge node, seed <dd>Core nodes learn of each other from the stand-in for Pekko Cluster. Edge nodes
  *       are outside that cluster, and join through core nodes, their seeds.
- *   <dt>Contacts <dd>The members that a node knows, and may ask when it looks for a parent.
+ *   <dt>Contacts <dd>The members that a node knows, and may probe when it looks for a parent.
  *   <dt>Builder <dd>The protocol that discovers nearby members as candidate parents.
  *   <dt>Origin <dd>A server outside the group, from which members download content.
  *   <dt>Quiescent, calm <dd>The state of a network without suspended nodes, loss, jitter, rate limits or links across a
  *       partition. Routine pings and heartbeats are then counted, but not simulated.
  *   <dt>Resting link <dd>A link of a quiescent network whose pings are skipped, because they would always succeed.
- *   <dt>Beacon <dd>A heartbeat that the root sends down the tree. On a quiescent network, a node follows a shared
- *       heartbeat stream: it reads the latest beacon from that object instead of receiving messages.
+ *   <dt>Beacon <dd>A heartbeat that the root sends down the tree. On a quiescent network, nodes read the latest beacon
+ *   from a shared object, the heartbeat stream, instead of receiving messages.
  * </dl>
  */
 @NullMarked

@@ -46,7 +46,7 @@ public final class BanyanAutoConfiguration {
             return new SubscriptionDrain(context);
         }
 
-        /** Destroy methods run after the web server and all other lifecycle beans have stopped, dependents first. */
+        /** The node closes after its dependent beans, the web server and all other lifecycle beans have stopped. */
         @Bean(destroyMethod = "close")
         @Lazy(false)
         Overlay banyanOverlay(OverlaySettings settings) {

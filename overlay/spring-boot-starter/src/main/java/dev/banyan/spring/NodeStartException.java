@@ -18,6 +18,7 @@ final class NodeStartException extends RuntimeException {
         return new NodeStartException(message, "Correct the setting in the application's configuration.", cause);
     }
 
+    /** What the operator should do, for the "Action" section of Spring Boot's failure report. */
     String action() {
         return action;
     }

@@ -23,7 +23,7 @@ final class SettingKeys {
         VALUE,
         LIST,
         SECTION,
-        /** A section of strings with arbitrary names, such as the labels. */
+        /** A section whose keys the user chooses, such as the labels. */
         MAP,
         /** A string in a {@link #MAP}. */
         ENTRY,
@@ -57,7 +57,7 @@ final class SettingKeys {
     SettingKeys() {
         Stream.of(Switches.ENABLED, Switches.AUTO_JOIN, AutoJoin.TIMEOUT)
                 .forEach(name -> add(new SettingKey(ConfigUtil.splitPath(name), Kind.STARTER)));
-        // The first definition of a key wins. Only allKeys has the advanced settings, but it is read last,
+        // The first definition of a key wins. NodeConfig.allKeys() adds the advanced settings. It is read last,
         // because it includes system properties, which can misspell a key or change its type.
         Config defaults = ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.ofLibrary())
                 .resolve();
@@ -83,7 +83,7 @@ final class SettingKeys {
             return section.isEmpty() && !path.contains(PEKKO) ? Kind.MAP : Kind.SECTION;
         }
         return switch (value.valueType()) {
-            // banyan.deploy.from is a list whose default is null.
+            // A null default counts as a list, because banyan.deploy.from is declared that way.
             case LIST, NULL -> Kind.LIST;
             default -> Kind.VALUE;
         };

@@ -91,7 +91,7 @@ final class SettingsBinder {
         }
         Optional<SettingKey> whole = key(elements, isVariable);
         String last = elements.getLast();
-        // The names in a map may be numbers, as in banyan.mirror.ports.
+        // A final number is a list index, unless it is a map's key, as in banyan.mirror.ports.
         if (INDEX.matcher(last).matches()
                 && whole.filter(key -> key.kind() == Kind.ENTRY).isEmpty()) {
             key(elements.subList(0, elements.size() - 1), isVariable)

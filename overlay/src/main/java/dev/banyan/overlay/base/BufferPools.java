@@ -7,8 +7,9 @@ import io.netty.buffer.PooledByteBufAllocator;
 /**
  * The buffer pools of a JVM. Thread-safe.
  *
- * <p>Neither pool uses Netty's default, the adaptive allocator, which searches long lists of chunks if many received buffers are held
- * for a while. With 32 nodes in a JVM, that took two thirds of the CPU time of the link threads.
+ * <p>Neither pool uses Netty's default, the adaptive allocator, which searches long lists of chunks (blocks of pooled
+ * memory) if many received buffers are held for a while. With 32 nodes in a JVM, that took two thirds of the CPU time
+ * of the link threads.
  */
 public final class BufferPools {
     /** The alignment of offsets, lengths and addresses in direct I/O. */
@@ -18,12 +19,12 @@ public final class BufferPools {
     private static final int MESSAGE_CHUNK_ORDER = 6;
     private static final int MESSAGE_CHUNK_BYTES = PAGE_BYTES << MESSAGE_CHUNK_ORDER;
 
-    /** Gives chunks of 16 MiB. */
+    /** A chunk has {@code PAGE_BYTES << order} bytes: here 16 MiB. */
     private static final int FILE_CHUNK_ORDER = 11;
 
     /**
-     * For publishers, stream logs, and links that carry no files. Each allocating thread makes one Netty chunk (block of pooled memory)
-     * resident, so this pool's chunks have 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
+     * For publishers, stream logs, and links that carry no files. Each allocating thread keeps one chunk in memory, so
+     * this pool's chunks have 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
      */
     public static final ByteBufAllocator MESSAGES =
             pool(PooledByteBufAllocator.defaultNumDirectArena(), MESSAGE_CHUNK_ORDER);

@@ -35,7 +35,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         return requireUsable(override(runningApplication(), options));
     }
 
-    /** Chooses the application of a promotion, which keeps the tested hooks and images instead of inheriting from the running version. */
+    /** For a version promoted from another environment: keeps its tested hooks and images, and inherits none. */
     Application ofPromoted(Application tested, DeployOptions options) {
         if (options.hooks().isEmpty()
                 && tested.hooks().isEmpty()
@@ -161,7 +161,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
      * Checks that a rollback to a version is possible, and returns any warnings. The images of a version that is no longer retained may
      * have expired.
      *
-     * @param isConfirmed whether the files may be switched although nothing restarts the service
+     * @param isConfirmed whether the user accepts switching the files even if no hook restarts the service
      */
     List<String> checkRollback(Content target, boolean isConfirmed) {
         for (Application.Image image : target.application().images()) {

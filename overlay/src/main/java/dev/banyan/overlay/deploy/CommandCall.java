@@ -20,13 +20,13 @@ import java.util.Optional;
 /**
  * One command on a deployment, and the restrictions of the client that has sent it. The checks throw {@link OutsideLimitException}.
  *
- * @param requestId becomes the ID of the generation, if the command adds one; the same for each repetition of a remote request
+ * @param requestId becomes the ID of the generation, if the command adds one; the same in each retry
  * @param limit the selector of the members that the command may affect; empty for all
  */
 record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String limit, Attribution attribution) {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** @param verb distinguishes the commands that a client sends with one request key */
+    /** @param verb the command's name; gives commands with the same {@link Requester#requestKey} different IDs */
     static CommandCall of(DeploymentKey key, String verb, Optional<Requester> requester) {
         String random = HexFormat.of().toHexDigits(RANDOM.nextLong());
         return requester
@@ -74,8 +74,8 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
     }
 
     /**
-     * Records the remote client in a new generation, and restricts the generation's selectors to the limit. This is needed because a
-     * rollback or abort restores an earlier selector, which may exceed the limit.
+     * Checks a remote command's result against the limit. A new generation first gets the client's attribution and has
+     * its selectors restricted, because a rollback or abort restores an earlier selector, which may be wider.
      */
     Generation applyRequester(Ledger before, Generation result) {
         Intent intent = result.intent();

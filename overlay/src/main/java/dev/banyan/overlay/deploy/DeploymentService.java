@@ -29,9 +29,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Runs the deployments and pushed images of one group on this node. It survives when the node rejoins the group after an error. Thread-safe. */
+/**
+ * Runs the deployments and pushed images of one group on this node. The instance is kept when the node rejoins the
+ * group after an error. Thread-safe.
+ */
 public final class DeploymentService {
-    /** The directory in the state directory that holds, for each group, the versions of a deployer without a receive directory. */
+    /** The subdirectory of the state directory for each group's versions, if a deployer has no receive directory. */
     public static final String DEPLOYER_VERSIONS_DIRECTORY = "deployed";
 
     /** The subdirectory of the state directory in which uploaded blobs wait for their manifest. It counts towards the storage limit. */
@@ -109,7 +112,7 @@ public final class DeploymentService {
                 .withFlagIf(Report.Flag.APPLICATIONS, true);
     }
 
-    /** Starts to follow deployments and, on a deployer, to continue the rollouts that have no driver. */
+    /** Once attached to the tree, starts applying deployments. A deployer also takes over driverless rollouts. */
     public void start(CompletionStage<?> attached) {
         followers.start(attached);
         rollouts.watch(attached);
@@ -121,7 +124,7 @@ public final class DeploymentService {
         images.scheduleUpdate();
     }
 
-    /** Stops following and driving, without blocking. An activation in progress continues at the next start. */
+    /** Stops all deployment work without blocking. An activation in progress continues at the next start. */
     public void stop() {
         followers.stop();
         rollouts.stop();

@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
  * Implements {@link Deployments}: resolves names to environments, and delegates to the commands and queries. Thread-safe.
  *
  * @param chosenEnvironment the chosen environment, normalized; empty to use each deployment's only environment
- * @param requester empty for local commands
+ * @param requester the client on whose behalf commands run; empty for local commands
  */
 record DeploymentsView(
         DeployContext context,
@@ -349,7 +349,7 @@ record DeploymentsView(
         return toApiStage(() -> query.get().thenApply(status -> withNotes(status, List.of())));
     }
 
-    /** Adds the notes, and a warning about the unreachable members that the status omits. */
+    /** Sets the notes, and adds a warning about the unreachable members that the status omits. */
     private DeploymentStatus withNotes(DeploymentStatus status, List<String> notes) {
         List<String> listed =
                 status.members().stream().map(DeploymentStatus.Member::name).toList();
@@ -375,7 +375,7 @@ record DeploymentsView(
                 isVerification);
     }
 
-    /** Hands a result to the application. A refused command or an invalid name becomes an {@link OverlayException}. */
+    /** Completes on a callback thread. A refused command or an invalid name becomes an {@link OverlayException}. */
     private static <T> CompletionStage<T> toApiStage(Supplier<CompletableFuture<T>> work) {
         return Callbacks.onCallbackThread(CompletableFuture.completedFuture(work)
                 .thenCompose(Supplier::get)

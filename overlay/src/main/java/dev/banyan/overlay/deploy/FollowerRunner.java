@@ -269,7 +269,7 @@ final class FollowerRunner implements Follower.Actions {
         Consumer<Boolean> inspection = isFallback -> {
             Inspection result = inspection(content, verify, isFallback);
             applyInput(() -> {
-                // Pins, which protect versions from pruning, cannot be stored before a version is on disk.
+                // Store the pins now: the state file, which holds them, cannot be written before a version is on disk.
                 if (stored.installed().isEmpty() && result.presence() == Inspection.Presence.INTACT) {
                     writeStateFile();
                 }
@@ -279,15 +279,15 @@ final class FollowerRunner implements Follower.Actions {
                 }
             });
         };
-        // Queued behind the current step, which pins the version. Otherwise the version could be pruned after the
-        // inspection.
+        // Queued so that the calling reconcile() first stores the version's pin. Otherwise the version could be pruned
+        // after the inspection.
         context.thread().execute(() -> {
             boolean isFallback = isFallback(content);
             Callbacks.POOL.execute(() -> inspection.accept(isFallback));
         });
     }
 
-    /** Whether the member already runs this version, or an abort or a rollback returns it to this version. */
+    /** Whether the member has installed this version, or has installed another and the head reverts. */
     private boolean isFallback(Content content) {
         Follower.Stored state = follower.stored();
         return state.installed()

@@ -39,10 +39,10 @@ import org.slf4j.LoggerFactory;
 final class Followers {
     private static final Logger LOG = LoggerFactory.getLogger(Followers.class);
 
-    /** The delay before following begins, which gives the neighbours time to replace this member's outdated records. */
+    /** Delays following, so that the neighbours have time to replace this member's outdated records. */
     private static final Duration STARTUP_DELAY = Duration.ofSeconds(2);
 
-    /** The interval at which symbolic links and versions are checked for drift. File contents are verified only on request. */
+    /** How often symbolic links and versions are checked for drift. File contents are verified only on request. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private final DeployContext context;
@@ -185,6 +185,7 @@ final class Followers {
                         && followed.ledger(snapshot.environment()).liveHead().isPresent());
     }
 
+    /** Responds to a survey. Also verifies this member's files, if a followed author asks for that. */
     Report report(DeployMessages.Probe probe) {
         DeploymentKey key = probe.key();
         boolean isForAll = probe.selector().isEmpty();
@@ -196,8 +197,7 @@ final class Followers {
                     : Report.of(Report.State.REFUSED, "banyan.bulk.receive-directory is not set there; set it");
         }
         boolean isAuthorised = context.settings().follows(probe.author());
-        // The verification and the response use the same snapshot, so that a member that responds as a target also
-        // verifies.
+        // Use one snapshot for both steps, so that a member never responds as a target without verifying.
         FollowerSnapshot snapshot = snapshot(key.name());
         FollowerRunner runner = runners.get(key.name());
         if (probe.verify()
@@ -226,6 +226,7 @@ final class Followers {
                         Set.of());
     }
 
+    /** Returns whether this member also needs the version that a member has requested. */
     SupplyPlan.Demand demand(DeployMessages.Want want) {
         FollowerRunner runner = runners.get(want.name());
         SupplyPlan.Demand demand = runner == null ? SupplyPlan.Demand.NONE : runner.demand(want.content());
@@ -239,6 +240,7 @@ final class Followers {
         return isUndecided ? new SupplyPlan.Demand(SupplyPlan.Need.UNDECIDED, List.of()) : demand;
     }
 
+    /** Accepts an announced supply; returns empty if no deployment is waiting for it. */
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
         return runners.values().stream()
                 .flatMap(runner -> runner.accept(header).stream())

@@ -38,8 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Switches one deployed name to a version, and runs the hooks and the health check, which the version or the member's settings define.
- * Called on the {@link DeployThread}, without blocking it. Results arrive on other threads, unless the node stops first.
+ * Activates the versions of one deployment on this member, and runs their hooks and health check. The version or the
+ * member's settings define these programs. Called on the {@link DeployThread}, without blocking it. Results arrive on
+ * other threads, unless the node stops first.
  */
 final class MemberPrograms {
     private static final Logger LOG = LoggerFactory.getLogger(MemberPrograms.class);
@@ -72,8 +73,8 @@ final class MemberPrograms {
     private Map<String, String> variables(Content version, String previous, boolean isRollback) {
         Map<String, String> variables = new HashMap<>(images.variables(version.application()));
         variables.put("BANYAN_ENVIRONMENT", Environments.displayName(environment.get()));
-        // The hook gets the full version ID. The Invocation has only the ID of the files, under which the hook's
-        // success is recorded.
+        // The hook gets the full version ID, which also covers hooks and images. The Invocation has only the ID of the
+        // files, under which the hook's success is recorded.
         variables.put("BANYAN_DIGEST", version.version());
         variables.put("BANYAN_PREVIOUS_DIGEST", previous);
         variables.put("BANYAN_ROLLBACK", String.valueOf(isRollback));
@@ -103,7 +104,8 @@ final class MemberPrograms {
 
     /**
      * Returns why the member must not activate a version, if it must not: the version has hooks that the member may not run, or file owners
-     * that it cannot apply. For {@code isFallback}, see {@link Follower.Programs#skippedHooks}. May be called on any thread.
+     * that it cannot apply. {@code isFallback} relaxes the check for a version that the member runs or must return to.
+     * May be called on any thread.
      */
     Optional<String> refusal(Content version, boolean isFallback) {
         return Optional.of(programs.skippedHooks(version, isFallback))
@@ -116,7 +118,7 @@ final class MemberPrograms {
                 .or(() -> isFallback ? Optional.empty() : versions.ownersRefusal(version));
     }
 
-    /** The warning of the last successful activation; empty if there is none. May be called on any thread. */
+    /** The note (a warning) of the last successful activation; empty if none. May be called on any thread. */
     String note() {
         return note;
     }
@@ -154,8 +156,8 @@ final class MemberPrograms {
         }
         inBackground("activate", done, () -> {
             Optional<StoredVersion> replaced = versions.current();
-            // Compute the note after the hook, so that the switch is not delayed and the application has stopped
-            // writing.
+            // Compute the note after the hook: it then does not delay the switch, and the application has stopped
+            // writing to the replaced version.
             Consumer<Follower.Result> noteAndReport = result -> Callbacks.POOL.execute(() -> {
                 try {
                     note = result.failure().isEmpty() ? note(installed, replaced) : "";
@@ -249,7 +251,7 @@ final class MemberPrograms {
         });
     }
 
-    /** @param done receives the result, and whether the outcome is known */
+    /** @param done receives the result, and false if the outcome is unknown (a signal, or no exit code) */
     void migrate(Intent intent, String previous, BiConsumer<Follower.Result, Boolean> done) {
         Content version = intent.desired();
         Map<String, String> variables = variables(version, previous, false);

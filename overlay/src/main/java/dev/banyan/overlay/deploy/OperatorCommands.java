@@ -50,7 +50,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Executes the commands that change a ledger, such as deploy, if the members would follow them. Thread-safe; no method blocks. */
+/**
+ * Executes the commands that change a ledger, such as deploy, if the members accept this node as a deployer.
+ * Thread-safe; no method blocks.
+ */
 final class OperatorCommands {
 
     private final DeployContext context;
@@ -154,7 +157,7 @@ final class OperatorCommands {
 
     private Generation generation(Commands commands, Request request, Build build) {
         requireNoOverlap(commands, request.key(), request.selector());
-        // A push may have expired an image while the build was read.
+        // While the build was read, the push of another image may have expired one that this version needs.
         applicationChoice(request).requireImagesPushed(build.content().application());
         commands.ledger().liveHead().ifPresent(request.call()::requireWithinLimit);
         DeployOptions options = request.options();
@@ -262,6 +265,7 @@ final class OperatorCommands {
                         isDryRun ? CompletableFuture.completedFuture(build) : obtainPatchBase(request.key(), build));
     }
 
+    /** Fetches the last stable version, so that a large new version can be sent as a patch against it. */
     private CompletableFuture<Build> obtainPatchBase(DeploymentKey key, Build build) {
         return context.trusted(key)
                 .liveHead()
@@ -387,7 +391,7 @@ final class OperatorCommands {
         });
     }
 
-    /** Starts or continues a rollback. Fails if the version to return to is not pinned, and no member that responds has it. */
+    /** Starts or continues a rollback. Fails if its version is not pinned and no responding member has it. */
     CompletableFuture<Started> rollback(CommandCall call, RollbackOptions options) {
         DeploymentKey key = call.key();
         Rollback.Request request = new Rollback.Request(
@@ -418,8 +422,7 @@ final class OperatorCommands {
                         notes.add(
                                 "continuing the unfinished rollback; to go further back, choose a version with --version-id");
                     }
-                    // An abort keeps the ID of the head and skips this check, because ending a rollout must never be
-                    // refused.
+                    // An abort, which keeps the head's ID, must never be refused, so it skips this check.
                     if (!planned.id().equals(head.id())) {
                         notes.addAll(new ApplicationChoice(
                                         key,
@@ -459,8 +462,8 @@ final class OperatorCommands {
     }
 
     /**
-     * Surveys the members that match the selector, by default the head's. Members that the head reverts are always included, so that an
-     * unfinished rollback is noticed.
+     * Surveys the members that match the selector, by default that of the head generation. Members that this
+     * generation rolls back are always included, so that an unfinished rollback is noticed.
      */
     private CompletableFuture<Survey> surveyHead(DeploymentKey key, Optional<String> selector) {
         return context.displayedLedger(key)

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Fills in the options that a deployment omits ({@code given} has the others) from the last deployment in the ledger. */
+/** Fills in the options that {@code given} omits from the last deployment in the ledger. */
 record OptionInheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
     /**
      * Returns the given selector, or else the last deployment's selector.

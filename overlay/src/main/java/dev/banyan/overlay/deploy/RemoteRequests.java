@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Queues the deployments of remote clients, and executes a repeated request only once. Thread-safe; no method blocks. */
 final class RemoteRequests {
-    /** The maximum number of cached results. A request that added a generation is also recognised while that generation is in the history. */
+    /**
+     * The maximum number of cached results. After eviction, a repeated request is still recognised if the generation
+     * that it created is in the deployment's history.
+     */
     private static final int RESULTS_MAX = 1000;
 
     private final DeployContext context;

@@ -6,7 +6,7 @@ import dev.banyan.overlay.deploy.core.Strategy;
 import java.time.Duration;
 
 /**
- * The table of rollout options. The command line, the project file, the admin API and {@code Inheritance} iterate over it.
+ * The rollout options, as shared by the command line, the project file, the admin API and {@code Inheritance}.
  * Values are numbers: milliseconds for a time, and 0 or 1 for a flag or a choice. {@link DeployOptions} has their
  * defaults and checks their ranges.
  *
@@ -20,7 +20,7 @@ public enum RolloutOption {
             "batch",
             Type.AMOUNT,
             "Activate at most this many members, or this share of the targets, at a time (default: all). Also limits rollbacks and members that catch up."),
-    /** The other form of {@link #BATCH}. At most one of the two is not 0. */
+    /** {@link #BATCH} given as a percentage. At most one of the two is non-zero. */
     BATCH_PERCENT("batch", "batchPercent", Type.PERCENT, ""),
     INTERVAL("interval", "intervalMillis", Type.TIME, "Wait this long between waves."),
     PROMOTION(
@@ -86,7 +86,7 @@ public enum RolloutOption {
 
     public final Type type;
 
-    /** The help text, as a format string; empty if the option has no argument of its own. */
+    /** The help text, as a format string; empty if the option has no command-line option of its own. */
     public final String help;
 
     RolloutOption(String key, String field, Type type, String help) {
@@ -136,7 +136,10 @@ public enum RolloutOption {
         return options.isSet(this == BATCH_PERCENT ? Option.BATCH : Option.valueOf(name()));
     }
 
-    /** The value of an omitted option. Relaxed failure limits are not inherited: one emergency must not weaken later deployments. */
+    /**
+     * Returns the value of an omitted option, normally that of the previous deployment. Relaxed failure limits are not
+     * inherited, so that an emergency deployment does not weaken later ones.
+     */
     long inheritedValue(long last, long byDefault) {
         return switch (this) {
             case MAX_FAILURES -> byDefault;

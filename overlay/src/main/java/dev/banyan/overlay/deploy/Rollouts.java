@@ -58,8 +58,8 @@ final class Rollouts {
     }
 
     /**
-     * Watches for rollouts without a driver once this node has attached to the tree and its damaged records have been replaced. May
-     * be called on any thread.
+     * Starts to watch for rollouts without a driver, once this node has attached to the tree and any damaged records on
+     * its disk have been replaced. May be called on any thread.
      */
     void watch(CompletionStage<?> attached) {
         context.records().listen(context.group(), recordsListener);

@@ -25,6 +25,7 @@ final class StatusQueries {
     /** The maximum number of deployments for which the time of the last change is remembered. */
     private static final int CHANGES_MAX = 1000;
 
+    /** When this node first saw the head with this {@code Generation.token}. */
     private record HeadChange(String token, long sinceNanos) {}
 
     private final DeployContext context;
@@ -106,6 +107,7 @@ final class StatusQueries {
         return all;
     }
 
+    /** Builds the view, and records when the head was first seen: a recent head may not have reached all members. */
     private StatusView view(DeploymentKey key, Survey survey) {
         Ledger ledger = ledger(key);
         String token = ledger.head().orElseThrow().token();
@@ -152,6 +154,7 @@ final class StatusQueries {
         return survey.relativeTo(ledger(key).head().orElseThrow());
     }
 
+    /** Repeats a query at the survey interval until its result is final. */
     <T> CompletableFuture<T> poll(Supplier<CompletableFuture<T>> query, Predicate<T> isFinal) {
         CompletableFuture<T> result = new CompletableFuture<>();
         poll(query, isFinal, result);

@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 /**
  * Converts a deployment's ledger and a survey of its members to {@link DeploymentStatus} and other types of the public API.
  *
- * @param isRecent whether the head has changed so recently that members may not have received it yet
+ * @param isRecent whether the head (the current generation) has changed so recently that members may not have received
+ *     it yet
  */
 record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey survey, boolean isRecent) {
     static StatusView of(DeploymentKey key, Ledger ledger, Survey survey, boolean isRecent) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Deploys uploaded versions, and finds earlier versions whose chunks need not be uploaded again. Thread-safe; only {@link Base#open} blocks. */
 public final class UploadedDeployments {
-    /** The maximum number of bases. It is small, because the search for missing chunks may read each base completely. */
+    /** The maximum number of {@link Base}s. Small, because finding missing chunks may read each one whole. */
     private static final int BASES_MAX = 3;
 
     /** An earlier version whose chunks an upload can reuse. It is read as the same byte stream that a transfer carries. */
@@ -51,11 +51,11 @@ public final class UploadedDeployments {
     }
 
     /**
-     * The newest versions of a name that a client is permitted to see. They are selected from the history, because the versions on disk
-     * are shared by all environments of the name.
+     * Returns the newest versions of a deployment that a client may see. They are selected from its history, because
+     * the versions on disk are shared by all of its environments, including those that the client may not see.
      *
      * @param environments tests whether the client may see an environment; the default environment is the empty string
-     * @param selectors tests whether the client may see a generation with this selector
+     * @param selectors tests whether the client may see a history entry that has this member selector
      */
     public List<Base> versions(String name, Predicate<String> environments, Predicate<String> selectors) {
         Stream<Content> contents = context.trusted(name).entrySet().stream()
@@ -69,7 +69,7 @@ public final class UploadedDeployments {
         return bases(name, contents);
     }
 
-    /** The newest images of a repository whose recorded selectors pass the predicate. */
+    /** Returns a repository's newest images among those whose member selector passes the predicate. */
     public List<Base> images(String repository, Predicate<String> selectors) {
         return bases(
                 context.storedImageName(repository),

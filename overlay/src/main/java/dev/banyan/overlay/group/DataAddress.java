@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 
 /**
  * Parses {@code host:port}, with an IPv6 address in brackets and a port of 1 to 65535. Neither method resolves a host name, and both
- * throw an {@link IllegalArgumentException} that quotes a malformed text.
+ * throw an {@link IllegalArgumentException} that quotes malformed input.
  */
 public final class DataAddress {
     private static final int PORT_MAX = 65_535;

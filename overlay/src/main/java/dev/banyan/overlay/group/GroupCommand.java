@@ -25,10 +25,10 @@ sealed interface GroupCommand {
     /** See {@link GroupContext#enqueue}. */
     record Run(Runnable command) implements GroupCommand {}
 
-    /** Leaves the group. If the node is stopping, partial copies stay on disk for its next start. */
+    /** Leaves the group. If the node is stopping, partly received files stay on disk for its next start. */
     record Leave(boolean nodeStops) implements GroupCommand {}
 
-    /** The node's ActorSystem is about to be replaced: the actor stops, and the session continues. */
+    /** The node's ActorSystem is about to be replaced: the actor stops, and its {@link GroupSession} continues. */
     record HandOver(ActorRef<Done> replyTo) implements GroupCommand {}
 
     /** The session is over. */

@@ -6,7 +6,7 @@ import dev.banyan.overlay.net.route.PacketListener;
 
 /** The callbacks through which a {@link GroupLoop} reaches transfers, replicated state and the receivers of packets. */
 public interface GroupFeatures {
-    /** Creates the features of each session. */
+    /** Creates the features anew each time the node joins the group. */
     @FunctionalInterface
     interface Factory<F extends GroupFeatures> {
         /** The group is still being constructed: only its name, its host, {@code ended} and {@code enqueue} may be used yet. */

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The node's identity and resources for one session of a group.
+ * The node's identity and resources for one session, which is one incarnation of the node in a group.
  *
  * @param self this node, with the incarnation of the session
  * @param dataAddress where the node accepts links, {@code host:port}

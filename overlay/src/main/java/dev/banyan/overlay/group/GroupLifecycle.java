@@ -24,15 +24,15 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLifecycle.class);
     private static final Backoff REJOIN_BACKOFF = Backoff.of(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
-    /** A session that lasts this long is stable. By then its neighbours have announced all transfers that are still on offer. */
+    /** A session that lasts this long is stable. By then it has learned of all transfers that it can still join. */
     private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
 
     /** Notified when sessions fail and are replaced, so that it can update the state that outlives them. Must not block. */
     public interface Listener {
-        /** An internal error has ended the current session, which has not been replaced yet. On its event loop. */
+        /** An internal error has ended the current session, which is not replaced yet. Runs on its event loop. */
         void failing();
 
-        /** Called after {@link #failing}. May call application code, because the rejoin is already scheduled and a failure cannot prevent it. */
+        /** Follows {@link #failing}. May call application code: an exception can no longer prevent the rejoin. */
         void failed();
 
         /** A new session has become the current one. Called under the lifecycle's lock. */
@@ -62,7 +62,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     // Guarded by this object. The event log and the node have locks of their own, so neither is called while this lock
     // is held.
     private int rejoinAttempts;
-    /** Sessions that have not released all their resources. */
+    /** The number of sessions that have not released all their resources. */
     private int sessionCount = 1;
     /** Whether the application is leaving the group or the node is stopping. */
     private boolean leaving;
@@ -242,8 +242,8 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     /** Creates a session and makes it the current one; empty if the group has been left meanwhile. */
     private Optional<GroupSession<F>> replaceSession(ControlSystem system) {
         synchronized (this) {
-            // The application may have left and joined again. A further incarnation would replace the one that the new
-            // membership uses.
+            // Check before nextHost(), which begins a new incarnation. If the application has left and joined again,
+            // that would supersede the incarnation of the new membership.
             if (leaving) {
                 return Optional.empty();
             }

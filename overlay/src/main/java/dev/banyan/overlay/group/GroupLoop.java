@@ -86,7 +86,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     private boolean nodeStops;
     private boolean over;
 
-    /** @param ended see {@link GroupContext#ended} */
+    /** @param ended completes with the reason when the session ends; see {@link GroupContext#ended} */
     GroupLoop(
             String name,
             GroupHost host,

@@ -156,7 +156,7 @@ public final class GroupSession<F extends GroupFeatures> {
         }
         Duration timeout = ControlSystem.ASK_TIMEOUT;
         Scheduler scheduler = system.scheduler();
-        // Set first, so that the session survives however its actors stop.
+        // Set first, so that the session does not end when its actors stop, for whatever reason.
         suspended = true;
         ActorRef<GroupCommand> streamingActor = streaming.startBuffering();
         ActorRef<TreeBuilder.Command> treeActor = tree.startBuffering();
@@ -243,7 +243,7 @@ public final class GroupSession<F extends GroupFeatures> {
         }
     }
 
-    /** Called on the event loop of the mail links. */
+    /** Called on the event loop of the links that carry tree messages (mail) to and from edge nodes. */
     private final class EdgeInbox implements EdgeChannel.Inbox {
         @Override
         public void mail(TreeMail mail) {
@@ -335,7 +335,7 @@ public final class GroupSession<F extends GroupFeatures> {
         loop.runOnLoop(loop::cut);
     }
 
-    /** Leaves; {@link Owner#over} follows. */
+    /** Leaves the group; {@link Owner#over} follows. If {@code nodeStops}, partial copies stay on disk. */
     void leave(boolean nodeStops) {
         if (startDecided.compareAndSet(false, true)) {
             loop.runOnLoop(() -> loop.treeChanged(new TreeEvent.Left()));

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Reads a member's labels from the settings, and encodes them for the wire as lines such as {@code role=web}. */
 public final class LabelText {
-    /** A valid label name or value. It excludes the separators of command lines and of the encoding. */
+    /** A valid label name or value. It excludes the separators used in command options and in the encoding. */
     private static final Pattern PLAIN = Pattern.compile("[^=,\\p{Cntrl}]{1,100}");
 
     /** Small, because every member stores the labels of all members. */

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** Resolves names, labels and a selector to member names. Only names are sent, so all nodes agree on the recipients. */
+/** Resolves names, labels and a selector to member names. The sender does this once, so that all nodes agree. */
 public final class Recipients {
     private Recipients() {}
 
     /**
      * The members that have one of the names or labels, and that match the selector if there is one.
      *
-     * @param receivers names and labels, perhaps {@link Selector#restrict restricted}
+     * @param receivers member names, labels and any selector conditions; see {@link Selector#restrict}
      * @param labels the known labels of the live members, by member name
-     * @return empty, which means all members, only if {@code receivers} is empty
+     * @return the member names; an empty list means all members, and is returned only if {@code criteria} is empty
      * @throws OverlayException if no member has one of the labels, or none matches the selector
      */
     public static List<String> resolve(List<String> receivers, SortedMap<String, Map<String, String>> labels) {
@@ -44,9 +44,9 @@ public final class Recipients {
     }
 
     /**
-     * Whether the receivers would select a member that is not in the group.
+     * Whether the criteria would select a member that is not in the group.
      *
-     * @param labels its last labels; if they are unknown, it may match any label and selector
+     * @param labels the member's last known labels; if they are unknown, every label and selector is assumed to match
      */
     public static boolean maySelect(List<String> receivers, String member, Optional<Map<String, String>> labels) {
         List<String> listed = Selector.namesAndLabels(receivers);
@@ -67,7 +67,7 @@ public final class Recipients {
         return label.substring(end + 1).equals(labels.get(label.substring(0, end)));
     }
 
-    /** Formats the receivers for a message, as in {@code stage=test among web-1,role=db}. */
+    /** Formats the criteria for a message, as in {@code stage=test among web-1,role=db}. */
     public static String describe(List<String> receivers) {
         String listed = String.join(",", Selector.namesAndLabels(receivers));
         return Selector.in(receivers)

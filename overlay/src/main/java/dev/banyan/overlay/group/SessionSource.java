@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 /** Provides what a node needs to rejoin a group after an internal error. A session is one membership of the node in the group. */
 public interface SessionSource {
     /**
-     * Returns the host of the next session, with a new incarnation so that other members discard the previous one. May write to disk;
-     * call it only from a task of {@link #schedule}.
+     * Returns the node's identity and services for the next session. The incarnation is new, so that other members
+     * discard the previous one. May write to disk; call it only from a task of {@link #schedule}.
      *
      * @throws dev.banyan.overlay.OverlayException if no new incarnation can be recorded now
      */

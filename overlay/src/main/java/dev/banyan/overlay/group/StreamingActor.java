@@ -14,8 +14,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Passes the commands of the application and of the tree builder to a {@link GroupLoop}, on whose event loop it runs ({@link LoopDispatcher}).
- * The session fails if this actor or the tree builder stops while the session is not suspended.
+ * Passes commands from the application and the tree builder to a {@link GroupLoop}, and runs on that loop ({@link
+ * LoopDispatcher}). The group fails if this actor or the tree builder stops, except while the ActorSystem is replaced.
  */
 final class StreamingActor extends AbstractBehavior<GroupCommand> {
     private final GroupLoop<?> group;

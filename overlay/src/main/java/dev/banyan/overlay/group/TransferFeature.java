@@ -16,10 +16,10 @@ public interface TransferFeature {
     /** Returns the message to send to a tree neighbour, with this node's trace context if it has one. */
     TransferMessage withTraceContext(TransferMessage message);
 
-    /** A tree neighbour has announced a transfer; called before the core receives the announcement. */
+    /** Called when a tree neighbour has announced a transfer, before the group's state machine is told. */
     void transferAnnounced(TransferHeader header);
 
-    /** Sets whether some tree neighbour is connected and has announced all transfers that are on offer. */
+    /** Sets whether at least one connected tree neighbour has finished announcing its current transfers. */
     void setOffersKnown(boolean known);
 
     /**

@@ -17,7 +17,7 @@ final class TreeFrames {
     @SuppressWarnings("ArrayRecordComponent") // Never compared; a wrapper would only add an allocation.
     record Encoded(int type, byte[] payload) {}
 
-    /** Codecs are thread-safe, so all groups of a JVM share the set that was built last. */
+    /** The codecs for one frame limit. They are thread-safe, so the JVM's groups share the latest instance. */
     private static final class Codecs {
         private static @Nullable Codecs last;
 
@@ -71,7 +71,7 @@ final class TreeFrames {
         this.codecs = Codecs.of(bytesMax);
     }
 
-    /** Logs an error and returns empty if the message exceeds the frame limit, because the peer would close the link. */
+    /** Logs an error and returns empty if the frame is over the limit, which would make the peer close the link. */
     Optional<Encoded> encode(TreeMessage message) {
         return ifWithinLimit(message, new Encoded(TREE_MESSAGE, codecs.tree.encode(message)));
     }

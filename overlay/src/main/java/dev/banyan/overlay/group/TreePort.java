@@ -22,8 +22,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One tree link, from its dial or acceptance until it closes. Frames that are sent before it opens are queued; the core
- * sends only a few to a new child. Confined to the group's event loop.
+ * One tree link, from its dial or acceptance until it closes. Frames that are sent before it opens wait in a small
+ * queue, which suffices because the core sends only a few to a new child. Confined to the group's event loop.
  */
 final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private static final int FRAMES_BEFORE_OPEN_MAX = 64;
@@ -160,7 +160,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private void process(Link from, Frame frame) {
         if (!hasReceived) {
             hasReceived = true;
-            // Since 0.3.0, the router's greeting is the first frame.
+            // Refuse a peer older than 0.3.0. Since that release, the first frame is the router's greeting, a PACKET.
             if (Baseline.needsTest(from.version()) && frame.type() != TreeFrames.PACKET) {
                 frame.release();
                 Baseline.refuse(from);

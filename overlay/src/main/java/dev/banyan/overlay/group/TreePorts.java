@@ -88,7 +88,7 @@ final class TreePorts {
         group.tellCore((core, now) -> core.linkOffered(now, peer, kind.reservation(), request));
     }
 
-    /** An unreadable request is ignored: the peer then has no reservation, is refused, and repeats the request over the control channel. */
+    /** Ignores an unreadable slot request: the link is refused, and the peer asks again over the control channel. */
     private Optional<TreeMessage> decodeRequest(String request) {
         if (request.isEmpty()) {
             return Optional.empty();
@@ -172,7 +172,7 @@ final class TreePorts {
         }
     }
 
-    /** Closes all links and refuses the pending offers. The core receives no events for this. */
+    /** Closes all links and refuses the offered ones. The core receives no events for this. */
     void closeAll(String reason) {
         List.copyOf(ports.keySet()).forEach(number -> close(number, reason));
         refuseAllOffers(reason);
@@ -213,9 +213,9 @@ final class TreePorts {
     }
 
     /**
-     * Processes the payload of a frame.
+     * Processes the payload of a frame. Broadcast and root-bound ("wide") frames are relayed without being decoded.
      *
-     * @return whether this version knows the type of the message
+     * @return whether this version of Banyan knows the type of the message
      * @throws IOException if the message is malformed
      */
     boolean received(int number, int type, byte[] bytes) throws IOException {

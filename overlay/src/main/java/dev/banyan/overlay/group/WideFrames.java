@@ -27,7 +27,7 @@ final class WideFrames {
         return type == FOR_ROOT || type == FOR_ALL;
     }
 
-    /** @throws IOException if the frame is too short to contain an ID */
+    /** Records the ID; false for a duplicate or oversized frame. Throws if the frame is too short for an ID. */
     boolean shouldRelay(byte[] payload) throws IOException {
         if (payload.length < Long.BYTES) {
             throw new IOException(

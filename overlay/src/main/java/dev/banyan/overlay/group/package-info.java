@@ -2,7 +2,7 @@
  * One group on one node: its lifecycle, its event loop and its tree links, around a {@link dev.banyan.overlay.group.core.GroupCore}.
  *
  * <p>Features call the group through {@link dev.banyan.overlay.group.GroupContext} and are called through
- * {@link dev.banyan.overlay.group.GroupFeatures}. Must not be here: protocol rules, which are in the core, and the logic of a feature.
+ * {@link dev.banyan.overlay.group.GroupFeatures}. Protocol rules and feature logic belong elsewhere.
  */
 @NullMarked
 package dev.banyan.overlay.group;

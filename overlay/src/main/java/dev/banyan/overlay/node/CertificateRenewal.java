@@ -47,7 +47,7 @@ final class CertificateRenewal {
         return renewal.flatMap(own -> own.status(tls.orElseThrow().signer().certificate()));
     }
 
-    /** Renews and reloads the certificate if renewal is due. Blocks while waiting for the issuer. */
+    /** Renews and reloads the certificate if it is due, and sends the issuer a changed declaration. Blocks. */
     void renewIfDue(NodeCredentials own) {
         if (renewal.isPresent()
                 && renewal.get()
@@ -65,7 +65,7 @@ final class CertificateRenewal {
         renewal.ifPresent(own -> own.useLocalIssuer(issuer));
     }
 
-    /** Passes the issuer's announced {@link IssuerLocation}, which is the record's body, to the {@link Renewal}. */
+    /** Handles a record in which the issuer announces its {@link IssuerLocation}. */
     void issuerAnnounced(DurableRecord record) {
         renewal.ifPresent(own -> own.issuerAnnounced(
                 IssuerLocation.decode(record.body()),

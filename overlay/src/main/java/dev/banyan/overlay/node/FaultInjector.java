@@ -16,7 +16,7 @@ import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 
 /** Starts nodes in this JVM and partitions or kills them, for tests. Thread-safe. */
-@SuppressWarnings("deprecation") // Artery's test mode takes the commands of the classic transport
+@SuppressWarnings("deprecation") // the test mode of Pekko's Artery transport takes deprecated commands
 public final class FaultInjector {
     /** The current ActorSystem of each core node. The map's monitor serializes all changes to the partition. */
     private final Map<String, ActorSystem<?>> cores = new TreeMap<>();

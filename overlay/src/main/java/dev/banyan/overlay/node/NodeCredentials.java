@@ -15,7 +15,8 @@ import java.util.Optional;
 /**
  * The TLS material of a node that has certificates. The material is read before any port opens.
  *
- * @param renewal renews the certificate at the issuer; empty without a state directory
+ * @param renewal renews the certificate at the issuer, the node that signs certificates; empty without a state
+ *     directory
  * @param enrolment serves requests for certificates; empty unless the node is the issuer
  */
 record NodeCredentials(

@@ -127,7 +127,7 @@ final class NodeFeatures {
             services.disk().offer(() -> directories.pruneAndIdentifyAll(received.orElseThrow()));
         }
         if (hasFiles(inStateDirectory(settings, RECEIPTS_DIRECTORY))) {
-            // Start now, because a start on first use would read the receipts on an event loop.
+            // Start now; on first use, the records of received files would be read on an event loop.
             services.transfers().start();
         }
         if (hasFiles(inStateDirectory(settings, HOOKS_DIRECTORY))) {
@@ -152,7 +152,7 @@ final class NodeFeatures {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory.get())) {
             return entries.iterator().hasNext();
         } catch (IOException | DirectoryIteratorException e) {
-            // Start the feature, which will then report the error.
+            // The caller then starts the service, which will report the error.
             return true;
         }
     }

@@ -44,7 +44,7 @@ final class NodeStartup {
             Optional<EnrolmentPort> enrolment,
             Map<String, String> environment,
             UnaryOperator<EmulatedNetwork> network) {
-        // Keeps the shared threads alive until NodeShutdown has registered the node.
+        // A temporary registration keeps the shared threads alive until NodeShutdown has made the node's own.
         LibraryThreads.nodeStarting();
         try {
             return acquire(configured, enrolment, environment, network);

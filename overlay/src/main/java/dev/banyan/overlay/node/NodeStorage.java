@@ -152,7 +152,7 @@ public final class NodeStorage {
         return stateEntry.endsWith(TOPICS_DIRECTORY) ? StorageKind.TOPICS : StorageKind.STATE;
     }
 
-    /** Measures the usage now. Blocking. */
+    /** Measures the usage now, and caches it for {@link #recentUsage}. Blocking. */
     public StorageUsage usage() {
         long startNanos = System.nanoTime();
         // The stores of durable topics may have a file system of their own.

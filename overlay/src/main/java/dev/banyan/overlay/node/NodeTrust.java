@@ -114,7 +114,7 @@ public final class NodeTrust {
         return exchange;
     }
 
-    /** Verifies and adds the records of CAs that a command has written to the node's directory. Blocks. */
+    /** Verifies and adds the CA-signed records that a CLI command has written to the node's directory. Blocks. */
     public void importRecords() {
         try {
             records.importFiles();
@@ -129,7 +129,7 @@ public final class NodeTrust {
                 table -> table.winner(IssuerLocation.RECORD_KEY, author -> author.startsWith(RecordId.CA_PREFIX)));
     }
 
-    /** Empty without certificates. */
+    /** The node's TLS state; empty if it has no certificates. */
     public Optional<NodeTls> tls() {
         return wiring.tls();
     }

@@ -229,8 +229,8 @@ public final class OverlayNode implements Overlay {
     }
 
     /**
-     * Returns a higher incarnation than any before. Without a state directory this relies on the clock
-     * not being set back by more than the downtime. Calls must not overlap.
+     * Records and returns a new incarnation, the increasing number that distinguishes runs of this node. Without a
+     * state directory, the clock must not be set back by more than the downtime. Calls must not overlap.
      */
     private long nextIncarnation() {
         long next = StateDirectory.incarnationAfter(lastIncarnation, System.currentTimeMillis());
@@ -596,8 +596,8 @@ public final class OverlayNode implements Overlay {
                     settings.edge().isEdge()
                             || settings.seeds().stream().anyMatch(seed -> !seed.equals(current.address())),
                     clock,
-                    // A core node also counts as starved if a neighbour is: near the root, dropping a neighbour moves a
-                    // large subtree.
+                    // A core node also counts as short of CPU if a neighbour is, so that it is slower to drop that
+                    // neighbour. Near the root, dropping one would move a large subtree.
                     () -> clock.isStarved() || (cluster.isPresent() && links.hasStarvedNeighbour()),
                     signatures);
         }

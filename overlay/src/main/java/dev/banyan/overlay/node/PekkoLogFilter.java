@@ -7,9 +7,9 @@ import org.apache.pekko.stream.Materializer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Suppresses Pekko's warnings about individual control connections, unless debug logging is on. Pekko warns of each
- * connection that a peer refuses or resets, even when that peer leaves gracefully. Banyan's own log and
- * membership view already show which nodes are missing.
+ * Suppresses Pekko's warnings about individual control connections, unless debug logging is on. Pekko's stream {@code
+ * Materializer} warns of each connection that a peer refuses or resets, even when that peer leaves gracefully. Banyan's
+ * own log and membership view already show which nodes are missing.
  */
 public final class PekkoLogFilter extends Slf4jLoggingFilter {
     /** Called by Pekko by reflection; see {@code pekko.logging-filter}. */

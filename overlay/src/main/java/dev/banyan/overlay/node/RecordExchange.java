@@ -137,7 +137,10 @@ final class RecordExchange {
         }
     }
 
-    /** If this node cannot be dialled, confirms its stored revocations by visiting the anchors or, if none responds, other members. */
+    /**
+     * If this node cannot be dialled, visits the anchors or, if none responds, other members, so that they learn which
+     * revocations it has stored.
+     */
     void confirmIfUndialable() {
         if (wiring.linkAddress().isEmpty() || wiring.links().isBehindNat()) {
             var _ = visitAnchors().thenAccept(responded -> {

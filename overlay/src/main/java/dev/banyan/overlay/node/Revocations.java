@@ -55,7 +55,7 @@ public final class Revocations {
         this.exchange = exchange;
     }
 
-    /** Sets the source of the nodes that the issuer has enrolled, all of which a revocation must reach. */
+    /** Sets the supplier of the nodes that the issuer has enrolled. A revocation must reach all of them. */
     void setEnrolledNodes(Supplier<List<Target>> nodes) {
         enrolled = nodes;
     }
@@ -87,8 +87,8 @@ public final class Revocations {
                         + self + "; use the cluster's CA");
             }
             if (isNew && wiring.settings().edge().isEdge()) {
-                // targets() on an edge node omits the core nodes outside its groups, so visit the core nodes
-                // separately.
+                // On an edge node, targets() omits the core nodes outside its groups. So also send the record to
+                // the anchors: the issuer, the known core nodes and the seeds.
                 var _ = exchange.visitAnchors();
             }
             return new Spread(revocation, sweep.advance(targets(revocation, cluster.members()), visits::visit));
@@ -97,8 +97,9 @@ public final class Revocations {
     }
 
     /**
-     * Delivers a new revocation directly to other nodes if the revoked node could block its replication along the tree. This is the
-     * duty of the revoked node's parent ({@code cutsTree} is true there) and of the sentinels, which {@link RevocationPaths} chooses.
+     * Delivers a new revocation directly to other nodes if the revoked node could block its replication along the tree.
+     * Only the revoked node's parent does this, and the sentinels: the members that {@link RevocationPaths} chooses to
+     * keep links outside the tree.
      */
     void received(DurableRecord record, Revocation revocation, boolean cutsTree) {
         List<RevocationPaths> guardedGroups = wiring.revocationPaths()
@@ -118,13 +119,16 @@ public final class Revocations {
                         targets(revocation, List.of()).stream().filter(isServed).toList(), visits::visit);
     }
 
-    /** Whether a member of the group is revoked. Ignores replaced machines, because a whole fleet may be replaced at once. */
+    /**
+     * Whether the revocation names a member of the group. False if it only replaces a machine, because a whole fleet
+     * may be replaced at once, and each replacement would cause a delivery to all nodes.
+     */
     private static boolean revokesMember(Revocation revocation, RevocationPaths group) {
         return !revocation.replaced()
                 && group.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(revocation.name()));
     }
 
-    /** Records the peer's confirmation of each revocation whose stamp matches {@code which}. */
+    /** Records that the peer has stored each revocation whose stamp matches {@code which}. */
     void confirmedBy(String peer, Predicate<RecordStamp> which) {
         synchronized (sweeps) {
             sweeps.values().forEach(sweep -> sweep.onPeerHolds(peer, which));
@@ -151,7 +155,7 @@ public final class Revocations {
         for (GroupMember group : wiring.groups()) {
             Set<String> natSite = group.natSite();
             for (NodeId member : group.memberIds()) {
-                // A member that cannot be dialled gets no address here; it confirms by visiting the issuer.
+                // A member that cannot be dialled gets no address here; it confirms when it contacts the issuer.
                 Optional<String> address = member.isDialable()
                                 && (!group.connectivityOf(member).isBehindNat() || natSite.contains(member.name()))
                         ? group.linkAddressOf(member)

@@ -11,8 +11,8 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
- * One thread pool for the dispatchers of all nodes of a JVM, for {@code banyan.light}: with one pool each, dozens of
- * ActorSystems spend more time on context switches than on work. The constructor is public because
+ * One thread pool for the dispatchers of all nodes of a JVM, used if {@code banyan.light} is set: with one pool each,
+ * dozens of ActorSystems spend more time on context switches than on work. The constructor is public because
  * banyan-light.conf refers to this class.
  */
 public final class SharedPool extends ExecutorServiceConfigurator {

@@ -32,7 +32,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     private final long tickNanos;
     private final ScheduledExecutorService timer;
 
-    /** The tasks that will run again. This set's monitor guards all mutable state, including that of the tasks. */
+    /** The tasks that are scheduled or repeat. This set's monitor guards all mutable state, including the tasks'. */
     private final Set<Task> pending = new HashSet<>();
 
     private boolean closed;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Periodically updates the {@link UnreachableMembers} of a node's groups, on the node's timer. */
 final class UnreachablePoll {
     private static final int CORE_PERIOD_SECONDS = 2;
-    /** Much shorter than {@code banyan.state.grace}, but long enough that an idle edge node rarely wakes. */
+    /** Well below {@code banyan.state.grace} (how long a failed member is kept), yet rarely wakes an idle edge node. */
     private static final int EDGE_PERIOD_SECONDS = 15;
 
     private UnreachablePoll() {}

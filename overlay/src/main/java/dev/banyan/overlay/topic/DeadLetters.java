@@ -35,7 +35,7 @@ final class DeadLetters {
         this.topic = new LiveTopic<>(source.forTopic(name, name), TopicCodec.bytes());
     }
 
-    /** Completes when a store has synced the dead letter. Each dead letter has its own publisher, so an idle subscription holds no publisher. */
+    /** Completes once a store has synced the message. Uses its own publisher, so an idle subscription holds none. */
     CompletionStage<Receipt> publish(Original original, int attempts) {
         try {
             Headers headers = headers(original, attempts);
@@ -48,7 +48,7 @@ final class DeadLetters {
         }
     }
 
-    /** Adds the headers that describe the origin, but only if they fit; without this check, a message of the maximum size would block the subscription. */
+    /** Adds provenance headers only if they fit: an oversized dead letter would fail and block the subscription. */
     private Headers headers(Original original, int attempts) {
         Headers origin = Headers.of(DeliveryLimit.TOPIC, original.topic())
                 .with(DeliveryLimit.PUBLISHER, original.publisher().toString())

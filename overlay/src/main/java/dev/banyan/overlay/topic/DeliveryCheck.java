@@ -36,6 +36,7 @@ final class DeliveryCheck {
      * @param problem why the messages are not acknowledged, as the predicate of a sentence, such as "has reached no subscriber"
      */
     record Verdict(int members, List<Receipt.Departed> departed, boolean rootChanged, Optional<String> problem) {
+        /** The verdict for {@code Ack.SENT}, which needs no confirmation. */
         static final Verdict SENT = new Verdict(0, List.of(), false, Optional.empty());
     }
 
@@ -56,7 +57,8 @@ final class DeliveryCheck {
     }
 
     /**
-     * Evaluates the engine's receipt. The stage never fails, and is complete at once unless the publisher has selected recipients.
+     * Evaluates the engine's report. If the publisher has selected recipients, they are asked in a survey whether they
+     * subscribe; otherwise the stage is complete at once. The stage never fails.
      *
      * @param newest the highest message number with a report, so that all waiting checks share one survey
      */
@@ -82,7 +84,8 @@ final class DeliveryCheck {
                             .filter(member -> departed.stream()
                                     .noneMatch(gone -> gone.member().name().equals(member)))
                             .collect(Collectors.toSet());
-                    // Nodes of 0.3.0 are assumed to subscribe, so the confirmed members can exceed the tree's count.
+                    // Nodes of release 0.3.0 cannot answer the survey, and are assumed to subscribe. If the survey thus
+                    // confirms more members than the report counts, all are listed as unconfirmed.
                     boolean isExact = confirmed.size() <= report.members();
                     return verdict(
                             report,

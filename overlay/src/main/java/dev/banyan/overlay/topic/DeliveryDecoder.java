@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the stream events of one subscription into deliveries. Apply the next event only after {@link #next} has
- * returned null. Not thread-safe; no clock, no thread.
+ * returned null. Not thread-safe; uses no clock and starts no thread.
  */
 final class DeliveryDecoder<T> {
     private static final class StreamState {
@@ -39,7 +39,7 @@ final class DeliveryDecoder<T> {
         /** Whether messages from before the start time are still being skipped. */
         boolean beforeStartTime;
 
-        /** The range of the messages that are missing since the last skipped one; {@code missingTo} is 0 if there are none. */
+        /** The last number of a gap that is held back while messages are being skipped; 0 if there is none. */
         long missingTo;
 
         long missingFrom;
@@ -107,7 +107,7 @@ final class DeliveryDecoder<T> {
         addressed = listener;
     }
 
-    /** Sets the listener for a copy of each undecoded message. An undecodable value then always becomes a gap. */
+    /** Sets a listener that gets each message's raw bytes. An undecodable value then always becomes a gap. */
     void onOriginal(Consumer<DeadLetters.Original> listener) {
         originals = listener;
     }

@@ -61,7 +61,7 @@ final class DeliveryLimiter<T> {
     }
 
     /**
-     * Returns the next delivery, or null as {@link SubscriptionReader#next} does.
+     * Returns the next delivery, or null if none is ready, as {@link SubscriptionReader#next} does.
      *
      * @throws OverlayException if a dead letter was not stored
      */

@@ -30,7 +30,9 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     private final AtomicLong wakeUps = new AtomicLong();
     private final CompletableFuture<Done> completion = new CompletableFuture<>();
 
-    /** Runs {@link #drain} on another thread, because the publisher calls this task under its lock, usually on the event loop. */
+    /**
+     * Runs {@link #drain} on another thread: {@link #publisher} calls this under its lock, usually on the event loop.
+     */
     private final Runnable wakeLater;
 
     private volatile @Nullable OutgoingMessage held;
@@ -111,7 +113,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     }
 
     private void advance() {
-        // Read before the held message, so that the end of the input is never seen without the last item.
+        // Read these before the pending message, so that the end of the input is never seen without the last item.
         boolean ended = inputEnded;
         Throwable failed = failure;
         OutgoingMessage message = held;

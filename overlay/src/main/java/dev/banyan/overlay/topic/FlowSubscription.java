@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class FlowSubscription<T> implements Flow.Subscription {
     private final AtomicLong demand = new AtomicLong();
 
-    /** Null until the subscriber's {@code onSubscribe} has returned, and after the end. */
+    /** Resumes delivery. Null until {@code onSubscribe} has returned, and after the subscription has ended. */
     private volatile @Nullable Runnable wake;
 
     private volatile @Nullable IllegalArgumentException invalidRequest;
@@ -79,7 +79,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
     }
 
     private void end(Flow.Subscriber<?> subscriber, @Nullable Throwable failure) {
-        // Rule 3.13: this is the last reference that leads to the subscriber.
+        // Rule 3.13: drop the last reference through which the subscriber is reachable.
         wake = null;
         if (cancelled) {
             return;
@@ -95,7 +95,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
     private final class DemandLimitedFeed implements Feed<Delivery<T>> {
         private final SubscriptionReader<T> reader;
 
-        /** Read ahead of demand, because the end of the subscription is signalled without demand. */
+        /** The next delivery, read early so that the subscription's end is detected even without demand. */
         private @Nullable Delivery<T> ahead;
 
         DemandLimitedFeed(TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options, Runnable wakeUp) {

@@ -26,7 +26,7 @@ final class HeaderBlock {
         List<byte[]> fields = new ArrayList<>();
         int size = Short.BYTES;
         for (String name : headers.names()) {
-            // An earlier release exposes the signature header to applications, which may publish it again.
+            // Skip a stale signature: older releases show this header to applications, which may republish it.
             if (name.equals(SignatureHeader.NAME)) {
                 continue;
             }

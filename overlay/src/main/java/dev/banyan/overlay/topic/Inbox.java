@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Inbox implements SubscriberListener {
     @FunctionalInterface
     interface Event {
-        /** Applies the event, and passes on the ownership of its buffer. */
+        /** Applies the event. The decoder takes ownership of the event's buffer, if any. */
         void applyTo(DeliveryDecoder<?> decoder);
 
         /** Releases the buffer of an event that will not be applied. */
@@ -47,8 +47,8 @@ final class Inbox implements SubscriberListener {
     private volatile boolean closed;
 
     /**
-     * @param callbacks completes {@link #whenReady}
-     * @param wake wakes the reader; any thread
+     * @param callbacks the executor on which {@link #whenReady} completes
+     * @param wake wakes the reader; may be called on any thread
      */
     Inbox(Executor callbacks, Runnable wake) {
         this.callbacks = callbacks;

@@ -56,8 +56,8 @@ final class ListenerSubscription<T> implements Subscription {
     static <T> Subscription startInEventLoop(
             TopicWiring wiring, TopicCodec<T> codec, ListenOptions options, BiConsumer<String, Delivery<T>> listener) {
         ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, options, true, listener);
-        // The reader goes to sleep before it subscribes, so that no delivery is made on this thread. The lock keeps the
-        // event loop out until the reader is open.
+        // Poll the still empty reader before opening it, so that it calls wake() for the first delivery and none is
+        // made on this thread. The lock keeps the event loop out until the reader is open.
         synchronized (subscription.reader) {
             subscription.deliverAvailable();
             subscription.reader.open(options);
@@ -65,7 +65,7 @@ final class ListenerSubscription<T> implements Subscription {
         return subscription;
     }
 
-    /** Returns a listener that passes messages and gaps to their own callbacks, and ignores the ends of publishers. */
+    /** Returns a listener that passes messages and gaps to their own callbacks, and ignores other deliveries. */
     static <T> BiConsumer<String, Delivery<T>> dispatcher(
             BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
             BiConsumer<? super String, ? super Delivery.Gap<T>> onGap) {
@@ -118,10 +118,10 @@ final class ListenerSubscription<T> implements Subscription {
         return ended;
     }
 
-    /** Prepares for the node's shutdown. Returns {@link #ended}, unless this listener itself is stopping the node. */
+    /** Returns {@link #ended} to wait for; empty if called from this subscription's own listener. */
     Optional<CompletableFuture<Done>> prepareShutdown() {
         if (reader.isDurable()) {
-            // The undelivered messages of a durable name stay in the stores.
+            // A durable subscription can read its undelivered messages from the stores later.
             cancel();
         } else {
             reader.takeBacklog();
@@ -139,8 +139,8 @@ final class ListenerSubscription<T> implements Subscription {
                 LOG.warn("a listener has failed on a message of topic {}", reader.topic(), e);
             } else {
                 if (e instanceof MissedMessagesException missed && missed.isPermanent()) {
-                    // This failure reports the gap. Acknowledge the gap, or it would also end every later
-                    // subscription of the durable name.
+                    // This failure reports the gap. Acknowledge the gap, or it would also end every later subscription
+                    // with the same durable name.
                     reader.acknowledge(delivery);
                 }
                 throw e;
@@ -179,7 +179,7 @@ final class ListenerSubscription<T> implements Subscription {
         }
     }
 
-    /** Ends the subscription on a pooled thread, because the application's stages must not complete on the event loop. */
+    /** Ends on a pooled thread, because the application's callbacks must not run on the event loop. */
     private void end(@Nullable Throwable failure) {
         if (inEventLoop) {
             wiring.runtime().listeners().execute(() -> release(failure));

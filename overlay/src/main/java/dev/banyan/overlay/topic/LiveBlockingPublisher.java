@@ -28,7 +28,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
 
     LiveBlockingPublisher(
             TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, AckRequirement requirement) {
-        // The publisher's stages only wake blocked threads. Completing them directly saves a hand-off.
+        // The publisher's futures only wake blocked threads, so a direct executor is safe and saves a thread switch.
         this.publisher = new LivePublisher<>(wiring, codec, options, requirement, Runnable::run);
         this.nanoClock = wiring.runtime().nanoClock();
     }
@@ -59,7 +59,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
     private void offerWhenThereIsRoom(OutgoingMessage message, BooleanSupplier offer) {
         long deadlineNanos = nanoClock.getAsLong() + publisher.timeout().toNanos();
         boolean inTime = true;
-        // One more attempt follows the timeout, because waiters are woken only once the buffer is half empty.
+        // Try once more after the timeout: there may be room, as waiters wake only when the buffer is half empty.
         while (!offer.getAsBoolean()) {
             if (!inTime) {
                 throw new OverlayException(

@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
 
+/** Implements {@link TopicPattern}: subscribes to all topics that match a wildcard pattern. */
 final class LivePattern<T> implements TopicPattern<T> {
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
@@ -73,7 +74,7 @@ final class LivePattern<T> implements TopicPattern<T> {
         return ListenerSubscription.start(wiring, codec, checkStart(options), listener);
     }
 
-    /** Rejects a start at a message number above 1: a number from one topic would silently skip messages of the other topics. */
+    /** Rejects a start number above 1: taken from one topic, it would silently skip messages of the others. */
     private ListenOptions checkStart(ListenOptions options) {
         if (options.basic().start() instanceof SubscribeOptions.Start.Number from && from.number() > 1) {
             throw new OverlayException("cannot subscribe to pattern '" + pattern() + "' from message " + from.number()

@@ -320,6 +320,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
+    /** Writes the next batch if it is due. Under CPU load, may first linger so that more messages can join it. */
     private void gatherOrWriteBatch() {
         Duration gather = wiring.settings().gather();
         if (!gather.isZero() && outbox.tryBeginGathering()) {
@@ -349,7 +350,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** A report lists only the members that depart while it is pending, so a report is requested even if no receipt waits. */
+    /** Called even if no receipt is pending: a departure is reported only while a report is outstanding. */
     private void askForReport() {
         if (ack == Ack.ALL && requestedNumber < handedNumber) {
             requestedNumber = handedNumber;

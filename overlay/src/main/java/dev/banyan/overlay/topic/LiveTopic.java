@@ -19,6 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
 
+/** The implementation of {@link Topic}, on the group's live streams. */
 final class LiveTopic<T> implements Topic<T> {
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;

@@ -26,6 +26,7 @@ final class MessageReader {
     private enum BodyHandling {
         KEEP,
         SKIP,
+        /** The message exceeds the budget; it is skipped and reported as {@link Found#LOST}. */
         LOSE
     }
 
@@ -50,6 +51,7 @@ final class MessageReader {
 
     private boolean inBody;
     private BodyHandling handling = BodyHandling.KEEP;
+    /** The first field of the message header: the body's length and a flag; see {@link MessageFormat}. */
     private int lengthWord;
     private int bodyBytes;
     private int bodyBytesRead;
@@ -77,6 +79,7 @@ final class MessageReader {
         inBody = false;
     }
 
+    /** Drops the reassembly buffer, and returns its memory to the budget. */
     void discardPartial() {
         budget.release(body.length);
         body = NO_BYTES;
@@ -121,7 +124,7 @@ final class MessageReader {
         return number;
     }
 
-    /** The number of the last message that was found, skipped or lost, or the last number below {@code wantedFrom} if that is higher. */
+    /** The highest message number that has been read, or is to be skipped because it is below {@code wantedFrom}. */
     long lastPassed() {
         return Math.max(number, wantedFrom - 1);
     }
@@ -131,6 +134,7 @@ final class MessageReader {
         return micros;
     }
 
+    /** Whether the current message's body begins with named headers, as distinct from the fixed header before it. */
     boolean hasHeaders() {
         return MessageFormat.hasHeaders(lengthWord);
     }
@@ -193,7 +197,7 @@ final class MessageReader {
         handling = number + 1 < wantedFrom ? BodyHandling.SKIP : BodyHandling.KEEP;
     }
 
-    /** Returns whether the body is complete. */
+    /** Reads as much of the body as the input has, and returns whether the body is complete. */
     private boolean readBody() {
         int left = end - position;
         if (bodyBytesRead == 0 && left >= bodyBytes) {

@@ -12,7 +12,7 @@ final class MissedMessagesException extends OverlayException {
 
     private final boolean isPermanent;
 
-    /** Throws for a gap, but only logs a warning if the gap cannot affect messages whose storage was acknowledged. */
+    /** Throws, unless the gap affects no message that was acknowledged as stored; then it only logs a warning. */
     static void throwOrWarn(String topic, Delivery.Gap<?> gap) {
         if (!gap.sparesStoredMessages()) {
             throw new MissedMessagesException(topic, gap);

@@ -18,7 +18,7 @@ final class Outbox {
      * costs. Accepting takes 15 to 70 us with idle CPUs, and 110 to 500 us with busy ones.
      */
     private static final long BUSY_NANOS = 100_000;
-    /** The approximate number of batches in {@link #averageWriteNanos}. */
+    /** The smoothing divisor of {@link #averageWriteNanos}: roughly the number of batches that it covers. */
     private static final int AVERAGED_BATCHES = 8;
 
     private final int limitBytes;

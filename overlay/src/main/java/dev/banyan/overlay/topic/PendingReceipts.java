@@ -10,13 +10,14 @@ import java.util.function.Predicate;
 /** The pending receipts of a publisher, in the order of their messages. Not thread-safe. */
 final class PendingReceipts {
     /**
-     * @param from the first message that must be stored, if the topic is durable
+     * @param from the number of the first message that must be stored, if the topic is durable
+     * @param number the number of the last message that the receipt covers
      * @param end the stream offset after message {@code number}
      */
     record Pending(long from, long number, long end, long deadlineNanos, CompletableFuture<Receipt> receipt) {}
 
     private final ArrayDeque<Pending> queue = new ArrayDeque<>();
-    /** Receipts that have timed out. They count against the limit until their acknowledgement arrives. */
+    /** Receipts that have timed out. They count towards {@link #size} until their messages are acknowledged. */
     private final ArrayDeque<Pending> overdue = new ArrayDeque<>();
 
     int size() {

@@ -96,7 +96,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             return true;
         }
 
-        /** The receipts of earlier messages are emitted before the stage fails. */
+        /** Fails the stage, but only after the receipts of earlier messages have been emitted. */
         @Override
         void onRefused(OverlayException why) {
             if (receipts.isEmpty()) {

@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The recipients that a publisher addresses, and the {@link RecipientHeader} entries for them. Names and labels are sent unchanged. A
- * selector is resolved to names here, because a member delivers a message that matches any one entry. Any thread.
+ * The recipients that a publisher addresses, and the {@link RecipientHeader} entries for them. Names and labels are
+ * sent unchanged. A selector is resolved to names here, because all of its conditions must hold, whereas a member
+ * delivers a message if any one header entry matches. Any thread.
  */
 final class PublisherRecipients {
     /** How long resolved names are reused: resolving reads the labels of all members. */
@@ -77,7 +78,7 @@ final class PublisherRecipients {
         return resolved.names();
     }
 
-    /** Each listed name or label is resolved alone, so that an entry that no longer matches does not stop the messages for the others. */
+    /** Resolves each name or label separately, so that one that no longer matches does not hide the others. */
     private List<String> resolve() {
         List<String> listed = Selector.namesAndLabels(recipients);
         Optional<Selector> selector = Selector.in(recipients);

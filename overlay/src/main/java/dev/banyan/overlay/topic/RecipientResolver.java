@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.OverlayException;
 import java.util.List;
 
-/** Resolves the recipients of messages, which are member names or labels such as {@code role=web}. Any thread. */
+/** Resolves the recipients of messages, which are member names or labels such as {@code role=web}. Thread-safe. */
 public interface RecipientResolver {
     /**
      * Resolves names, labels and a selector to member names.
@@ -20,6 +20,7 @@ public interface RecipientResolver {
     /** Whether this member has that name or label now. */
     boolean isThisMember(String nameOrLabel);
 
+    /** Whether this node has met another member of its group yet. */
     default GroupContact contact() {
         return GroupContact.ESTABLISHED;
     }

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 final class SubscriberSurvey {
     private static final String QUERY = QueryService.RESERVED_PREFIX + "subscribers";
 
-    /** Bounds {@link #delivered}. An evicted publisher gets no confirmation from subscriptions that have ended. */
+    /** Bounds {@code lastDelivered}. After an eviction, only an open subscription can confirm a delivery. */
     private static final int PUBLISHERS_MAX = 1024;
 
     /** The topic or pattern key of each open subscription. */
     private final Map<SubscriptionReader<?>, String> subscriptions = new ConcurrentHashMap<>();
 
-    /** By publisher, the last message that was addressed to this node and delivered; the least recently used first. */
+    /** By publisher, the number of the last delivered message that was addressed to this node; in LRU order. */
     private final Map<String, Long> delivered = new LinkedHashMap<>(16, 0.75f, true);
 
     private volatile @Nullable Questions<String, String> questions;
@@ -75,7 +75,7 @@ final class SubscriberSurvey {
         }
     }
 
-    /** Whether a member subscribes or has delivered the message. Nodes of 0.3.0 have no responder, and are assumed to subscribe. */
+    /** Whether a member subscribes or has delivered the message. Assumed for Banyan 0.3.0, which has no responder. */
     static boolean isConfirmedBy(GatheredAnswers<String> answers, String member, long number) {
         String last = answers.byMember().get(member);
         return last == null ? answers.without().contains(member) : Long.parseLong(last) >= number;

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
 
-/** Tracks the number of subscribing members for a publisher's {@code awaitSubscribers}. Any thread. */
+/** Tracks the number of subscribing members for a publisher's {@code awaitSubscribers}. Thread-safe. */
 final class SubscriberWaiters {
     private record Waiter(int count, CompletableFuture<Done> reached, Runnable cancelTimer) {}
 

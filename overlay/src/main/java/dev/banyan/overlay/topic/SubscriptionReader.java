@@ -21,8 +21,8 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the events in a subscription's {@link Inbox} into deliveries, and grants credit as they are read. One thread at
- * a time, except where noted.
+ * Turns the events in a subscription's {@link Inbox} into deliveries, and grants flow-control credit as they are read.
+ * One thread at a time, except where noted.
  */
 final class SubscriptionReader<T> {
     /** Credit is renewed this many times per consumed buffer, so that the sender never runs out of credit. */
@@ -97,8 +97,8 @@ final class SubscriptionReader<T> {
     }
 
     /**
-     * Whether the start time precedes the retention period. Publishers that closed back then have left no trace, so an
-     * interruption is reported instead of their gaps.
+     * Whether the start time precedes the retention period. Publishers that closed before that period are unknown, so
+     * their messages cannot be reported as gaps; an interruption (a possible, unidentified loss) is reported instead.
      */
     private boolean startsBeforeRetention(ListenOptions options) {
         return !options.resumes()
@@ -249,7 +249,7 @@ final class SubscriptionReader<T> {
         }
     }
 
-    /** A fast reader grants rarely. A slow one grants small amounts, so that it is not demoted as stalled. */
+    /** A fast reader grants credit in large steps; a slow one in small steps, so that it does not look stalled. */
     private boolean isGrantDue(long more) {
         return more >= bufferBytes / GRANTS_PER_BUFFER
                 || (more >= wiring.settings().slowGrantBytes()

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
  *
  * @param microClock microseconds since 1970
  * @param nanoClock monotonic
- * @param callbacks completes the stages that applications wait for: never the event loop, because dependent stages may
- *     block
+ * @param callbacks completes the stages that applications wait for. It must not be the event loop, because dependent
+ *     stages may block
  * @param listeners runs each task at once, on a thread that the task may block indefinitely
  */
 record TopicRuntime(
@@ -23,7 +23,7 @@ record TopicRuntime(
     private static final int NANOS_PER_MICRO = 1_000;
 
     interface Timer {
-        /** Runs the task after the delay. Running the returned object cancels the task, unless the task has already run. */
+        /** Runs the task after the delay. Returns an action that cancels the task if it has not run yet. */
         Runnable after(Duration delay, Runnable task);
     }
 

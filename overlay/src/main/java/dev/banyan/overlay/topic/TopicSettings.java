@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param gather how long a busy {@link Outbox} delays a batch to collect more messages; 0..100 ms, where 0 turns the delay off
  * @param receiptTimeout the default timeout of a receipt; positive
  * @param subscriberBufferBytes the credit of a subscription beyond the bytes that it has consumed; 4 KiB..1 GiB
- * @param slowGrantBytes the smallest credit that a slow subscription grants
+ * @param slowGrantBytes the smallest credit that a slow subscription grants early, to avoid being demoted as stalled
  * @param slowGrantNanos the minimum interval between such small grants
  * @param unfinishedLimitBytes a subscription's memory for reassembling fragmented messages; at least {@code messageBytesMax}
  * @param messageBytesMax the maximum length of a published message, including its headers and framing
@@ -48,7 +48,7 @@ public record TopicSettings(
     /** {@code banyan.live.window} holds at least this many messages, so that others can follow while one is in flight. */
     static final int MESSAGES_PER_WINDOW = 4;
 
-    /** The slowest reader that avoids demotion grants credit this often per {@code banyan.live.slow-grace}. */
+    /** A reader that is just fast enough to avoid demotion grants credit this many times per {@code slow-grace}. */
     private static final int GRANTS_PER_GRACE = 2;
 
     private static final int UNFINISHED_LIMIT_BYTES = 64 * MIB;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param topic the topic's name, or the text of a pattern
  * @param listeners the group's open subscriptions whose listeners run on pooled threads
- * @param durable empty if there are only live streams
+ * @param durable the group's durable topics; empty if messages can only be delivered live
  * @param key the topic's name, or the {@code TopicFilter.key} of the pattern
  */
 record TopicWiring(

@@ -189,6 +189,7 @@ public final class CborCodec<T> {
         throw unexpected(in, declared.getSimpleName());
     }
 
+    /** Reads a record that is tagged with its wire name: {@code [name, [components]]}. */
     private Object readKind(JsonParser in, Class<?> family) throws IOException {
         require(in.nextToken() == JsonToken.VALUE_STRING, in, "the name of a kind");
         String name = in.getText();

@@ -17,9 +17,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The actor that runs one group's tree builder ({@link BuilderCore}), which finds candidate parents. It forwards attach messages to the
- * {@link dev.banyan.tree.attach.Attachment}, which selects the parent. The attachment and the group's connections run
- * on the group's event loop, so slow work in this actor does not delay them.
+ * The actor that runs one group's tree builder ({@link BuilderCore}), which finds candidate parents. It forwards each
+ * {@link AttachMessage} to the {@link dev.banyan.tree.attach.Attachment}, which selects the parent. The attachment and
+ * the group's connections run on the group's event loop, so slow work in this actor does not delay them.
  */
 public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
     /** A message to the actor. */

@@ -21,7 +21,7 @@ import java.util.OptionalDouble;
  * @param delayNanos the one-way delay from the root to this node along the tree
  * @param coordinateErrorP50 the median relative error of the node's recent predictions of round-trip times; empty
  *     before the first measurement
- * @param slots the node's fan-out: its maximum number of children in ordinary slots
+ * @param slots the node's fan-out: its maximum number of children, apart from those that others cannot dial
  * @param childRttNanos the round-trip time to each child, ordered by ID; 0 if not measured yet
  * @param subtree every descendant with its parent, ordered by ID
  */

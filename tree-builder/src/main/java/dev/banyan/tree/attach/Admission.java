@@ -13,8 +13,9 @@ import java.util.Optional;
 /** Responds to peers that want this node as their parent. Each attach request is accepted, redirected, or refused with a reason. */
 final class Admission {
     /**
-     * The delay that a member on a metered connection adds to its advertised delay, unless it is the root. It is half the penalty for
-     * another site, so that others prefer an unmetered parent to this member unless that parent's site is more distant.
+     * The delay that a member on a metered connection adds to its advertised delay, unless it is the root. It is half
+     * the penalty for a parent in another site. Others thus prefer an unmetered parent, unless its site is more
+     * distant.
      */
     private static final long METERED_DELAY_NANOS = ParentCost.SITE_STEP_NANOS / 2;
 

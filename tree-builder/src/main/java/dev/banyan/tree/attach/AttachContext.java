@@ -23,13 +23,13 @@ final class AttachContext {
     final AttachSettings settings;
     final RandomGenerator random;
 
-    /** Signs of overload, such as late responses and late timers, for which {@link #extendedNanos} extends timeouts. */
+    /** Turns signs of overload, such as late responses and timers, into the factor for {@link #extendedNanos}. */
     final FalseAlarms overload = new FalseAlarms();
 
     /** Whether this node is short of CPU time. It then probes only a few peers, and takes the first free slot that it finds. */
     boolean starved;
 
-    /** Whether voluntary moves are suspended during a transfer. A node behind NAT may still seek a local parent. */
+    /** Whether a running transfer suspends voluntary moves. A node behind NAT may still seek a local parent. */
     boolean movesHeld;
 
     /** When {@link #starved} last became false. */

@@ -92,8 +92,8 @@ public sealed interface AttachMessage extends TreeMessage {
      * @param displaces the receiver's child whose slot the sender wants to take; empty to request a free slot
      * @param offers in an exchange, the displaced child's new parent: the sender's parent, or the sender if it
      *     displaces its own parent (see {@link VacateRequested}); empty if the child must move below the sender
-     * @param lastResort present if the sender cannot connect to any member that has a free slot. It then gets an
-     *     outbound slot if one is free. A sender behind NAT in another network gets a NAT slot in any case
+     * @param lastResort present if the sender cannot connect to any member that has a free slot. The sender then gets
+     *     an outbound slot if one is free. Ignored for a sender behind NAT in another network, which uses a NAT slot
      */
     record AttachRequest(
             long sequence,
@@ -142,7 +142,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** Responds that the sender is full, and lists its children, nearest first. */
+    /** Responds that the sender has no free slot, and lists its children, nearest first. */
     record AttachRedirected(long sequence, Position position, List<ChildHint> children) implements AttachMessage {
         public AttachRedirected {
             children = List.copyOf(children);
@@ -205,8 +205,8 @@ public sealed interface AttachMessage extends TreeMessage {
      * omits the root's description, which travels in {@link AncestorPath}.
      *
      * @param delayNanos the delay from the root to the sender
-     * @param heldNanos the age of a heartbeat that was resent later, as a member does for each
-     *     new child; 0 if every member forwarded the heartbeat on arrival
+     * @param heldNanos the heartbeat's age if a member stored it and resent it later, for example to a new child; 0 if
+     *     every member forwarded it on arrival
      */
     record RootHeartbeat(long number, long delayNanos, long heldNanos) implements AttachMessage {
         @Override
@@ -240,9 +240,8 @@ public sealed interface AttachMessage extends TreeMessage {
     /**
      * Announces that the sender or one of its ancestors has lost its path to the root and is searching for a parent.
      *
-     * @param lost the parent that the searching member has lost. While the searching member redials that parent, this
-     *     field names the searching member instead, because the parent may be the root, and naming the root would make a descendant
-     *     conclude that the root has failed
+     * @param lost the parent that the searching member has lost. While the member redials that parent, it names
+     *     itself instead. Otherwise, if the parent is the root, descendants would conclude that the root has failed
      * @param gone whether the process of the lost parent is known to be dead
      * @param searchingNanos the duration of the search so far
      */
@@ -315,7 +314,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** Announces that the sender is leaving the group. Its children follow the failover plan immediately. */
+    /** The sender is leaving the group; {@code root} if it is the root. Children follow the failover plan at once. */
     record Leaving(boolean root) implements AttachMessage {
         @Override
         public int wireBytes() {
@@ -323,7 +322,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** Notifies the parent that the sender has moved to another parent or is leaving the group. */
+    /** Notifies the parent that the sender has moved to another parent or, if {@code leaving}, leaves the group. */
     record Detached(boolean leaving) implements AttachMessage {
         @Override
         public int wireBytes() {

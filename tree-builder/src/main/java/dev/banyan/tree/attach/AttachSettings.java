@@ -77,7 +77,7 @@ public record AttachSettings(
      */
     static final int CANDIDATE_LIMIT = 96;
 
-    /** Each slot kept for orphans lowers the fan-out by one, which adds 6 % of delay at fan-out 4 and hardly speeds up repair. */
+    /** Zero, as each such slot lowers the fan-out by one (6 % more delay at fan-out 4) and hardly speeds up repair. */
     private static final int ORPHAN_SLOTS = 0;
 
     private static final int BEACONS_PER_TIMEOUT = 4;
@@ -102,7 +102,7 @@ public record AttachSettings(
                 s.positiveDuration("request-timeout", Duration.ofMillis(600)),
                 s.positiveDuration("probe-timeout", Duration.ofMillis(400)),
                 s.positiveDuration("claim-after", Duration.ofSeconds(3)),
-                // The margin need not cover measurement noise, because MoveMargin.IMPROVE_NOISE does.
+                // This margin can be small, because MoveMargin.IMPROVE_NOISE separately allows for measurement noise.
                 s.doubleBetween(0, 1, "improve-margin", 0.025),
                 s.duration("improve-minimum", Duration.ofMillis(2)),
                 // A larger weight shortens links, so that fewer copies of a message cross each physical link, but it

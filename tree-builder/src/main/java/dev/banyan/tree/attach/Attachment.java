@@ -59,7 +59,7 @@ public final class Attachment implements TreeProtocol {
         return parts.context.takeEffects();
     }
 
-    /** Extends the timeouts if this node runs much later than scheduled, because it is overloaded and messages may be waiting unread. */
+    /** Extends the timeouts if this node runs very late: it is overloaded, and peers' messages may be unread. */
     private void detectStall() {
         AttachContext context = parts.context;
         context.overload.resetIfQuiet(context.now());
@@ -125,8 +125,8 @@ public final class Attachment implements TreeProtocol {
     }
 
     /**
-     * Records that the host has only now sent the messages for a peer, because it had to open a connection first. Round
-     * trips are timed from this moment, so that they exclude the handshakes.
+     * Records that the host has only now sent the control messages for a peer, because it had to open a connection
+     * first. Round trips are timed from this moment, so that they exclude the handshakes.
      */
     public void delayedMailSent(long nowNanos, NodeId peer) {
         parts.probes.restartTiming(nowNanos, peer);
@@ -197,7 +197,7 @@ public final class Attachment implements TreeProtocol {
         return parts.place.isIdle();
     }
 
-    /** Whether tree builders may pause: the membership is stable, or this node's link is idle. Data may still flow. */
+    /** Whether tree builders may pause: the membership is stable, or {@link #isIdle} is true. Data may still flow. */
     public boolean isSettled() {
         return parts.place.isIdle() || parts.idle.isSettled();
     }
@@ -207,7 +207,7 @@ public final class Attachment implements TreeProtocol {
         return parts.place.beaconIntervalNanos();
     }
 
-    /** The extension of the heartbeat timeout because of a reduced heartbeat rate, in nanoseconds. */
+    /** The nanoseconds added to the heartbeat timeout while heartbeats are sent at a reduced rate. */
     public long heartbeatSlackNanos() {
         return parts.place.slackNanos();
     }
@@ -260,8 +260,8 @@ public final class Attachment implements TreeProtocol {
     }
 
     /**
-     * Returns the round-trip time in nanoseconds that the coordinates predict; empty if the given coordinate is
-     * implausible, or if either coordinate is too uncertain.
+     * Returns the round-trip time in nanoseconds that this node's coordinate and the given one predict; empty if the
+     * given coordinate is implausible, or if either coordinate is too uncertain.
      */
     public OptionalLong predictedRttNanos(Coordinate theirs) {
         Coordinate mine = coordinate();

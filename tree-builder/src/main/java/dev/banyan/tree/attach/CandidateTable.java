@@ -44,7 +44,7 @@ final class CandidateTable {
             return rttNanos != 0;
         }
 
-        /** Whether a search for a better parent has recently listed this peer's children. Such searches then skip it while it is full. */
+        /** Whether a search for a better parent recently listed this peer's children, and so skips it while full. */
         boolean wasExplored(long nowNanos) {
             return nowNanos < exploredUntilNanos;
         }
@@ -98,7 +98,7 @@ final class CandidateTable {
     }
 
     void recordCandidates(List<Candidate> nearestFirst) {
-        // Incrementing the number unmarks all previously offered candidates at once. Clearing a flag in every entry
+        // Incrementing the number unmarks all earlier candidates at once. Clearing a flag in every entry
         // would slow large simulations down noticeably.
         offerNumber++;
         for (Candidate candidate : nearestFirst) {

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param rttNanos the round-trip time between the redirecting node and the child
  * @param freeSlots the child's free slots; this value and {@code coordinate} are from the child's last report
  * @param subtreeSize the number of members in the child's subtree, including the child
- * @param site empty for a protocol version without sites
+ * @param site the child's site; empty if the protocol version has no sites
  */
 public record ChildHint(
         NodeId child,

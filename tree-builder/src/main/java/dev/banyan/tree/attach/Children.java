@@ -41,7 +41,7 @@ final class Children {
         /** The time at which the child was last sent a heartbeat. */
         long heartbeatAtNanos = Long.MIN_VALUE;
 
-        /** Until this time, the link has the full rate because the child's subtree sends or receives data. */
+        /** Until this time, heartbeats use the full rate because the child's subtree sends or receives data. */
         long activeUntilNanos = Long.MIN_VALUE;
 
         /** The child's attach number. It can increase while the child keeps this parent, for example after a failed move. */
@@ -57,9 +57,10 @@ final class Children {
         long askedToMoveAtNanos = Long.MIN_VALUE;
         /** Whether the child's link is suspect because nothing has been received on it recently. */
         boolean silent;
-        /** The subtree size in the child's last report; 0 before the first, and below protocol version 5. */
+        /** The subtree size in the child's last report; 0 before the first report, or below protocol version 5. */
         int reportedSize;
 
+        /** Tracks a disagreement between the child's report and this node's roster. */
         final RosterAudit.Dispute dispute = new RosterAudit.Dispute();
         /** The failover plan last sent to this child. Unused for children in ordinary slots, which share one plan. */
         List<AttachMessage.Assignment> failoverPlan = List.of();
@@ -80,7 +81,7 @@ final class Children {
             return member.id();
         }
 
-        /** Whether the child has no ordinary slot, and so is not offered to other members as a parent. */
+        /** Whether the child occupies an outbound or NAT slot, and so is not offered to other members as a parent. */
         boolean lacksOrdinarySlot() {
             return slot != Slot.ORDINARY;
         }
@@ -144,7 +145,7 @@ final class Children {
         return children.containsKey(node);
     }
 
-    /** Ordinary slots in use. */
+    /** Returns the ordinary slots in use, including reserved ones. */
     int used() {
         return used(Slot.ORDINARY);
     }
@@ -166,7 +167,8 @@ final class Children {
 
     /**
      * Returns the kind of slot that the requester has or would get. A requester that has found itself unreachable (see
-     * {@link Reachability}) or asks as a last resort gets an outbound slot if one is free, else an ordinary one.
+     * {@link Reachability}), or that can reach no other parent, gets an outbound slot if one is free, else an ordinary
+     * one.
      */
     Slot slotOf(AttachMessage.AttachRequest request) {
         Member member = request.child();

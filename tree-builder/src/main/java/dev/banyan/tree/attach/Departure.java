@@ -47,6 +47,7 @@ final class Departure {
         }
         Member successor = parts.place.successor();
         if (parts.place.isRoot() && successor != null) {
+            // The receiver ignores the message's sequence number.
             context.send(successor.id(), new AttachMessage.Abdicated(1));
         }
         parts.rootDuty.sendToChildren(new AttachMessage.Leaving(parts.place.isRoot()));

@@ -65,6 +65,7 @@ final class Displacement {
     /**
      * Returns the best displacement, if any is worthwhile.
      *
+     * @param redirects the children that each full member has listed
      * @param triedChildren the children that this node has already tried to displace
      */
     Optional<Choice> best(Searcher searcher, Map<NodeId, List<ChildHint>> redirects, Set<NodeId> triedChildren) {
@@ -98,8 +99,8 @@ final class Displacement {
         Option option = Option.NONE;
         boolean hasSpareSlot = position.freeOrphanSlots() > 0;
         boolean childIsAncestor = searcher.place().pathContains(hint.child());
-        // If the parent has a spare slot, this node can attach before the child moves. Otherwise the child must first
-        // move below this node, which would form a cycle if the child is an ancestor of this node.
+        // If the parent has a free orphan slot, this node can attach before the child moves. Otherwise the child must
+        // first move below this node, which would form a cycle if the child is an ancestor of this node.
         boolean childCanMoveFirst = !childIsAncestor && (searcher.isMoving() || searcher.foundNoFreeSlot());
         boolean childStaysNear = ParentCost.penaltyBetweenNanos(hint.site(), context.self.site())
                 <= ParentCost.penaltyBetweenNanos(hint.site(), position.site());
@@ -128,7 +129,7 @@ final class Displacement {
         return option;
     }
 
-    /** Whether displacing the child, without an exchange, would lower the total cost at the given round-trip time. */
+    /** Whether displacing the child, without an exchange, would lower the total cost, given the RTT to the child. */
     boolean mightDisplace(Searcher searcher, CandidateTable.KnownPeer parent, ChildHint hint, long rttNanos) {
         Position position = parent.position;
         return position != null

@@ -23,7 +23,7 @@ final class Exchange {
      * Evaluates the swap in which the searching node takes the child's position, and the child moves below the
      * searching node's current parent.
      *
-     * @param position the position of the child's parent
+     * @param position the position of {@code parent}, the full member whose child {@code hint} describes
      * @return the change in the total cost of both subtrees, plus the minimum saving that {@link MoveMargin} demands.
      *     Only a negative result justifies the swap. The result is 0 if the searching node would save too little, or if
      *     the coordinates are unknown or too uncertain

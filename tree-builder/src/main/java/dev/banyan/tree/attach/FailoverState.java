@@ -110,8 +110,8 @@ final class FailoverState {
     }
 
     /**
-     * Returns the possible targets: the parent, and the children that accept children. In each assignment, {@code child}
-     * is only a placeholder.
+     * Returns the possible targets of children without an ordinary slot: the parent, and the children that accept
+     * children. In each assignment, {@code child} is only a placeholder.
      */
     private List<Assignment> outboundTargets() {
         List<Assignment> targets = new ArrayList<>();

@@ -23,6 +23,7 @@ final class IdleMode {
     static final Pace FULL_RATE = new Pace(0);
 
     private static final Optional<Boolean> DATA_ONLY = Optional.of(true);
+    /** The full rate for a link that carries data; idle links below it may keep the reduced rate. */
     private static final Pace DATA_RATE = new Pace(0, DATA_ONLY);
 
     /**
@@ -31,7 +32,7 @@ final class IdleMode {
      */
     private static final long REPORT_GAP_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** The number of times that ongoing activity is reported within the time after which a link would become idle. */
+    /** How many times ongoing activity is reported per idle timeout ({@link #idleAfterNanos}). */
     private static final int REPORTS_PER_TIMEOUT = 4;
 
     private final AttachContext context;
@@ -66,7 +67,9 @@ final class IdleMode {
         return !announcedPace.equals(FULL_RATE);
     }
 
-    /** Records activity of this node. Ongoing ("lasting") activity is reported again periodically until the next call. */
+    /**
+     * Records data activity of this node. Ongoing ("lasting") activity is reported periodically until the next call.
+     */
     void recordLocalActivity(Input.Activity activity) {
         activityOngoing = activity.lasting();
         reportActivity();
@@ -119,7 +122,7 @@ final class IdleMode {
     }
 
     /**
-     * Returns to the full rate after this node has got a new parent or has become the root.
+     * Restores the full rate after this node has got a new parent or has become the root.
      *
      * @param optimisation whether the node merely moved to a better position, which does not restore the full rate in
      *     the rest of the tree

@@ -6,8 +6,8 @@ import java.time.Duration;
 
 /**
  * The settings of idle tree links. The settings of a member apply to the links to its children. While the whole tree is
- * idle, all links use the root's {@code beaconInterval} instead. The link to a metered member is an exception: see
- * {@link #METERED_INTERVAL}.
+ * idle, all links use the root's {@code beaconInterval} instead. The link to a metered member, which pays for its
+ * traffic, is an exception: see {@link #METERED_INTERVAL}.
  *
  * @param after the time without data, joins and repairs after which a link is idle; zero for never, otherwise at least
  *     5 s
@@ -31,7 +31,7 @@ public record IdleSettings(Duration after, Duration beaconInterval) {
 
     /** Reads the section {@code banyan.tree.attach}. */
     static IdleSettings from(Section attach) {
-        // NICE pauses while the tree is idle. The default lets it converge after the last join.
+        // The NICE tree builder pauses while the tree is idle. The default lets it converge after the last join.
         Duration after = attach.duration("idle-after", Duration.ofSeconds(20));
         if (!after.isZero() && after.compareTo(AFTER_MIN) < 0) {
             throw attach.invalid(

@@ -25,8 +25,8 @@ final class Improvement {
     private static final int DOUBLINGS_MAX = 10;
 
     /**
-     * A node behind NAT with a remote parent makes this many extra looks before the interval starts to double, so that
-     * the members of a branch office that start together find each other.
+     * A node behind NAT whose parent is outside its network makes this many extra looks before the interval starts to
+     * double, so that the members of a branch office that start together find each other.
      */
     private static final int EXTRA_LOOKS_BEHIND_NAT = 3;
 
@@ -51,6 +51,7 @@ final class Improvement {
     private long idleLooks;
 
     private long nextLookNanos = Long.MAX_VALUE;
+    /** The node at which a slot is about to become free for this node; null if there is none. */
     private @Nullable NodeId promised;
 
     Improvement(AttachParts parts) {
@@ -197,8 +198,8 @@ final class Improvement {
 
     /**
      * Whether to run a look that is due, although the link is idle. A look opens many connections, so it is skipped if no move
-     * could save enough, or if the measured delay may still reflect starvation. At the maximum interval, only the 1st,
-     * 2nd, 4th, 8th and so on of the due looks run.
+     * could save enough, or if the measured delay may still reflect a CPU shortage. At the maximum interval, only the
+     * 1st, 2nd, 4th, 8th and so on of the due looks run.
      */
     private boolean isWorthALookWhileIdle(long boundNanos) {
         return boundNanos > 0

@@ -45,9 +45,10 @@ final class LastResort {
     }
 
     /**
-     * Returns the nearest full member that has not been asked in this round, if this node accepts connections and the
-     * search is blocked: a redirect has listed an unreachable edge node. Before the last resort is first used, the search must have
-     * been blocked for {@link AttachSettings#claimAfter}, or longer under overload.
+     * Returns the nearest full member that has not been asked in this round, and marks it as asked. Returns empty
+     * unless this node accepts connections and the search is blocked, that is, a redirect has listed an unreachable
+     * edge node. Before the last resort is first used, the search must have been blocked for {@link
+     * AttachSettings#claimAfter}, or longer under overload.
      */
     Optional<Choice> choose(
             Map<NodeId, List<ChildHint>> redirects, Predicate<NodeId> isUnreachable, Predicate<NodeId> isExcluded) {

@@ -61,7 +61,7 @@ final class LinkSurvey {
     private long nextReportNanos;
     private long measureEndsNanos = Long.MAX_VALUE;
 
-    /** The number of the last probe. It counts down from 0, to avoid the positive numbers of a search's probes. */
+    /** The number of the last probe. It counts down from 0, because the parent search uses positive numbers. */
     private long sequence;
 
     LinkSurvey(AttachParts parts) {
@@ -89,7 +89,7 @@ final class LinkSurvey {
     }
 
     void tick() {
-        // The round-trip times of a starved node reflect queueing rather than distance.
+        // The round-trip times of a node that is starved of CPU time reflect queueing rather than distance.
         if (stale && !context.starved) {
             stale = false;
             Links next = context.site().isLabelled() || context.self.isBehindNat() ? Links.NONE : summarize();
@@ -166,7 +166,7 @@ final class LinkSurvey {
                 > CHANGE_FACTOR * Math.max(SiteInference.INSIDE_NANOS_MIN, Math.min(oneNanos, otherNanos));
     }
 
-    /** Starts to measure the round-trip times to the landmarks, unless that is under way or this node is starved. */
+    /** Starts to measure the round-trip times to the landmarks, unless that is under way or CPU time is short. */
     void measure(List<NodeId> landmarks) {
         List<NodeId> others = landmarks.stream()
                 .filter(landmark -> landmark.isDialable() && !landmark.equals(context.id()))
@@ -191,7 +191,7 @@ final class LinkSurvey {
         nextProbeNanos = unprobed.isEmpty() ? Long.MAX_VALUE : nextProbeNanos + probeIntervalNanos;
     }
 
-    /** Records the reply if it is awaited. Returns whether the reply belongs to a landmark measurement, not to a search. */
+    /** Records the reply if it is awaited. Returns whether it answers a landmark probe, not a parent search. */
     boolean onReply(NodeId from, AttachMessage.ProbeReply reply) {
         Probe probe = awaited.remove(reply.sequence());
         if (probe != null && probe.landmark().equals(from)) {

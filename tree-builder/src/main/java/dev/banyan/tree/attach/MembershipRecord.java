@@ -12,9 +12,9 @@ import java.util.Optional;
  * @param attachNumber increases with each parent that the member dials, and starts at 1 again when the member restarts
  *     or rejoins the group
  * @param parent empty if the attachment with that number has ended
- * @param gone if the parent is empty, whether the member will never return under this ID, because its process has
- *     exited or it has left the group
- * @param left if {@code gone}, whether the member left the group gracefully
+ * @param gone meaningful only if {@code parent} is empty: whether the member will never return under this ID, because
+ *     its process has exited or it has left the group
+ * @param left meaningful only if {@code gone} is set: whether the member left the group gracefully
  */
 public record MembershipRecord(Member member, long attachNumber, Optional<NodeId> parent, boolean gone, boolean left)
         implements RosterRecord<MembershipRecord> {

@@ -6,7 +6,7 @@ package dev.banyan.tree.attach;
  * measurements, so that a noisy network does not make the tree flap.
  */
 final class MoveMargin {
-    /** The minimum saving, as a multiple of the variation between repeated measurements. */
+    /** The minimum saving, as a multiple of the one-way spread, which is half of the round-trip spread. */
     private static final double IMPROVE_NOISE = 2.0;
 
     private static final int SMOOTHING = 8;

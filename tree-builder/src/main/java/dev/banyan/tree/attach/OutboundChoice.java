@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Selects a parent for a node that accepts no connections or is behind NAT. By least cost, all such nodes would choose the root.
- * Instead, they choose at random among the {@linkplain #isNear near} parents, in proportion to their free slots, so
- * that nodes which search at the same time spread out.
+ * Selects a parent for a node that accepts no connections or is behind NAT. If they chose the cheapest parent, all such
+ * nodes would choose the root. Instead, they choose at random among the {@linkplain #isNear near} parents, in
+ * proportion to their free slots, so that nodes which search at the same time spread out.
  */
 final class OutboundChoice {
     /**
@@ -64,6 +64,7 @@ final class OutboundChoice {
                 continue;
             }
             Verdict verdict = ParentChoice.verdict(goal, known, Long.MIN_VALUE, place);
+            // Despite its name, COSTS_MORE means that the peer is acceptable and has a free slot.
             if (verdict == Verdict.COSTS_MORE) {
                 open.add(new Option(node, costNanos(known, known.position), known.position.freeSlots()));
             } else if (verdict == Verdict.FULL && !redirected.contains(node)) {

@@ -20,8 +20,8 @@ final class ParentChoice {
     /**
      * The maximum number of full peers that a joining node asks for their children after it has found a free slot. In
      * simulations with members in 242 cities and fan-outs 4 and 2, the 99th percentile of the join time is 3.6 to 5.3 s
-     * with a limit of 6, and 2.4 to 4.2 s with 3. With 3, however, orphans choose positions that suffer more from the
-     * next failure: with 128 members under churn, a message reaches 92.6 % of its receivers instead of 93.8 %.
+     * with a limit of 6, and 2.4 to 4.2 s with 3. The value is a compromise: with 3, orphans choose positions that
+     * suffer more from the next failure, and a message reaches 92.6 % instead of 93.8 % of 128 members under churn.
      */
     private static final int JOIN_REDIRECTS_MAX = 5;
 
@@ -56,11 +56,12 @@ final class ParentChoice {
         this.outbound = new OutboundChoice(context, table, cost);
     }
 
-    /** See {@link OutboundChoice#takeImbalance}. */
+    /** Whether a parent with many more free slots was last seen; see {@link OutboundChoice#takeImbalance}. */
     boolean takeImbalance() {
         return outbound.takeImbalance();
     }
 
+    /** Returns the next request, if any. {@code redirects} maps each full peer asked so far to its children. */
     Optional<Choice> best(
             Goal goal,
             Collection<NodeId> answered,
@@ -76,8 +77,8 @@ final class ParentChoice {
         if (!context.self.isBehindNat()) {
             return cheapest(goal, answered, isUsable, redirects, triedChildren, subtreeSize, freeSlots, place);
         }
-        // Behind NAT, prefer a parent in the same network. A look ignores remote parents if this node already has a
-        // local parent, or if moves are suspended.
+        // Behind NAT, prefer a parent in the same network. A voluntary search ignores remote parents if this node
+        // already has a local parent, or if moves are suspended.
         Optional<Choice> local = cheapest(
                 goal,
                 answered.stream().filter(this::isLocal).toList(),
@@ -213,9 +214,9 @@ final class ParentChoice {
     /**
      * Evaluates a peer as the parent, independently of the other candidates.
      *
-     * @param costNanos the cost of the position below the peer
-     * @return the reason to reject the peer, or {@link Verdict#COSTS_MORE} if it is acceptable and loses only to a
-     *     cheaper peer
+     * @param costNanos the cost that this node would have as the peer's child
+     * @return the reason to reject the peer, or, if it is acceptable, {@link Verdict#COSTS_MORE}: the reason that
+     *     applies should a cheaper peer be chosen
      */
     static Verdict verdict(Goal goal, CandidateTable.KnownPeer known, long costNanos, Place place) {
         Position position = known.position;

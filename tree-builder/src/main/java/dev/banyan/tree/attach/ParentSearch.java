@@ -30,9 +30,8 @@ final class ParentSearch {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     /**
-     * The number of look intervals for which looks skip a full peer whose children were no better as parents. With a
-     * larger value, looks spend their redirects on full peers that they have not asked recently, but take longer to
-     * notice changes below the skipped peers.
+     * How long looks skip a full peer whose children were no better as parents, in intervals between looks. A larger
+     * value makes looks explore more of the other full peers, but notice changes below this one later.
      */
     private static final double EXPLORED_INTERVALS = 2.0;
 
@@ -76,9 +75,10 @@ final class ParentSearch {
     private static final int RETRY_DOUBLINGS_MAX = 3;
     private static final long BLOCKED_REQUEST_TIMEOUTS = 5;
     /**
-     * The number of redirects in one round (0 on a starved node) after which a search tries only one child of each full
-     * peer, because probing all children would visit the whole tree. From the {@link AttachSettings#LOOK_REDIRECTS_MAX}-th such
-     * redirect on, the search tries no child. Looks, and searches for an outbound or NAT slot, are exempt.
+     * After this many redirects in a round, a search tries only one child of each full peer, because probing all would
+     * visit the whole tree. A starved node does so from the start. Once the excess reaches {@link
+     * AttachSettings#LOOK_REDIRECTS_MAX}, no child is tried. Looks, and searches for an outbound or NAT slot, are
+     * exempt.
      */
     private static final int FULL_PROBING_REDIRECTS = 32;
     /** The number of consecutive unanswered probes after which a node that has responded counts as unresponsive. */
@@ -590,8 +590,8 @@ final class ParentSearch {
     }
 
     /**
-     * Whether to skip a peer in a search for a higher-ranked root's tree, because the peer has reported no such root
-     * in this round. Always false on a root, where {@link ParentChoice#hasAcceptableRoot} compares the ranks.
+     * Whether this search is for a higher-ranked root's tree, and the peer has responded in this round without such a
+     * root. Always false on a root, where {@link ParentChoice#hasAcceptableRoot} compares the ranks.
      */
     private boolean isInOwnTree(NodeId node) {
         if (goal == null || goal.cause() != Cause.BETTER_ROOT || place.isRoot() || !answered.contains(node)) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * other.
  */
 final class Place {
-    /** Extends the heartbeat timeout of a node that is short of CPU time, to about the time after which it suspects a silent link. */
+    /** Multiplies the heartbeat timeout of a node that is short of CPU time, to about its timeout for a silent link. */
     private static final int STARVED_TIMEOUT_FACTOR = 12;
 
     private final AttachContext context;
@@ -307,6 +307,7 @@ final class Place {
         if (root == null || !root.id().equals(newRoot.id())) {
             unfollowHeartbeats();
             beaconNumber = -1;
+            // Older than the longest possible timeout, so that this node does not count as attached.
             beaconAtNanos = context.now()
                     - STARVED_TIMEOUT_FACTOR * context.settings.beaconTimeout().toNanos()
                     - slackNanos(IdleSettings.INTERVAL_MAX.toNanos())

@@ -68,8 +68,8 @@ final class PlaceChanges {
         NodeId lost = lostParent;
         if (lost != null && mustAnnounceSearch() && context.now() >= nextAdriftNanos) {
             nextAdriftNanos = context.now() + context.settings.beaconInterval().toNanos();
-            // While redialling the parent, name this node as lost. If the parent is the root, naming the root would
-            // make a successor in this subtree take over.
+            // While redialling the parent, report this node as the lost one. The parent may be the root, and
+            // reporting the root as lost would make a successor in this subtree take over.
             NodeId named = parts.reconnect.isTarget(lost) ? context.id() : lost;
             parts.rootDuty.sendToChildren(
                     new AttachMessage.Adrift(named, lostParentIsDead, parts.search.searchingNanos()));
@@ -113,8 +113,8 @@ final class PlaceChanges {
     }
 
     /**
-     * Starts a search because the parent is leaving, unless a persistent search is running. The parent keeps the link
-     * open until this node has moved or a timeout expires.
+     * Starts a search because the parent is leaving, unless a persistent search (one that retries) is running. The
+     * parent keeps the link open until this node has moved or a timeout expires.
      */
     void parentLeaves() {
         place.parentLeaves();
@@ -242,7 +242,7 @@ final class PlaceChanges {
         parts.roster.apply(
                 child, new MembershipRecord(removed.member, removed.attachNumber, Optional.empty(), gone, left));
         if (gone || removed.silent) {
-            // A paused tree builder cannot notice the loss of the child, so end the idle state in the whole tree.
+            // Tree builders pause while the tree is idle, so end the idle state everywhere to let them see the loss.
             parts.idle.treeChanged();
         }
         parts.rootDuty.pollSoon();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes, for later diagnosis, why this node chose a peer for an attach request and rejected the others. */
 final class PlaceReasons {
-    /** The reason for a peer that was asked without a comparison of costs. */
+    /** The reason to record if a peer was chosen without comparing costs, for example after a redirect. */
     static final PlaceReason ADVISED = new PlaceReason(Basis.ADVISED, Optional.empty());
 
     private final boolean dialable;
@@ -78,7 +78,7 @@ final class PlaceReasons {
         return option.verdict() == Verdict.NOT_ATTACHED || option.verdict() == Verdict.WORSE_ROOT;
     }
 
-    /** Corrects the verdict of a peer that had a free slot but could not be asked. */
+    /** Replaces COSTS_MORE if the peer was in fact unusable: in this node's subtree, or recently refusing. */
     private static PlaceReason.Option withCorrectedVerdict(
             PlaceReason.Option option, Predicate<NodeId> isUsable, Predicate<NodeId> isExcluded) {
         if (option.verdict() != Verdict.COSTS_MORE || isUsable.test(option.node())) {

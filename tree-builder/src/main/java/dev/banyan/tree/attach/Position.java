@@ -9,12 +9,12 @@ import java.util.Optional;
 /**
  * A node's position in the tree and its capacity as a parent.
  *
- * @param root empty if the node has none yet
+ * @param root the root of the node's tree; empty if it has none yet
  * @param attached whether the node is the root, or has a parent and a recent root heartbeat
  * @param delayNanos the delay from the root along the tree. A metered node other than the root adds a fixed penalty
  * @param freeSlots the slots available to nodes that join or move voluntarily
  * @param freeOrphanSlots the slots available to orphans, including those counted in {@code freeSlots}
- * @param site empty for a protocol version without sites
+ * @param site the node's site; empty if the protocol version in use does not carry sites
  */
 public record Position(
         Optional<Member> root,

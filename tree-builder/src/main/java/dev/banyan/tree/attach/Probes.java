@@ -13,6 +13,7 @@ import java.util.Optional;
 final class Probes {
     private record Probe(NodeId node, long sentNanos) {}
 
+    /** {@link #unanswered} holds this many times the maximum number of parallel probes. */
     private static final int REMEMBERED_BATCHES = 4;
 
     private final AttachContext context;
@@ -21,6 +22,7 @@ final class Probes {
     /** The unanswered probes by sequence number, oldest first. */
     private final LinkedHashMap<Long, Probe> unanswered = new LinkedHashMap<>();
 
+    /** The sequence numbers of the unanswered probes for which the search still waits. */
     private final LinkedHashSet<Long> awaited = new LinkedHashSet<>();
     private long sequence;
     private long deadlineNanos;

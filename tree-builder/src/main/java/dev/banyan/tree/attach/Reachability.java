@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An edge node may advertise a port that others cannot reach. It still receives attach requests over the connections
  * that it has opened, and reserves slots for children that never dial. As the root, it heads a tree that no node can
  * join. Nor can it displace a child, because that child must dial it. After {@link #MISSED_DIALS_MAX} such failures, the node
- * gives up its slots and its rank until it restarts or rejoins, and its parents give it an outbound slot. Failures are
- * not counted behind NAT, or once another node has connected to it.
+ * gives up its slots and its rank until it restarts or rejoins, and its parents give it a slot for children that only
+ * dial out. Failures are not counted behind NAT, or once another node has connected to it.
  */
 final class Reachability {
     /** The failed dials after which this node considers itself unreachable. A single failure may only mean that a child died. */
@@ -50,7 +50,7 @@ final class Reachability {
      */
     private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
 
-    /** Replaces {@link #STALLED_AFTER} for a redirected node that accepts no connections. It has found only full members, so waiting would not help. */
+    /** Replaces {@link #STALLED_AFTER} for an undialable node that found only full members, as waiting is futile. */
     private static final Duration STALLED_IF_FULL_AFTER = Duration.ofSeconds(10);
 
     private final AttachParts parts;
@@ -160,10 +160,10 @@ final class Reachability {
     }
 
     /**
-     * Called after each unsuccessful round of a persistent search. An edge node publishes an event, once per search,
-     * after {@link #STALLED_AFTER} or {@link #STALLED_IF_FULL_AFTER}.
+     * Called after each failed round of a search that continues until it finds a parent. An edge node publishes an
+     * event, once per search, after {@link #STALLED_AFTER} or {@link #STALLED_IF_FULL_AFTER}.
      *
-     * @param fullMembers the number of members that redirected this node
+     * @param fullMembers the number of members that had no free slot and redirected this node
      */
     void searchRoundFailed(int fullMembers) {
         long searchingNanos = parts.search.searchingNanos();

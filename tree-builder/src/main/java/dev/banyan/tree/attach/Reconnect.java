@@ -8,14 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Dials the parent again if its link has closed although the parent may still be running. That happens, for example,
  * when a node closes its connections because a certificate authority is no longer trusted.
  *
- * <p>Dialling the same parent is faster than finding another one. The failover plan assumes that the parent has failed.
- * A search for any new parent sends control messages over connections that may have been closed too. Both alternatives can take so
- * long that the root evicts this node.
+ * <p>The two alternatives can take so long that the root evicts this node: the failover plan works only if the parent
+ * has really failed, and a search for a new parent sends control messages over connections that may be closed too.
  */
 final class Reconnect {
-    /**
-     * If the link closes again within this time, the fault is probably permanent and the node looks for another parent.
-     */
+    /** If the link closes again within this time, the fault is probably permanent, so another parent is sought. */
     static final Duration INTERVAL_MIN = Duration.ofSeconds(10);
 
     private final AttachParts parts;
@@ -43,7 +40,7 @@ final class Reconnect {
         return node.equals(target);
     }
 
-    /** Ends the attempt once the dial has succeeded or failed, and reports the root as lost if it was the target and the dial failed. */
+    /** Ends the attempt once the dial is over. If the dial failed and its target was the root, reports that loss. */
     void tick() {
         NodeId dialled = target;
         if (dialled == null || parts.search.isConnectingTo(dialled)) {

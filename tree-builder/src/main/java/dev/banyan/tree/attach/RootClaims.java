@@ -206,7 +206,7 @@ final class RootClaims {
                 || !context.id().isDialable()) {
             return;
         }
-        for (NodeId older : parts.rootDuty.contacts()) {
+        for (NodeId older : parts.rootDuty.contacts()) { // oldest first
             if (older.equals(context.id())) {
                 parts.changes.becomeRoot(Cause.PARENT_LOST, Basis.OLDEST, Optional.empty());
                 return;

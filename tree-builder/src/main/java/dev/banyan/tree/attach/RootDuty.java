@@ -37,6 +37,7 @@ final class RootDuty {
         this.roster = roster;
     }
 
+    /** Sets the known members of the group. If there are more than before, the root polls at once. */
     void contacts(List<NodeId> oldestFirst) {
         boolean hasGrown = oldestFirst.size() > contacts.size();
         contacts = oldestFirst;

@@ -59,6 +59,7 @@ final class RosterAudit {
     void tick() {
         wakeNanos = Long.MAX_VALUE;
         for (Child child : children.all()) {
+            // A reported size of 0 means unknown, which counts as agreement.
             int known = child.reportedSize == 0 ? 0 : roster.size(child.id());
             Dispute dispute = child.dispute;
             dispute.update(context.now(), known != child.reportedSize);

@@ -54,8 +54,8 @@ final class SearchPeers {
     }
 
     /**
-     * Returns the few peers that a starved node probes. They include the oldest contacts, because the oldest responsive member
-     * becomes the root if the tree has none.
+     * Returns the few peers that a node probes while short of CPU time. They include the oldest contacts, because the
+     * oldest responsive member becomes the root if the tree has none.
      */
     private List<NodeId> peersWhileStarved() {
         List<NodeId> contacts = new ArrayList<>(parts.rootDuty.contacts());
@@ -82,8 +82,9 @@ final class SearchPeers {
 
     /**
      * Returns the peers that a look probes: those whose cost might be below {@code boundNanos}, and the node that has
-     * promised a slot. Some random contacts and the nearest unknown ancestor are added to discover new candidates. A
-     * node that needs an outbound or NAT slot probes the {@link #outboundCandidates} instead.
+     * promised a slot. Some random contacts and the nearest ancestor that is not yet a known candidate are added to
+     * discover new candidates. A node that needs an outbound or NAT slot probes the {@link #outboundCandidates}
+     * instead.
      */
     List<NodeId> peersForLook(long boundNanos) {
         if (!context.id().isDialable()) {
@@ -146,7 +147,7 @@ final class SearchPeers {
         return prospects;
     }
 
-    /** Whether a child of a full peer is worth a probe, as a parent below the cost bound or for a displacement. */
+    /** Whether a full peer's child is worth a probe: it may cost less than the bound, or be displaceable. */
     boolean isPromising(NodeId parent, ChildHint hint, long boundNanos) {
         CandidateTable.KnownPeer known = parts.table.get(parent);
         if (known == null || known.position == null) {

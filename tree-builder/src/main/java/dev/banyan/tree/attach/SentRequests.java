@@ -16,7 +16,7 @@ final class SentRequests {
      * @param reason why the node was chosen
      */
     record Request(NodeId node, long sentNanos, long knownRttNanos, PlaceReason reason) {
-        /** Returns the known round-trip time, or else the response time, which is too long if a child first had to vacate its slot. */
+        /** Returns the known round-trip time, or else the response time, which a handover can inflate. */
         long rttNanos(long answeredNanos) {
             return knownRttNanos != 0 ? knownRttNanos : Math.max(1, answeredNanos - sentNanos);
         }

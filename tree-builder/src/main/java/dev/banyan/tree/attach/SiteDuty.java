@@ -24,7 +24,7 @@ final class SiteDuty {
     /** The shortest interval between rounds. It leaves enough time for the measurements that a round requests. */
     private static final long ROUND_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** A round visits all members, so the interval grows by {@link #ROUND_NANOS} each time the tree grows by this many members. */
+    /** A round visits all members, so the interval is multiplied by the tree's size divided by this, if above 1. */
     private static final int MEMBERS_PER_STEP = 5000;
 
     /** The number of rounds in an unchanged tree after which the interval between rounds starts to double. */
@@ -38,6 +38,7 @@ final class SiteDuty {
     private boolean inferenceDue;
     private boolean paused;
 
+    /** The last seen sum of the roster's and the link survey's revisions; -1 forces new rounds. */
     private long seenRevision = -1;
     private int rounds;
     private long nextRoundNanos = Long.MAX_VALUE;
@@ -47,7 +48,7 @@ final class SiteDuty {
         this.context = parts.context;
     }
 
-    /** Applies a change of the site label. A node that had no label and still has none keeps its site. */
+    /** Applies a change of the configured site label. A node that had no label and still has none keeps its site. */
     void labelChanged(Site site) {
         if (site.isLabelled() || context.site().isLabelled()) {
             changeSite(site.isLabelled() ? site : unlabelledSite());
@@ -226,7 +227,7 @@ final class SiteDuty {
     private boolean runRound() {
         MemberTree tree = new MemberTree(context.self);
         parts.roster.forEach(tree::add);
-        // A starved node's round-trip times reflect queueing. The advice does not depend on them.
+        // Skip inference while starved, because round-trip times then reflect queueing. The advice does not use them.
         List<SiteMessage> messages = new ArrayList<>(inferenceDue && !context.starved ? infer() : List.of());
         List<SiteMessage.Advise> advice = SiteAdvice.of(tree);
         messages.addAll(advice);

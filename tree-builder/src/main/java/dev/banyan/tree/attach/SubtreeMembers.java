@@ -14,13 +14,13 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     /** The maximum number of descendants that a node tracks. Each tracked descendant takes about 200 bytes. */
     private static final int ROSTER_LIMIT = 200_000;
 
-    /** Multiplies the grace period while this node is starved, because records then travel up the tree more slowly. */
+    /** Multiplies the grace period of disconnected members while CPU starvation slows their reports. */
     private static final int STARVED_GRACE_FACTOR = 5;
 
     private final AttachContext context;
     private final Place place;
     private final NatMembers natMembers = new NatMembers();
-    /** Null if it must be recomputed. */
+    /** The cached highest-ranked descendant; null if it must be recomputed. */
     private @Nullable Member highestRanked;
 
     private long revision;

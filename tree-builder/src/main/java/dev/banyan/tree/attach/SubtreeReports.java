@@ -66,7 +66,7 @@ final class SubtreeReports {
         List<MembershipRecord> records = new ArrayList<>();
         if (place.mustReportAttachNumber()) {
             place.attachNumberReported();
-            // Ancestors that see a new attach number expect the whole subtree again, even below the same parent.
+            // Ancestors that see a new attach number expect the whole subtree again, even if the parent is the same.
             roster.reportAll();
             records.add(new MembershipRecord(context.self, place.attachNumber(), Optional.of(parent), false, false));
         }

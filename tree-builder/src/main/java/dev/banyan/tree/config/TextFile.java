@@ -27,7 +27,7 @@ public final class TextFile {
     /** Matches byte order marks, also in the middle of concatenated files, and the Ctrl-Z that Windows {@code copy} appends. */
     private static final Pattern BOM_OR_CTRL_Z = Pattern.compile("^[\uFEFF\\x1A]+|\\x1A$", Pattern.MULTILINE);
 
-    /** The CRLF or LF of an ASCII line, decoded as UTF-16LE. Real text has neither sequence. */
+    /** Matches an ASCII line end (CRLF or LF) that was wrongly decoded as UTF-16LE. Real text does not match. */
     private static final Pattern ASCII_LINE_END = Pattern.compile("\\u0A0D|[\\u2020-\\u7E7E][\\u0A20-\\u0A7E]");
 
     /** A decoder substitutes this character for malformed input. */
@@ -90,7 +90,7 @@ public final class TextFile {
 
     /** Returns the Unicode encoding that the first four bytes indicate, as Jackson determines it for JSON. */
     public static Charset detectCharset(byte[] bytes) throws IOException {
-        // Padded, because an empty file from PowerShell is only a byte order mark.
+        // Pad to four bytes, because an empty file from PowerShell has only a two-byte byte order mark.
         byte[] head = {' ', ' ', ' ', ' '};
         System.arraycopy(bytes, 0, head, 0, Math.min(bytes.length, head.length));
         try (IOContext context = new IOContext(

@@ -3,10 +3,10 @@ package dev.banyan.tree.forest;
 import java.util.Arrays;
 
 /**
- * Builds a {@link CompactTree} by repeatedly attaching the node that can be reached soonest from the source. For each
- * unattached node, this class caches the lowest delay from the source through any attached parent. The cache is updated
- * when a parent is added, but not when a parent becomes <em>full</em> (has {@code fanOut} children). A stale value is
- * therefore a lower bound, and is recomputed only when it is the smallest of all.
+ * Builds a {@link CompactTree} by repeatedly attaching the node that would have the lowest delay from the source. For
+ * each unattached node, this class caches the lowest delay from the source through any attached parent. The cache is
+ * updated when a parent is added, but not when a parent becomes <em>full</em> (has {@code fanOut} children). A stale
+ * value is therefore a lower bound, and is recomputed only when it is the smallest of all.
  */
 final class CompactTreeGrowth {
     private static final int NONE = -1;
@@ -23,14 +23,11 @@ final class CompactTreeGrowth {
     private final int[] withRoom;
 
     private int withRoomCount;
-    /** Unordered. */
+    /** The nodes that have no parent yet, unordered. */
     private final int[] unattached;
 
     private int unattachedCount;
-    /**
-     * For each unattached node, its lowest delay from the source, which it gets through the parent in {@link #bestParent}.
-     * Once that parent is full, the value is only a lower bound.
-     */
+    /** Each unattached node's delay through its {@link #bestParent}; only a lower bound once that parent is full. */
     private final long[] bestDelayNanos;
 
     private final int[] bestParent;

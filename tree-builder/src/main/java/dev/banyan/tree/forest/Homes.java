@@ -56,7 +56,7 @@ final class Homes {
         }
     }
 
-    /** Returns the source's slots in a stripe. They are divided evenly, and the remainder goes to the first stripes. */
+    /** Returns a stripe's even share of the source's slots. Any remainder goes to the first stripes. */
     static int sourceSlots(ForestRoster roster, int stripes, int stripe) {
         int limit = roster.childLimitOf(roster.source());
         return limit / stripes + (stripe < limit % stripes ? 1 : 0);
@@ -116,6 +116,7 @@ final class Homes {
         return group;
     }
 
+    /** Gives each member a different stripe, fewest slots first. Ties go in rotation from the given stripe. */
     private void assignGroup(List<Integer> group, int first) {
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < stripes; i++) {

@@ -234,7 +234,7 @@ final class Stripe {
         return member < parents.length ? subtreeSizes[member] : 0;
     }
 
-    /** Attaches the detached subtrees, whose roots {@code tops} lists, to the source's tree. */
+    /** Attaches the detached subtrees with the given roots to the source's tree. */
     void attachAll(List<Integer> tops) {
         new StripeGrowth(this, delayNanos.length).attach(tops);
     }

@@ -9,7 +9,7 @@ import java.util.List;
  * free slots are attached in a first phase and the others in a second, so that the tree does not run out of slots early.
  *
  * <p>The best parent and the delay of each piece are cached. Once that parent is full, the cached delay is only a lower
- * bound, and is recomputed when the piece is next in line.
+ * bound, and is recomputed only when it is the lowest of all.
  */
 final class StripeGrowth {
     private static final int NONE = Forest.NONE;
@@ -22,6 +22,7 @@ final class StripeGrowth {
     /** The members of the source's tree that have a free slot. Members that have become full are removed lazily. */
     private List<Integer> withRoom = new ArrayList<>();
 
+    // Both indexed by the root of an unattached piece.
     private final long[] bestDelayNanos;
     private final int[] bestParent;
 
@@ -108,7 +109,7 @@ final class StripeGrowth {
 
     /**
      * Frees a slot when all attached members are full: a leaf yields its position to a piece with free slots, and is
-     * reattached later.
+     * reattached in the second phase. The piece gets the lowest possible delay, so that it is attached next.
      */
     private void makeRoom(int top) {
         int best = NONE;

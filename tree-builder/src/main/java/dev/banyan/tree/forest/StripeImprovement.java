@@ -17,6 +17,7 @@ final class StripeImprovement {
     private final ChangeBudget budget;
     private final List<Integer> possibleParents;
 
+    /** The best change's effect on the sum of the squared delays, in ms² per changed edge; negative is a gain. */
     private double bestCost;
     private int bestMember;
     private int bestParent;

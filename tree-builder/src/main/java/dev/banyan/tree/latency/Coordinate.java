@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * A network coordinate: a position in a space whose distances predict round-trip times. This is Vivaldi with heights
  * (Dabek et al., SIGCOMM 2004), in the variant that Serf uses. Immutable. The values are floats because they are sent
- * in messages, and predictions are less precise than a float.
+ * in messages, and the predictions are too inaccurate to need more precision.
  *
- * @param seconds the Euclidean point, with one element per dimension
+ * @param seconds the Euclidean part of the position: one component per dimension, in seconds
  * @param heightSeconds the delay that the node's access link adds to every round trip
  * @param adjustmentSeconds half the mean of the recent residuals (measured minus predicted time); may be negative
  * @param error the node's own estimate of its relative error; 0 means exact

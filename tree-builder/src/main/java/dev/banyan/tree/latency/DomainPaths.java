@@ -50,7 +50,7 @@ final class DomainPaths {
         link[cell(from, to)] = number;
     }
 
-    /** One step of Floyd's algorithm (1962): reroutes each path through the given router if that shortens it. */
+    /** One step of Floyd-Warshall: reroutes each path through the given router if that shortens it. */
     private void relaxThrough(int via) {
         for (int from = 0; from < size; from++) {
             if (nextHop[cell(from, via)] == NONE || from == via) {

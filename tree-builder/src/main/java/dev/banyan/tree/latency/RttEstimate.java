@@ -11,7 +11,7 @@ public final class RttEstimate {
     private static final long[] NONE = {};
 
     private final int window;
-    /** A ring buffer that grows on demand from the second sample, because most peers are measured only once. */
+    /** A growing ring buffer. It is allocated at the second sample, because most peers are measured only once. */
     private long[] samples = NONE;
 
     private int count;

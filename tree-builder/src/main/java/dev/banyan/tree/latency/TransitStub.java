@@ -44,8 +44,8 @@ public final class TransitStub implements Topology {
     private static final DelayRange BETWEEN_TRANSITS = new DelayRange(10_000_000, 50_000_000);
 
     /**
-     * A stub domain. The link with the number {@code linkOut} leads from the stub's router {@code gateway}, counted
-     * from {@code firstRouter}, to the router {@code transit}. The reverse link has the number {@code linkOut + 1}.
+     * A stub domain. Its exit link, number {@code linkOut} with delay {@code outNanos}, leads from router {@code
+     * firstRouter + gateway} to router {@code transit}. The reverse link has the number {@code linkOut + 1}.
      */
     private record Stub(DomainPaths paths, int firstRouter, int transit, int gateway, int linkOut, int outNanos) {}
 

@@ -29,7 +29,7 @@ public final class Vivaldi {
     /** The initial and maximum value of a member's estimate of its relative prediction error. */
     static final double ERROR_MAX = 1.5;
 
-    /** The weight of a sample in that error estimate. */
+    /** The maximum weight of a sample in the estimate of the relative error. */
     private static final double ERROR_GAIN = 0.25;
 
     /** The maximum fraction of a sample's prediction error by which the coordinate moves. */
@@ -64,7 +64,7 @@ public final class Vivaldi {
     private final RandomGenerator random;
     private final Coordinate origin;
     private final double[] point;
-    /** Ring buffers of the recent samples: measured minus predicted time, and in {@link #errors} the relative error. */
+    /** A ring buffer of measured minus predicted times. {@link #errors} has the relative errors of the same samples. */
     private final double[] residuals;
 
     private final double[] errors;

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 
 /**
  * Runs one member's tree builder. If a contact uses a different builder, this class emits one
- * {@link TreeEvent.ForeignBuilder} event, and notifies the contact once unless the contact already knows.
+ * {@link TreeEvent.ForeignBuilder} event, and notifies the contact, unless the contact reported the mismatch.
  */
 public final class BuilderCore implements TreeProtocol {
     private final BuilderProtocol protocol;

@@ -30,7 +30,7 @@ public record BuilderSettings(
     }
 
     /**
-     * Creates a builder. A member that accepts no connections or is metered gets a builder that does nothing.
+     * Creates a builder. It does nothing for a member that accepts no connections or is on a metered network.
      *
      * @param random the builder's only source of randomness
      */

@@ -97,7 +97,7 @@ final class Improvement {
         return utility;
     }
 
-    /** Returns the members that the reply's costs refer to; null if the reply omits its member list, and this member's list differs. */
+    /** Returns the destinations of the reply's costs; null if it omits them and its digest differs from ours. */
     private KnownMember @Nullable [] destinations(MeshMessage.ProbeReply reply) {
         if (reply.members().isEmpty()) {
             KnownMember[] own = state.members.listed();

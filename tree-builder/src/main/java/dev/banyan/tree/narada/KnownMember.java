@@ -13,13 +13,13 @@ final class KnownMember extends BuilderPeer {
         DEAD,
         /** The member left gracefully. */
         LEFT,
-        /** The member was not admitted to the member table, because the table has reached {@code member-limit}. */
+        /** Not admitted to the member table: initially, or because the table has reached {@code member-limit}. */
         OUTSIDE
     }
 
     final RttEstimate rtt;
     Status status = Status.OUTSIDE;
-    /** The largest sequence number seen from the member. {@link #lastAliveNanos} is the time of the member's last sign of life. */
+    /** The largest sequence number seen from the member. A higher one shows that the member is alive. */
     long sequence = Long.MIN_VALUE;
 
     long lastAliveNanos;
@@ -69,8 +69,8 @@ final class KnownMember extends BuilderPeer {
     long requestSentNanos = MeshState.NEVER;
     int requestsUnanswered;
     /**
-     * The utility of a link to the member, as last computed by {@link Improvement}. At the maximum degree, the minimum
-     * gain for replacing a link has been subtracted.
+     * The utility of a link to the member, as last computed by {@link Improvement}. If this node has its maximum number
+     * of links, the minimum gain for replacing one has been subtracted.
      */
     double utility;
 

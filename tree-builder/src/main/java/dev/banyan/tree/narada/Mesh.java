@@ -128,6 +128,7 @@ final class Mesh {
         state.send(member.id, new MeshMessage.LinkRequest(purpose));
     }
 
+    /** Only a REPAIR request is retried. If no attempt is answered, the member is declared dead. */
     private void onRequestTimeout(KnownMember member) {
         member.requestsUnanswered++;
         if (member.requestPurpose != MeshMessage.Purpose.REPAIR) {

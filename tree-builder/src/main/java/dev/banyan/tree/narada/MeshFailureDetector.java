@@ -12,6 +12,7 @@ final class MeshFailureDetector {
         this.mesh = mesh;
     }
 
+    /** Probes silent neighbours, and removes leaving ones after {@link NaradaSettings#LEAVE_LINGER}. */
     void tick() {
         for (Neighbour neighbour : new ArrayList<>(state.neighbours.values())) {
             if (neighbour.leaving) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * fewer than twice that many entries.
  */
 final class MeshMembers {
-    /** The retention time of a tombstone. It must exceed the time that a stale refresh needs to cross the mesh. */
+    /** The retention time of a tombstone. It must exceed the time that stale gossip needs to cross the mesh. */
     private static final Duration TOMBSTONE_RETENTION = Duration.ofMinutes(2);
 
     private final MeshState state;
@@ -98,7 +98,7 @@ final class MeshMembers {
         return member;
     }
 
-    /** Returns the entry of a member that requests or accepts a link. A gone member is revived if there is room. */
+    /** Returns the entry of a member that requests or accepts a link. Revives a tombstone if there is room. */
     KnownMember getOrRevive(NodeId id) {
         KnownMember member = getOrAdd(id);
         if (member.isGone()) {

@@ -24,7 +24,7 @@ public final class Narada implements TreeProtocol {
     private long lingerEndNanos = NEVER;
 
     /**
-     * Creates a member that starts with its first non-empty list of contacts.
+     * Creates a member that stays idle until it receives a non-empty list of contacts.
      *
      * @param random the only source of randomness; seeded by the caller
      */
@@ -181,7 +181,7 @@ public final class Narada implements TreeProtocol {
         if (!(message instanceof MeshMessage typed) || !started || from.equals(state.self)) {
             return;
         }
-        // Allow twice the member limit, because a list also names the members that have just left.
+        // Allow twice the member limit, because a member list also names the members that have just left.
         if (typed.isValid(2 * state.settings.memberLimit())) {
             dispatch(from, typed);
             runDueTimers();

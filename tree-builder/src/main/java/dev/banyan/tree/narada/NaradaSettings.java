@@ -56,7 +56,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
      */
     static final Duration LEAVE_LINGER = Duration.ofSeconds(2);
 
-    /** The number of recent samples whose minimum is the round-trip time. */
+    /** The number of recent samples whose minimum is taken as the round-trip time. */
     static final int RTT_SAMPLES = 8;
 
     private static final double COST_UNIT_MICROS = 10_000;
@@ -90,7 +90,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
         return refreshNanos() * NEIGHBOUR_TIMEOUT_REFRESHES + refreshNanos() / 2;
     }
 
-    /** Returns the time without news of a member after which it is suspected (T_m in the paper). */
+    /** Returns the time without news of a member after which it is suspected (T_m in Chu et al. 2000). */
     long memberTimeoutNanos() {
         return refreshNanos() * MEMBER_TIMEOUT_REFRESHES;
     }

@@ -7,9 +7,10 @@ final class Neighbour {
 
     final KnownMember member;
     final long createdNanos;
-    /** The time of the last message, and the sequence number (0 if none) and arrival time of the last refresh. */
+    /** The arrival time of the last message. */
     long heardNanos;
 
+    /** The sequence number (0 if none) of the last refresh; the next field is its arrival time. */
     long sequenceHeard;
     long sequenceHeardNanos;
     boolean leaving;

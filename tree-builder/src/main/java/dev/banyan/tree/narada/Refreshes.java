@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives {@link Narada}'s routing updates (refreshes), periodically and when members or links have changed. A refresh
- * carries the sender's routes, the members that have died or left, and each member's latest sequence number. A growing number shows
- * that the member is alive.
+ * carries the sender's routes, the members that have died or left, and each member's latest sequence number. A growing
+ * sequence number shows that the member is alive.
  */
 final class Refreshes {
     private static final int SEQUENCES_KEPT = 16;
@@ -17,7 +17,7 @@ final class Refreshes {
 
     private final MeshState state;
     private final Mesh mesh;
-    /** Ring buffers of the last refreshes sent. A neighbour echoes a sequence number, which yields the round-trip time. */
+    /** Ring buffers of the last refreshes sent, to measure the round trip when a neighbour echoes a sequence number. */
     private final long[] sentSequences = new long[SEQUENCES_KEPT];
 
     private final long[] sentNanos = new long[SEQUENCES_KEPT];

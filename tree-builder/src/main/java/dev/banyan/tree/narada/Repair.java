@@ -66,7 +66,7 @@ final class Repair {
     }
 
     private void requestRepairLink(KnownMember member) {
-        // Restart the suspicion, so that other suspects come first if this one responds but refuses the link.
+        // Reset the suspicion's start, so that other suspects come first if this one responds but refuses the link.
         member.suspectedSinceNanos = state.now;
         mesh.requestLink(member, MeshMessage.Purpose.REPAIR);
     }

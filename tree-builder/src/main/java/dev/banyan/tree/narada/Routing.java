@@ -20,7 +20,7 @@ final class Routing {
     }
 
     /**
-     * Recomputes all routes. If a next hop has changed, the neighbours are updated ahead of the periodic update. They
+     * Recomputes all routes. If a next hop has changed, the neighbours are told before the periodic refresh. They
      * need to know the next hops because, in the shortest-path tree of a source, this member is the child of its next
      * hop towards that source (reverse-path forwarding).
      */
@@ -73,6 +73,7 @@ final class Routing {
         }
     }
 
+    /** @param position the route's index in the neighbour's path vector; -1 for the direct link to the neighbour */
     private static void adoptIfCheaper(Neighbour neighbour, KnownMember to, int position, int cost) {
         if (isCheaper(cost, to.routeCost)) {
             int beyond = position < 0 ? 0 : neighbour.advertised.delaysMicros[position];
@@ -92,6 +93,7 @@ final class Routing {
         return (int) Math.min(MeshMessage.MAX_COST, (long) neighbour.advertised.costs[position] + neighbour.linkCost());
     }
 
+    /** The cost over the neighbour's route with this index; {@code NO_ROUTE} if its path is rejected. */
     private int costOver(Neighbour neighbour, int position) {
         PathVector vector = neighbour.advertised;
         boolean leaving = neighbour.leaving;

@@ -32,6 +32,7 @@ final class Cluster {
     /** The cached result of {@link #roster()}; null if the members have changed since it was built. */
     private @Nullable ClusterRoster roster;
 
+    /** A hash of the member list, which heartbeats carry to detect differing lists. */
     private int digest;
     private int selfIndex;
     private Optional<ClusterRoster> superCluster = Optional.empty();
@@ -64,7 +65,7 @@ final class Cluster {
         setMembers(members);
     }
 
-    /** Replaces the members, always including this member. The state of the remaining members is kept. */
+    /** Replaces the members, always including this member. The state of members that stay is kept. */
     void setMembers(List<NodeId> wanted) {
         if (!members.isEmpty() && members.equals(wanted)) {
             return;
@@ -319,8 +320,8 @@ final class Cluster {
     }
 
     /**
-     * Returns the member of a subset with the smallest {@link #radius}. Ties go to the first index, so callers pass ascending
-     * indices, and all members break ties alike.
+     * Returns the member of a subset with the smallest {@link #radius}. The first index wins a tie. Callers pass
+     * ascending indices, so that all members choose the same centre.
      */
     int centre(int[] subset) {
         int best = subset[0];

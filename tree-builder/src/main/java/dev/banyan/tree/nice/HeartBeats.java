@@ -44,7 +44,7 @@ final class HeartBeats {
         beats = 0;
         for (Cluster cluster : state.layers) {
             for (int i = 0; i < cluster.size(); i++) {
-                // After so long a pause, clock drift would distort the round-trip time of an echo.
+                // Do not echo the old sequence number: after a long pause, clock drift would distort the time.
                 cluster.peer(i).sequenceHeard = -1;
             }
         }
@@ -84,7 +84,7 @@ final class HeartBeats {
         }
     }
 
-    /** Updates liveness, round-trip time and distances from a cluster peer's heartbeat. */
+    /** Updates liveness, round-trip time and distances from a pulse, the part common to all kinds of heartbeat. */
     void applyPulse(Cluster cluster, NodeId from, NiceMessage.Pulse pulse) {
         int index = cluster.indexOf(from);
         if (index >= 0) {

@@ -22,7 +22,7 @@ final class Join {
     /** After this many retries, a leader acts as a top leader. {@link Rendezvous} merges the hierarchies later. */
     private static final int LEADER_RETRIES_MAX = 3;
 
-    /** {@code ASKING} awaits the response to a query, {@code ENTERING} awaits admission, and {@code PAUSED} awaits a retry. */
+    /** {@code ASKING} awaits a query's reply, {@code ENTERING} awaits admission, {@code PAUSED} awaits a retry. */
     private enum Step {
         IDLE,
         ASKING_RENDEZVOUS,
@@ -54,7 +54,7 @@ final class Join {
         return step != Step.IDLE;
     }
 
-    /** Whether this member is waiting for admission to a cluster in the given layer. */
+    /** Whether a join of the given layer is in progress and still needed. */
     boolean isJoining(int wantedLayer) {
         return isActive() && layer == wantedLayer && isNeeded();
     }
@@ -124,7 +124,7 @@ final class Join {
 
     void onQueryReply(NodeId from, NiceMessage.QueryReply reply) {
         if (step == Step.PAUSED && reply.nonce() == nonce && from.equals(asked)) {
-            // The response is late, but using it is cheaper than another walk.
+            // A late response is a sign of overload, but using it is cheaper than another walk.
             state.overload.add(state.now);
             step = Step.ASKING;
         }
@@ -173,11 +173,12 @@ final class Join {
         }
     }
 
+    /** Whether this member is not yet in the target layer, and leads a cluster in the layer below, if any. */
     private boolean isNeeded() {
         return state.layers.size() == layer && (layer == 0 || state.leads(layer - 1));
     }
 
-    /** Resumes a paused join after a random delay of up to {@code spreadNanos}, because many members resume at once. */
+    /** Ends an idle period. Delays the join by up to {@code spreadNanos}, because many members resume at once. */
     void resume(long spreadNanos) {
         if (isActive()) {
             deadlineNanos = Math.max(deadlineNanos, state.now + (long) (state.random.nextDouble() * spreadNanos));

@@ -39,7 +39,7 @@ final class Leadership {
         }
     }
 
-    /** Handles a leader's heartbeat. Returns true if it came from the known leader, in which case no timer needs rescheduling. */
+    /** Handles a leader's heartbeat. Returns true if the leader is the known one, so that timers are unchanged. */
     boolean onLeaderHeartBeat(NodeId from, NiceMessage.LeaderHeartBeat beat) {
         int layer = beat.pulse().layer();
         boolean includesSelf = beat.members().contains(state.self);
@@ -193,7 +193,7 @@ final class Leadership {
         return true;
     }
 
-    /** Whether the node is still listed in the layer above, and so leads another cluster. */
+    /** Whether the node is still listed in the layer above, which means that it leads another cluster. */
     private boolean isInSuperCluster(int layer, NodeId node) {
         return state.cluster(layer + 1).filter(above -> above.contains(node)).isPresent();
     }

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 public final class Nice implements TreeProtocol {
     private static final int FAILURES_BEFORE_FOUNDING = 3;
 
-    /** After an idle period, joins resume over a period this many times as long as for heartbeats, as joins open many connections. */
+    /** After idling, joins are spread over this multiple of the heartbeats' spread, as they open many connections. */
     private static final int JOIN_SPREAD_FACTOR = 10;
 
     private final NiceState state;
@@ -39,7 +39,7 @@ public final class Nice implements TreeProtocol {
     private boolean timersUnchanged;
 
     /**
-     * Creates a member that starts with its first non-empty list of contacts.
+     * Creates a member. It stays inactive until it receives a non-empty list of contacts.
      *
      * @param random the only source of randomness; seeded by the caller
      */

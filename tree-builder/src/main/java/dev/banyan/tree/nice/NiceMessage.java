@@ -75,7 +75,8 @@ public sealed interface NiceMessage extends TreeMessage {
      *
      * @param members the authoritative member list in ascending order; empty if this heartbeat omits it. The leader
      *     sends the list periodically, after it has changed, and to a member that it has just admitted
-     * @param above the super-cluster; ignored if {@code members} is empty
+     * @param above the super-cluster, which is the leader's cluster in the next higher layer; ignored if {@code
+     *     members} is empty
      */
     record LeaderHeartBeat(Pulse pulse, long term, List<NodeId> members, Optional<ClusterRoster> above)
             implements NiceMessage {
@@ -202,7 +203,7 @@ public sealed interface NiceMessage extends TreeMessage {
         }
     }
 
-    /** The response to a heartbeat from a node that is not in the sender's cluster of this layer. */
+    /** Answers a heartbeat: the receiver of this message is not in the sender's cluster of this layer. */
     record NotMember(int layer) implements NiceMessage {
         @Override
         public boolean isValid(NiceLimits limits) {

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param heartbeatInterval the mean interval between a member's heartbeats, with 10% jitter
  * @param peerTimeoutBeats the silence, in heartbeat intervals, after which a peer is considered dead; 2..20
  * @param queryTimeout the timeout for a response during a join
- * @param rendezvousPoll the interval at which a top leader polls the rendezvous
+ * @param rendezvousPoll the interval at which a top leader polls the {@link Rendezvous} to discover other top leaders
  * @param moveMinGain the minimum gain in round-trip time that justifies moving to another cluster or changing the leader
  */
 public record NiceSettings(
@@ -25,7 +25,7 @@ public record NiceSettings(
      */
     public static final int K = 3;
 
-    /** One in this many heartbeats repeats unchanged state. A larger value saves traffic, but delays the repair of a missed member list. */
+    /** One in this many heartbeats is full. A larger value saves traffic, but resends a lost member list later. */
     static final int FULL_BEAT_EVERY = 5;
 
     /** The maximum number of layers, as in the OverSim simulator. */

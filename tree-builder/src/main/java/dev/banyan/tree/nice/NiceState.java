@@ -13,7 +13,7 @@ final class NiceState extends BuilderState {
     /** The number of recent samples whose minimum is the round-trip time. */
     private static final int RTT_SAMPLES = 8;
 
-    /** The number of send times kept for peers to echo. Each heartbeat round uses one per layer, and an echo may be several rounds old. */
+    /** The heartbeat send times kept to time echoes. A round uses one per layer, and an echo may be rounds late. */
     private static final int SEQUENCES_KEPT = 64;
 
     final NiceSettings settings;
@@ -52,6 +52,7 @@ final class NiceState extends BuilderState {
         long walks;
     }
 
+    /** Returns NICE's rendezvous point, the well-known member that joiners ask first. */
     Optional<NodeId> rendezvous() {
         return contacts.isEmpty() ? Optional.empty() : Optional.of(contacts.getFirst());
     }
@@ -77,7 +78,7 @@ final class NiceState extends BuilderState {
         return layer >= 0 && layer < layers.size() ? Optional.of(layers.get(layer)) : Optional.empty();
     }
 
-    /** Returns a cluster's super-cluster. If another member leads the cluster, the result is that leader's last report. */
+    /** Returns a cluster's super-cluster; as last reported by the cluster's leader, if that is another member. */
     Optional<ClusterRoster> superClusterOf(Cluster cluster) {
         return cluster.isLedBySelf() ? cluster(cluster.layer + 1).map(Cluster::roster) : cluster.superCluster();
     }
@@ -103,6 +104,7 @@ final class NiceState extends BuilderState {
         return ++nonce;
     }
 
+    /** Returns a new heartbeat sequence number, and records its send time. */
     int nextSequence() {
         sequence++;
         sequenceSentNanos[sequence % SEQUENCES_KEPT] = now;

@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.BuilderState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Offers as candidate parents the live, measured members of this node's {@link Nice} clusters and of the cluster above its highest. */
+/** Offers as parents the live peers with a known RTT in this node's {@link Nice} clusters and top super-cluster. */
 final class Offers {
     private final NiceState state;
     private final List<Peer> gathered = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The peers in this member's {@link Nice} clusters, in their super-clusters, and in the clusters that it probes during a {@link Join}.
- * An entry expires {@link #RETENTION_BEATS} heartbeat rounds after its last use, which bounds the table.
+ * An entry expires {@link #RETENTION_BEATS} beats (heartbeat intervals) after its last use, which bounds the table.
  */
 final class PeerTable {
     private static final long RETENTION_BEATS = 10;
@@ -15,7 +15,7 @@ final class PeerTable {
     private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
     private final int rttSamples;
     private long beat;
-    /** No entry expires before this heartbeat round. */
+    /** No entry expires before this beat. */
     private long nextExpiryBeat;
 
     PeerTable(int rttSamples) {
@@ -37,7 +37,7 @@ final class PeerTable {
         return Optional.ofNullable(peers.get(id));
     }
 
-    /** Starts a heartbeat round: marks the members of the clusters and their super-clusters as used, and removes expired entries. */
+    /** Marks the members of the clusters and their super-clusters as used, and removes expired entries. */
     void beat(Iterable<Cluster> clusters) {
         beat++;
         for (Cluster cluster : clusters) {

@@ -14,7 +14,7 @@ import java.util.List;
  * answers as a top leader or redirects to its own topmost leader. A new rendezvous therefore needs no prior state.
  */
 final class Rendezvous {
-    /** The number of oldest contacts that are tried as the rendezvous. A contact may have failed and still be listed. */
+    /** How many of the oldest contacts (known members) are tried as the rendezvous, since some may have failed. */
     private static final int MAX_STAND_INS = 8;
 
     private final NiceState state;

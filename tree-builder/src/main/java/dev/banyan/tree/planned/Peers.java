@@ -28,7 +28,7 @@ final class Peers {
     /** The number of random members probed immediately at the start. */
     private static final int FIRST_PROBES = 8;
 
-    /** The timeout for a probe response. Twice the longest round trip on earth. */
+    /** The timeout for a probe response: twice the longest round trip on Earth. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     /** The number of unanswered probes after which a peer is removed. */

@@ -6,10 +6,10 @@ import java.util.Optional;
 
 /**
  * An ordinary member's side of the {@link Planned} protocol. It sends heartbeats to the planner, the group's oldest member, and keeps the
- * assigned {@link Place} until the planner has been silent for {@link PlannedSettings#HEARTBEAT_TIMEOUT} or refuses this member. If this
- * member is the planner itself, it sends no heartbeats and its position does not time out.
+ * assigned {@link Place} in the tree until the planner has been silent for {@link PlannedSettings#HEARTBEAT_TIMEOUT} or
+ * refuses this member. If this member is the planner itself, it sends no heartbeats and its place does not time out.
  *
- * <p>When the planner changes, this class sends the new planner a heartbeat immediately. The previous position stays
+ * <p>When the planner changes, this class sends the new planner a heartbeat immediately. The previous place stays
  * valid until the new planner assigns another, refuses this member or times out.
  */
 final class Placement {
@@ -17,6 +17,7 @@ final class Placement {
     private final Peers peers;
     private Optional<NodeId> planner = Optional.empty();
     private Place place = Place.NONE;
+    /** The version of the current planner's last assignment; 0 if there is none or it has timed out. */
     private long epoch;
     private long heardNanos;
     private long nextHeartbeatNanos = PlanState.NEVER;

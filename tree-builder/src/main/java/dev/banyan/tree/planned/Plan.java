@@ -21,13 +21,14 @@ final class Plan {
     /** The fraction of the mean delay that a plan from scratch must save to replace an incremental plan. */
     private static final double FRESH_PLAN_GAIN = 0.1;
 
+    /** The index of the forest's only tree; {@link Forest} calls its trees stripes. */
     private static final int STRIPE = 0;
 
     private final PlannedSettings settings;
     private final PredictedDelays predictions;
     /**
-     * The indices of the members in the forest. The plan that removes a member does not reuse its index; only the next
-     * plan may. Otherwise, incremental planning would mistake a new member for the departed one.
+     * The indices of the members in the forest. The update that removes a member does not reuse its index; only a later
+     * update may. Otherwise, incremental planning would mistake a new member for the departed one.
      */
     private TreeMap<NodeId, Integer> indices = new TreeMap<>();
 

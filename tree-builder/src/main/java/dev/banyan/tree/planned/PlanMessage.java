@@ -8,7 +8,7 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
-/** A message of the {@link Planned} tree builder. All of them travel on the control channel. */
+/** A message of the {@link Planned} tree builder. All such messages travel on the control channel. */
 public sealed interface PlanMessage extends TreeMessage {
     /** The maximum number of alternative parents in a message. */
     int ALTERNATIVES_MAX = 32;

@@ -19,7 +19,7 @@ final class PlanState extends BuilderState {
         this.vivaldi = new Vivaldi(random);
     }
 
-    /** The counters behind {@link PlannedStats}. */
+    /** The counters that {@link PlannedStats} reports and describes. */
     static final class Counters {
         long malformed;
         long outdated;

@@ -13,7 +13,7 @@ import java.util.OptionalDouble;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/** One member's state machine of the tree builder with a central planner. It dispatches inputs to the other classes of this package. */
+/** Each member's state machine for building a centrally planned tree. Dispatches inputs to this package's classes. */
 public final class Planned implements TreeProtocol {
     private final PlanState state;
     private final Peers peers;
@@ -81,7 +81,7 @@ public final class Planned implements TreeProtocol {
         return Math.min(Math.min(peers.wakeNanos(), placement.wakeNanos()), planner.wakeNanos());
     }
 
-    /** Returns the node that this member considers the planner; empty until the first list of members arrives. */
+    /** Returns the node that this member considers the planner; empty until the first list of contacts arrives. */
     public Optional<NodeId> planner() {
         return placement.planner();
     }

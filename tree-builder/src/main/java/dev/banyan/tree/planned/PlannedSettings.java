@@ -7,7 +7,7 @@ import java.time.Duration;
 /**
  * Settings of {@link Planned}, from {@code banyan.tree.planned}.
  *
- * @param hereInterval the mean interval between a member's heartbeats to the planner, with 10% jitter
+ * @param hereInterval the mean interval between a member's heartbeats ({@code Here}) to the planner, with 10% jitter
  * @param memberLimit the maximum number of members in a plan, including the planner; 2..20,000
  */
 public record PlannedSettings(Duration hereInterval, int memberLimit) {
@@ -18,7 +18,7 @@ public record PlannedSettings(Duration hereInterval, int memberLimit) {
      */
     static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(16);
 
-    /** The maximum number of optimisation passes. Each takes time quadratic in the number of members. */
+    /** The maximum number of rounds that optimise a plan. Each takes time quadratic in the number of members. */
     private static final int IMPROVEMENT_ROUNDS = 5;
 
     /** The fraction of the tree's edges that an incremental plan may change for optimisation. */

@@ -10,7 +10,7 @@ package dev.banyan.tree.planned;
  * @param beyondLimit heartbeats that this member refused as the planner because it had reached its member limit
  * @param unplaced members left out of the last plan because no parent had room for them
  * @param plans plans that this member computed
- * @param placesSent positions that this member sent to others, including retransmissions
+ * @param placesSent tree positions that this member sent to others as the planner, including retransmissions
  */
 public record PlannedStats(
         long malformed, long outdated, long implausible, long beyondLimit, int unplaced, long plans, long placesSent) {}

@@ -40,7 +40,7 @@ final class Planner {
         return Math.min(expiryCheckNanos, nextPlanNanos);
     }
 
-    /** Forgets departed members, and assumes or gives up the planner role. A new planner waits one {@link #PLAN_INTERVAL_MIN} for heartbeats. */
+    /** Forgets departed members, and takes or drops the planner role. A new planner first collects heartbeats. */
     void contactsChanged(Collection<NodeId> gone) {
         if (roster.forget(gone)) {
             planSoon();

@@ -5,18 +5,18 @@ import dev.banyan.tree.latency.Coordinate;
 import java.util.Arrays;
 
 /**
- * One-way delays between members, by their indices in a {@link Plan}, predicted from coordinates. A departed member's coordinate is
- * kept until its index is reused, because an incremental plan may still look it up. The array is flat, because planning
- * for n members makes about n² lookups.
+ * One-way delays between members, by their indices in a {@link Plan}, predicted from network coordinates. A departed
+ * member's coordinate is kept until its index is reused, because an incremental plan may still look it up. The array is
+ * flat, because planning for n members makes about n² lookups.
  */
 final class PredictedDelays implements DelayFunction {
-    /** Converts a round-trip time in seconds to a one-way delay in nanoseconds. */
     private static final double HALF_SECOND_NANOS = 5e8;
     /** The longest delay that the tree planner, {@link dev.banyan.tree.forest.Forest}, accepts. */
     private static final double DELAY_NANOS_MAX = 60e9;
 
     private final int dimensions;
     private final int stride;
+    /** For each index: the position in each dimension, the height and the adjustment, all in seconds. */
     private double[] coordinates = new double[0];
 
     PredictedDelays(int dimensions) {

@@ -1,6 +1,6 @@
 /**
  * A tree builder with a central planner. {@link Planned} is its state machine. It suits at most a few thousand members,
- * because the planner knows them all; the other members keep a constant number of peers. This package must not track actual
+ * because the planner knows them all; other members know a constant number of peers. This package must not track actual
  * parents, children or tree links, or use clocks, sockets or its own sources of randomness.
  *
  * <p>The plan is only a hint. A member's candidate parents are the planned peers that respond to probes, and the

@@ -8,13 +8,13 @@ import java.util.random.RandomGenerator;
 public abstract class BuilderState {
     public static final long NEVER = TreeProtocol.NEVER;
 
-    /** The maximum number of peers in one offer. */
+    /** The maximum number of candidate parents in one {@link #offer}. */
     public static final int CANDIDATE_LIMIT = 24;
 
     public final NodeId self;
     public final RandomGenerator random;
 
-    /** The contacts, which need not include every member. */
+    /** The members that the membership service lists, which need not be all members. */
     public List<NodeId> contacts = List.of();
 
     /** The time of the current input, in nanoseconds. */

@@ -6,8 +6,8 @@ import java.util.Optional;
 /** An input to a {@link TreeProtocol}. Each input is handled completely before the next. */
 public sealed interface Input {
     /**
-     * The contacts have changed. The first input of this kind also starts the state machine; a tree builder waits for a
-     * list that is not empty.
+     * The members that the membership service lists have changed. The first such input also starts the state machine,
+     * except that a tree builder starts only with a non-empty list.
      */
     record ContactsChanged(List<NodeId> oldestFirst) implements Input {
         public ContactsChanged {
@@ -71,7 +71,7 @@ public sealed interface Input {
      */
     record Activity(boolean lasting) implements Input {}
 
-    /** The node has become starved, or has recovered. */
+    /** The node has become short of CPU time, or has recovered. */
     record Starved(boolean starved) implements Input {}
 
     /**

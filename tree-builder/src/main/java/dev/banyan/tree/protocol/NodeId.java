@@ -56,9 +56,7 @@ public record NodeId(String name, long incarnation, String address) implements C
         return !address.equals(OUTBOUND);
     }
 
-    /**
-     * Returns {@code host:port} of a core node's control channel or of an edge node's link port, or {@code outbound}.
-     */
+    /** Returns {@code host:port} of a core node's control channel or an edge node's link port, or "outbound". */
     public String displayAddress() {
         return hasLinkAddress() ? address.substring(EDGE_PREFIX.length()) : address;
     }

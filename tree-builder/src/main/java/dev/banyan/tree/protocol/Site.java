@@ -87,7 +87,7 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
     /**
      * Returns a key for each nested set of members that contains this site, innermost first. For {@code eu/zone-a} they
      * are {@code eu/zone-a/} (exactly this site), {@code eu/zone-a} (this site and all sites below it) and {@code eu}.
-     * The first key is separate because {@code eu} and {@code eu/zone-a} are different sites in the region {@code eu}.
+     * The first two differ because a site can have other sites below it, as the site {@code eu} has {@code eu/zone-a}.
      */
     public List<String> scopes() {
         List<String> scopes = new ArrayList<>();

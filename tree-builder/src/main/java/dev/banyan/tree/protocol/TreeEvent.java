@@ -79,7 +79,7 @@ public sealed interface TreeEvent {
     record MemberAttached(Member member, NodeId parent) implements TreeEvent {}
 
     /**
-     * A member is no longer in this node's subtree. At the root, this means that the member was evicted from the roster.
+     * A member is no longer in this node's subtree. At the root, this means that it is no longer in the tree.
      *
      * @param departure always {@code LOST} unless this node is the root
      */
@@ -122,8 +122,8 @@ public sealed interface TreeEvent {
     record SearchStalled(NodeId node, int fullMembers) implements TreeEvent {}
 
     /**
-     * Members repeatedly failed to connect to this edge node. The node no longer accepts children, and takes the lowest
-     * preference in the root election.
+     * Members repeatedly failed to connect to this edge node. The node no longer accepts children, and ranks last in
+     * the root election.
      */
     record FoundUnreachable(NodeId node) implements TreeEvent {}
 

@@ -11,8 +11,8 @@
  *       {@code narada} or {@code planned}. The state machine in {@code attach} chooses the parent.
  *   <dt>Link, control channel <dd>A link is the connection between a parent and a child; to dial is to open one. The
  *       control channel carries messages between any two members.
- *   <dt>Slot, fan-out <dd>A slot is a parent's capacity for one child, and the fan-out is its number of ordinary slots.
- *       A member without a free slot is full.
+ *   <dt>Slot, fan-out <dd>A slot is a parent's capacity for one child, and the fan-out is its number of slots for
+ *       children that can relay (ordinary slots). A member without a free slot is full.
  *   <dt>Contacts, rendezvous <dd>The contacts are the members that the membership service lists, oldest first. The
  *       oldest is the rendezvous, which joining members ask first.
  *   <dt>Core node, edge node, seed <dd>A core node is a member of the Pekko cluster, and an edge node is not. A seed is

@@ -107,7 +107,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     /**
      * Called when a member is removed from the roster.
      *
-     * @param last the member's last record; for {@link RemovalCause#GONE}, the record that reported the loss
+     * @param last the member's last record; for {@link RemovalCause#GONE}, the record that reported its departure
      */
     protected abstract void memberRemoved(C last, RemovalCause loss);
 

@@ -21,7 +21,7 @@ final class Downlinks {
         rates[node] = bitsPerSecond;
     }
 
-    /** Queues a message at the node's downlink, and returns the time at which all earlier messages have passed the downlink. */
+    /** Queues a message at the node's downlink, and returns the time at which its transmission starts. */
     long enqueue(int node, long bytes, long nowNanos) {
         if (node >= rates.length || rates[node] == 0) {
             return nowNanos;

@@ -2,6 +2,7 @@ package dev.banyan.tree.sim;
 
 /** The kinds of entries in the {@link EventQueue}. */
 enum EventKind {
+    /** A node's process starts. */
     STARTED,
     DATAGRAM,
     /** A connection attempt reaches the target's host. The target's process learns of the attempt later. */
@@ -19,7 +20,9 @@ enum EventKind {
     DIAL_TIMEOUT,
     /** A node's rate-limited uplink has finished sending one message. */
     UPLINK_SENT,
+    /** A process's timer fires. These events are kept in the {@link WakeQueue} instead. */
     WAKE,
+    /** A scenario's input to one node's process ({@link Simulation#command}). */
     COMMAND,
     /** An action that the test scenario has scheduled, such as injecting a fault or starting a node. */
     ACTION

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending events of a simulation, ordered by time and then by sequence number. This is a 4-ary heap of primitive
- * keys. Each event's fields are stored in parallel arrays, at its slot, so nothing is allocated per event.
+ * The pending events of a simulation, ordered by time and then by sequence number. {@link #times} and {@link #keys}
+ * form a 4-ary heap. Other fields are in parallel arrays at a fixed index (slot), so no event is allocated.
  */
 final class EventQueue {
     private static final int SLOT_BITS = 24;
@@ -29,7 +29,7 @@ final class EventQueue {
 
     private final Popped popped = new Popped();
 
-    /** The most recently removed event. The next {@link #pop} overwrites it. */
+    /** The most recently removed event, with the fields given to {@link #push}. The next {@link #pop} overwrites it. */
     static final class Popped {
         EventKind kind = EventKind.ACTION;
         int node;
@@ -57,7 +57,8 @@ final class EventQueue {
     /**
      * Adds an event.
      *
-     * @param number the message size in bytes, if there is a message; for a datagram, the high 32 bits also hold the
+     * @param node the index of the node at which the event occurs; -1 for none
+     * @param number the message size in bytes, if there is a message. For a datagram, the high 32 bits hold the
      *     sender's index
      * @param subject a {@link SimLinkEnd}, a {@link NodeState}, a {@link Runnable} or null, depending on the kind
      */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the invariants of a simulation, reports violations, and maintains the trace hash. */
+/** Checks the invariants of a simulation, reports violations, and hashes all events so that runs can be compared. */
 final class InvariantChecker {
     private static final int EVENT_TEXT_MAX = 300;
 

@@ -41,12 +41,12 @@ final class Kernel {
         this.checks = checks;
     }
 
-    /** See {@link Simulation#isCalm}. */
+    /** Whether every link message takes exactly the one-way delay; see {@link Simulation#isCalm}. */
     boolean isCalm() {
         return frozenCount == 0 && network.isCalm() && uplinks.areUnlimited();
     }
 
-    /** Calls {@link SimProcess#beforeDisturbance} on all processes if the network is still calm. Must therefore precede the fault. */
+    /** Calls {@link SimProcess#beforeDisturbance} on all processes if the network is calm. Call before a fault. */
     void announceDisturbance() {
         if (!isCalm()) {
             return;
@@ -60,7 +60,7 @@ final class Kernel {
         }
     }
 
-    /** See {@link Simulation#settlePartitions}. */
+    /** Lets the network count as calm despite its partitions. Returns false if an open link still crosses one. */
     boolean settlePartitions() {
         for (int i = 0; i < nodeCount; i++) {
             NodeState state = nodes[i];

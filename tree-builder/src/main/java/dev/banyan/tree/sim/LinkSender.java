@@ -42,6 +42,7 @@ final class LinkSender {
         node.endsToFlush.clear();
     }
 
+    /** Restarts sending on a stalled link. */
     void resume(SimLinkEnd end) {
         end.resumeScheduled = false;
         end.stalled = false;

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The link ends of one process by ID. Uses open addressing with linear probing to avoid boxing the IDs. */
+/** A hash table of one process's link ends, by ID. Uses open addressing with linear probing to avoid boxing the IDs. */
 final class LinkTable {
     private @Nullable SimLinkEnd[] ends = new @Nullable SimLinkEnd[8];
     private int size;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The life cycle of links: the dial, the handshake, ordered messages, the close, and the effects of faults.
  *
- * <p>As in TCP, a dial costs one round trip before the hello is sent. If a process is dead, its host refuses dials and
- * resets the process's links. If a process is frozen or behind a partition, its peers get no such notification.
+ * <p>As in TCP, a dial costs one round trip before the hello is sent. If a process is dead, its machine refuses dials
+ * and resets the process's links. If a process is frozen or behind a partition, its peers get no such notification.
  */
 final class Links {
     /** TCP's initial timeout for retransmitting a SYN (RFC 6298). */
@@ -109,8 +109,8 @@ final class Links {
     // Arrivals
 
     /**
-     * Handles a dial that has reached the target's host. As in TCP, the connection is established without involving the
-     * target's process.
+     * Handles a dial that has reached the target's machine. As in TCP, the connection is established without involving
+     * the target's process.
      */
     void dialArrived(SimLinkEnd dialler, @Nullable NodeState target, Object hello, int bytes) {
         if (dialler.state != State.DIALLING || dialler.isCut) {
@@ -211,6 +211,7 @@ final class Links {
         }
     }
 
+    /** Notifies the process that the link's send buffer has drained. */
     void drained(SimLinkEnd end) {
         end.drainScheduled = false;
         if (end.state == State.OPEN) {
@@ -256,6 +257,7 @@ final class Links {
         }
     }
 
+    /** Notifies the process that its link has been {@linkplain #cut cut}, and closes this end. */
     void cutArrived(SimLinkEnd end) {
         if (end.isKnownToProcess()) {
             end.closeNow();

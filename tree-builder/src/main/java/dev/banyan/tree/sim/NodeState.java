@@ -21,7 +21,7 @@ final class NodeState {
     final ArrayDeque<Deferred> deferred = new ArrayDeque<>(0);
 
     final LinkTable links = new LinkTable();
-    long nextInboundLinkId = -1;
+    long nextInboundLinkId = -1; // inbound links have negative IDs, counting down
     long bufferedBytes;
 
     /** The links that the process has written to while handling its current event. */
@@ -30,6 +30,7 @@ final class NodeState {
     /** The links that have a message waiting for the node's rate-limited uplink, in round-robin order. */
     final ArrayDeque<SimLinkEnd> uplinkQueue = new ArrayDeque<>(4);
 
+    /** The link whose message the uplink is sending; null if the uplink is idle. */
     @Nullable
     SimLinkEnd linkOnUplink;
 

@@ -16,7 +16,7 @@ public sealed interface SimEffect {
     record SendDatagram(int to, Object message, int bytes) implements SimEffect {}
 
     /**
-     * Dials a link. The result is a LinkOpened, LinkRefused or LinkClosed event.
+     * Dials a link, with {@code hello} as the handshake. The result is a LinkOpened, LinkRefused or LinkClosed event.
      *
      * @param link the link's id at this process; positive, and never used before by this process
      */

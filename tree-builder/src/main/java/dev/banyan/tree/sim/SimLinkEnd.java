@@ -3,15 +3,15 @@ package dev.banyan.tree.sim;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a link: its state, its send buffer, and the messages in flight to it. */
+/** One end of a simulated link: its state, its send buffer, and the messages in flight to it. */
 final class SimLinkEnd {
     /** The connection state of this end. */
     enum State {
         /** This node has dialled, and has no response yet. */
         DIALLING,
-        /** The peer has dialled, but its hello has not yet reached this node's process. */
+        /** The peer has dialled, but its request has not yet reached this node's simulated process. */
         HALF_OPEN,
-        /** This node's process has received the hello, and has neither accepted nor refused the link. */
+        /** This node's process has received the request, and has neither accepted nor refused the link. */
         REQUESTED,
         /** The link is established and writable. */
         OPEN,

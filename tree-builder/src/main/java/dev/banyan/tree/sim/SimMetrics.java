@@ -5,10 +5,12 @@ import java.util.List;
 
 /**
  * Traffic counters for each node over a whole run, including restarts; zero for a node that never started. A link
- * message counts as sent when it leaves the send buffer. The link counters include {@link SteadyTraffic}.
+ * message counts as sent when it leaves the send buffer. Link counters include {@link SteadyTraffic}, computed from
+ * rates.
  */
 public final class SimMetrics {
     private final SimCategories categories;
+    /** The traffic of {@link SimEffect.SendSteadily}. Its bytes count as both sent and received by the sender. */
     final SteadyTraffic steady;
 
     /** Sent messages that bypass the simulated links; see {@link Simulation#addSendRate}. {@link #bypassReceived} counts the received ones. */

@@ -10,7 +10,7 @@ public interface SimView {
     /** One more than the largest index of any node that has ever been started. */
     int nodeCount();
 
-    /** Whether the node runs a process (frozen ones included). */
+    /** Whether the node has a process, even a frozen one. */
     boolean isAlive(int node);
 
     /** Whether the node's process is {@linkplain Simulation#freeze frozen}, that is, suspended as by SIGSTOP. */

@@ -72,7 +72,7 @@ public final class Simulation implements SimView {
     /**
      * Schedules a scenario action at a virtual time.
      *
-     * @param what describes the action in any violation that it causes
+     * @param what describes the action in any invariant violation that it causes
      */
     public void at(long nanos, String what, Runnable action) {
         kernel.timeline.schedule(nanos, EventKind.ACTION, -1, 0, action, what);

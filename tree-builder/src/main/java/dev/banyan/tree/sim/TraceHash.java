@@ -23,7 +23,7 @@ final class TraceHash {
         };
     }
 
-    /** Mixes three numbers into one (the finalizer of MurmurHash3 over a sum with odd factors). */
+    /** Mixes three numbers into one by applying the finalizer of MurmurHash3 to their weighted sum. */
     static long mix(long a, long b, long c) {
         long z = a * 0x9E3779B97F4A7C15L + b * 0xC2B2AE3D27D4EB4FL + c + 1;
         z = (z ^ (z >>> 33)) * 0xFF51AFD7ED558CCDL;

@@ -3,7 +3,7 @@ package dev.banyan.tree.sim;
 import java.util.Arrays;
 
 /**
- * A heap that holds at most one wake-up per simulated node, ordered by time and then by a sequence number, which
+ * A 4-ary min-heap with at most one wake-up per simulated node, ordered by time and then by a sequence number, which
  * records the order of scheduling. The heap is indexed by node, so a node that reschedules its wake-up with every
  * message leaves no stale entries. When a wake-up is postponed, its entry is not moved until it reaches the head of the
  * heap. This saves work, because most wake-ups are postponed many times before then.

@@ -28,7 +28,7 @@ public final class SiteInference {
     /** Round-trip times between sites must exceed those inside a site by at least this much. */
     public static final long BETWEEN_NANOS_MIN = 5_000_000;
 
-    /** The resolution of the reported times. A lower average of the short links in a subtree is reported as 0. */
+    /** A subtree's average round-trip time of short links is reported as 0 if it does not exceed this. */
     public static final long INSIDE_NANOS_MIN = 500_000;
 
     /** Round-trip times between sites must be at least this many times those inside a site. */
@@ -45,8 +45,9 @@ public final class SiteInference {
 
     private static final int ROUNDS_TO_CHANGE = 6;
     /**
-     * A round may add as many landmarks as already exist, but always this many, and never more than {@link #NEW_LANDMARKS_MAX}.
-     * Landmarks are added gradually, because several that are added together may turn out to share a site.
+     * A round may add as many landmarks as already exist, but may always add this many, and never more than {@link
+     * #NEW_LANDMARKS_MAX}. Landmarks are added gradually, because several that are added together may turn out to share
+     * a site.
      */
     private static final int NEW_LANDMARKS_MIN = 3;
 
@@ -82,7 +83,7 @@ public final class SiteInference {
      */
     public record Round(List<SiteMessage> messages, boolean settled) {}
 
-    /** The minimum round-trip times since the last settled round, by member and landmark. The minimum excludes queueing. */
+    /** By member and landmark, the minimum round-trip time (free of queueing delay) since the last settled round. */
     private final Map<NodeId, Map<NodeId, Long>> times = new LinkedHashMap<>();
 
     private final List<NodeId> landmarks = new ArrayList<>();
@@ -144,7 +145,7 @@ public final class SiteInference {
         if (!complete || !unplaced.isEmpty()) {
             return new Round(measurements, false);
         }
-        // A time just above nearNanos is probably a delayed probe inside one site. Sites are therefore proposed only if
+        // A time just above the near threshold is probably a delayed probe inside one site. So propose sites only if
         // each member's times to the landmarks of other sites reach the higher threshold computed here.
         return areSeparate(Math.max(separationNanos, Math.min(links.betweenNanos() / 4 * 3, nearNanos / 2 * 3)))
                 ? propose(members, sites(members, tops), measurements)
@@ -245,6 +246,7 @@ public final class SiteInference {
                 .orElseGet(() -> Site.inferredNear(Integer.toString(taken.size())));
     }
 
+    /** Assigns the sites once enough rounds have proposed the same ones. An empty map proposes no sites. */
     private Round propose(List<Member> members, Map<NodeId, Site> sites, List<SiteMessage> measurements) {
         Set<Site> inUse = new TreeSet<>();
         members.stream().map(Member::siteOrNone).filter(Site::inferred).forEach(inUse::add);

@@ -14,7 +14,7 @@ public sealed interface SiteMessage extends TreeMessage {
     /** The maximum number of members in one message. */
     int MEMBERS_MAX = 256;
 
-    /** The maximum number of landmarks, and so of inferred sites. */
+    /** The maximum number of landmarks, each of which is a member that represents one inferred site. */
     int LANDMARKS_MAX = 32;
 
     private static <T> List<T> bounded(List<T> list, int most) {

@@ -1,7 +1,7 @@
 /**
- * The root's rules for sites: which members should move so that only one tree link leads into each site, and which
- * sites follow from round-trip times if no member has a label. The classes take a snapshot of the tree and measured
- * times, and return the messages that the root must send. Timers and links do not belong in this package.
+ * The root's rules for sites: which members should move so that only one tree link leads into each site, and how
+ * to infer sites from round-trip times if no member has a site label. The classes take a snapshot of the tree and
+ * measured times, and return the messages that the root must send. Timers and links do not belong in this package.
  *
  * <h2>Glossary</h2> See also {@link dev.banyan.tree.protocol}.
  * <dl>

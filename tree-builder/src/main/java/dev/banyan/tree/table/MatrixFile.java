@@ -93,7 +93,7 @@ public final class MatrixFile {
             head++;
         }
         if (head < lines.size()) {
-            lines.subList(0, head).clear(); // skip titles and a spreadsheet's separator declaration
+            lines.subList(0, head).clear(); // skip titles and a spreadsheet's "sep=" line
         }
         if (lines.stream().allMatch(line -> line.filledCount() == 0)) {
             throw new IllegalArgumentException(source + ": is empty; the first line must contain the names");
@@ -116,6 +116,7 @@ public final class MatrixFile {
         int width = lines.stream().mapToInt(Line::filledWidth).max().orElse(0);
         int height = (int) lines.stream().filter(line -> line.filledCount() > 0).count();
         boolean hasHeaderText = first.anyCell(1, cell -> !millis.isValue(cell));
+        // If the names are numbers, a square table has a header only if its top left cell is not a number.
         boolean hasCornerCell = !hasHeaderText && height == width && !millis.isNumber(first.cell(0));
         boolean hasHeader = hasHeaderText || hasCornerCell || height > width;
         if (!hasHeader && height == width) {

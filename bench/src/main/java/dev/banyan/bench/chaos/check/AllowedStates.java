@@ -30,7 +30,7 @@ final class AllowedStates {
     }
 
     /**
-     * Returns whether a member may be in {@code target}'s state when a command ends. Transient states need a fault.
+     * Returns whether a member may be in {@code entry}'s state when a command ends. Transient states need a fault.
      *
      * @param version the version that the member reports
      */
@@ -59,7 +59,7 @@ final class AllowedStates {
     }
 
     /**
-     * Returns whether a member may stay in {@code target}'s state permanently.
+     * Returns whether a member may stay in {@code entry}'s state permanently.
      *
      * @param version the version that the member runs
      */
@@ -78,7 +78,7 @@ final class AllowedStates {
         };
     }
 
-    /** Returns whether the deployment may wait for an operator. Losing the node that drives it is no reason: another takes over. */
+    /** Returns whether a rollout may await an operator. If its driving node is lost, another must take over. */
     boolean mayStayUnfinished(Event<Rollout> view) {
         return view.fact().state().equals("FAILED")
                 && view.fact().members().keySet().stream().noneMatch(member -> hasStableVersion(member, view));
@@ -116,6 +116,7 @@ final class AllowedStates {
                                 .isEmpty());
     }
 
+    /** Whether {@code other} deploys or rolls back on a node that may have been cut off during both commands. */
     private boolean mayConflict(Event<Deployed> deploy, Event<Operation> other) {
         return (other.fact() instanceof Deployed || other.fact() instanceof RolledBack)
                 && !other.node().equals(deploy.node())
@@ -124,7 +125,7 @@ final class AllowedStates {
                                 outages.directlyAffected(deploy.node(), other.node(), command.start(), command.end()));
     }
 
-    /** Whether some copy was corrupted, and no {@code CURRENT} member that got the same deployments as {@code member} has an intact one. */
+    /** Whether a copy was corrupted, and no {@code CURRENT} member with the same deployments has an intact one. */
     private boolean hasNoIntactHolder(Event<Rollout> view, String member) {
         Predicate<String> damaged = node -> history.corrupted(node, view.fact().name(), 0, view.end());
         return history.nodes().stream().anyMatch(damaged)

@@ -4,14 +4,14 @@ import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.History;
 import java.util.Set;
 
-/** Checks a history against all promises. */
+/** Checks a history against all promises, the guarantees that Banyan must keep despite faults. */
 public final class Checker {
     private Checker() {}
 
     /**
      * Checks a history whose faults have ended. Convergence is judged by the last observation of each node.
      *
-     * @param features those that the run has exercised; each must have made progress
+     * @param features the features that the run has exercised; each must have made progress
      */
     public static Verdict check(History history, Set<Feature> features) {
         Findings findings = new Findings(history);

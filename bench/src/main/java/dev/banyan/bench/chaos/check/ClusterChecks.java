@@ -95,7 +95,10 @@ final class ClusterChecks {
         }
     }
 
-    /** Checks M4. An outage shortly before the slow link also explains a lost member, because slowness prolongs the repair. */
+    /**
+     * Checks M4: a slow link alone must not get a member reported as gone. Another outage excuses such a report even if
+     * it came shortly before the slow link, because the slow link prolongs the tree's repair.
+     */
     private void checkSlowLinks() {
         Outages others = new Outages(history, kind -> kind != FaultKind.SLOW_LINK);
         for (Event<Incident.Fault> slow : history.faults(FaultKind.SLOW_LINK)) {

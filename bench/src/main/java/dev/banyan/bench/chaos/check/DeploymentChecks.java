@@ -58,7 +58,7 @@ final class DeploymentChecks {
             Deployed fact = deploy.fact();
             findings.always(
                     Promise.X1,
-                    // The members can become unreachable between the rollout's end and the command's last query.
+                    // Rely on the hooks, not on the report: members can become unreachable before the last query.
                     !fact.broken() && versionsById.containsValue(fact.version()),
                     () -> "deploy exited with 0, although no member runs v" + fact.version() + " successfully",
                     deploy);
@@ -118,7 +118,7 @@ final class DeploymentChecks {
         }
     }
 
-    /** Checks that a member reported as current had the version (D2). A command from across a partition may replace it at once. */
+    /** Checks that a member reported as current had the version (D2), if only until another command replaced it. */
     private void checkCurrent(Event<?> command, String name, String member, int version) {
         Optional<Event<Read>> before =
                 reads(name, member).filter(read -> read.end() < command.start()).reduce((_, b) -> b);

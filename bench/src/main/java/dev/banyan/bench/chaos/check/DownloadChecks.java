@@ -8,7 +8,7 @@ import dev.banyan.bench.chaos.history.Operation.Downloaded;
 import dev.banyan.bench.chaos.history.Result;
 import java.util.stream.Stream;
 
-/** Checks the {@link Promise}s about downloads (G1, G2), and that a failed download leaves no output (X1). */
+/** Checks the {@link Promise}s on downloads: correct content (G1), durable cache (G2), no partial output (X1). */
 final class DownloadChecks {
     private final History history;
     private final Findings findings;

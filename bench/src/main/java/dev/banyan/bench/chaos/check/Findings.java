@@ -16,9 +16,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Collects the results of all checks. Of each promise, reports the violations that span the shortest time. Not thread-safe. */
+/** Collects the results of all checks, and reports the shortest violations of each promise. Not thread-safe. */
 final class Findings {
-    /** One defect usually violates a promise many times. */
+    /** The number of violations reported per promise. One defect usually causes many. */
     private static final int KEPT_PER_PROMISE = 3;
 
     private static final int FAULTS_SHOWN_MAX = 12;
@@ -38,7 +38,7 @@ final class Findings {
             return timedEvidence().mapToLong(Event::end).max().orElse(0) + aftermathMillis;
         }
 
-        /** Returns the evidence that sets the time span. The start of a subscription is left out, because it can be long ago. */
+        /** Omits a subscription's opening and notices, which can be long before the violation. */
         private Stream<Event<?>> timedEvidence() {
             return evidence.stream()
                     .filter(event -> !(event.fact() instanceof Observation.Opened)

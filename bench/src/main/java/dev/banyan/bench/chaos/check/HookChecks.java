@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks that the hook of a sent file or directory runs for the newest version ({@link Promise#H1}), and in order (H2). */
+/** Checks the {@link Promise}s that a file's or directory's hook runs for the newest version (H1), in order (H2). */
 final class HookChecks {
     private final History history;
     private final Findings findings;
@@ -59,8 +59,8 @@ final class HookChecks {
     private void checkHookRan(Event<Read> read, Optional<Event<HookRan>> lastRun) {
         int version = read.fact().copy().version();
         Optional<Event<Write>> write = order.findWrite(read.fact().name(), version);
-        // Skip nodes that could not record the pending hook: they report it as failed, and the operator must send
-        // again.
+        // Skip a node that may have no record of the pending hook, because of corruption or a full disk. Such a node
+        // reports the hook as failed, and the operator must send the file again.
         if (write.isEmpty()
                 || history.corrupted(read.node(), "state/hooks/", write.get().start(), read.end())
                 || (!write.get().fact().result().succeeded()

@@ -12,7 +12,7 @@ import java.util.List;
  * the rest, the median of the last quarter may exceed the median of the first quarter by a tenth, or by a small fixed amount.
  */
 final class LeakChecks {
-    /** Shorter runs are not checked: nodes keep versions and offers for 10 minutes, so usage still grows after the first third. */
+    /** Shorter runs are not checked: nodes keep old data for 10 minutes, so usage grows beyond the first third. */
     private static final Duration SPAN_MIN = Duration.ofMinutes(45);
 
     private static final long MIB = 1 << 20;

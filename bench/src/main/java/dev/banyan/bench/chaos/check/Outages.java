@@ -46,7 +46,7 @@ final class Outages {
         this(history, _ -> true);
     }
 
-    /** Considers only some kinds of faults, but all stops, upgrades and revocations. */
+    /** Includes the faults that {@code kinds} accepts, and all node stops, upgrades and revocations. */
     Outages(History history, Predicate<FaultKind> kinds) {
         for (Event<Incident.Fault> fault :
                 history.all(Incident.Fault.class, each -> kinds.test(each.fact().kind()))) {
@@ -68,7 +68,7 @@ final class Outages {
         outages.add(new Outage(new Span(event.start(), event.end()), nodes, partition, degrades));
     }
 
-    /** Returns the time at which two nodes have had a total of {@code allowance} without disturbance since {@code from}. */
+    /** Returns {@code from} plus {@code allowance}, not counting the two nodes' {@link #disturbances}. */
     long deadline(String one, String other, long from, Duration allowance) {
         long at = from;
         long left = allowance.toMillis();
@@ -92,7 +92,10 @@ final class Outages {
         return directlyAffectedFor(Duration.ZERO, one, other, from, to);
     }
 
-    /** As {@link #directlyAffected}, but the outage must last {@code minimum}. Outages with no time for a repair between them are merged. */
+    /**
+     * As {@link #directlyAffected}, but the outage must last at least {@code minimum}. Outages that are at most {@link
+     * #REPAIR_MILLIS} apart count as one.
+     */
     boolean directlyAffectedFor(Duration minimum, String one, String other, long from, long to) {
         Set<String> ends = ends(one, other);
         return merged(outages.stream()

@@ -1,6 +1,6 @@
 package dev.banyan.bench.chaos.check;
 
-/** The guarantees that a chaos run checks, named by their IDs on the manual's page about delivery guarantees. */
+/** The guarantees that a chaos run checks, named by the IDs that the manual's list of guarantees uses. */
 public enum Promise {
     F1("A received file or directory is never partial or corrupt"),
     F2("A member that is reported as verified has the version, also after a crash or power loss"),

@@ -18,14 +18,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Checks that a replay of a durable topic delivers each message before those published after its acknowledgement ({@link Promise#T6}).
- * Each pair of messages that no fault excuses counts as one check.
+ * Checks that a replay of a durable topic delivers message A before B if A was acknowledged before B was published
+ * ({@link Promise#T6}). Each pair of messages that no fault excuses counts as one check.
  */
 final class ReplayOrderChecks {
     /** A publisher stops waiting for a store that is silent for this long. On a busy machine, that happens without a fault. */
     private static final long STORE_TIMEOUT_MILLIS = 1_000;
 
-    /** The longest time for which a store can stay skipped by a publisher, or lack a message that other stores have acknowledged. */
+    /** The longest that a publisher skips a silent store, or that a store lacks a message that others have stored. */
     private static final long LAG_MILLIS = 3_000;
 
     /**
@@ -68,7 +68,10 @@ final class ReplayOrderChecks {
                 .forEach(this::check);
     }
 
-    /** Whether the batch's order is undefined: it may have missed a store after the clocks first differed. Clock skew can be permanent. */
+    /**
+     * Whether the batch may have missed a store at any time after the first clock skew. Clocks then decide its order,
+     * and the skew can be permanent, so the order is undefined.
+     */
     private boolean dependsOnClocks(Event<Published> batch) {
         long until = batch.end() + LAG_MILLIS;
         return skewedAt <= until
@@ -127,7 +130,7 @@ final class ReplayOrderChecks {
         for (Event<Published> batch : batches) {
             for (int index = 0; index < batch.fact().acknowledged(); index++) {
                 Integer position = positions.get(new Message(batch.fact().batch(), index));
-                // A message that has become a gap is checked by T4 instead.
+                // A message that has become a gap is checked by Promise.T4 instead.
                 if (position == null && isGap(subscriber, batch, index)) {
                     continue;
                 }

@@ -58,7 +58,7 @@ final class StateChecks {
         }
     }
 
-    /** Whether {@code value} must precede {@code other}. A write that did not report success can take effect after later writes. */
+    /** Whether {@code value} surely took effect before {@code other}. An unconfirmed write can take effect late. */
     private boolean isOlder(long value, long other) {
         Event<Put> put = puts.get(value);
         return value < other && (put == null || put.fact().result().succeeded());

@@ -77,7 +77,7 @@ final class Subscriber {
         return Optional.ofNullable(messages.get(message));
     }
 
-    /** Returns a gap that contains the message {@code number} of a publisher whose ID matches. */
+    /** Returns a gap that contains message {@code number} of a publisher whose ID satisfies the predicate. */
     Optional<Event<Gap>> findGap(Predicate<String> publisher, long number) {
         return gaps.stream()
                 .filter(gap -> gap.fact().from() <= number
@@ -86,7 +86,7 @@ final class Subscriber {
                 .findFirst();
     }
 
-    /** Returns the first notice of a kind at or after a time. */
+    /** Returns the first notice with this signal that arrived at or after the time {@code from}. */
     Optional<Event<Notified>> notice(Signal signal, long from) {
         return notices.stream()
                 .filter(notice -> notice.fact().signal() == signal && notice.end() >= from)

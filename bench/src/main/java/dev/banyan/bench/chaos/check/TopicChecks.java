@@ -30,7 +30,7 @@ final class TopicChecks {
     /** An outage this long may lose messages. Nodes repair losses for a minute, but a second fault can prolong the outage. */
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(45);
 
-    /** The longest fault, plus the two minutes after which a member counts as lost, with a margin. */
+    /** The time allowed for a loss notice: the longest fault, two minutes to detect a lost member, and a margin. */
     private static final Duration NOTICE_DELAY_MAX = Duration.ofMinutes(5);
 
     private final History history;
@@ -77,6 +77,7 @@ final class TopicChecks {
         }
     }
 
+    /** Checks that messages are intact, unique and in order (T1), and that none is skipped silently (T2). */
     private void checkOrder(Subscriber subscriber) {
         Map<String, Event<Delivered>> last = new HashMap<>();
         Map<Message, Event<Delivered>> seen = new HashMap<>();
@@ -143,8 +144,8 @@ final class TopicChecks {
         }
         boolean vanished = history.stopped(batch.node(), batch.start(), batch.end() + IN_TRANSIT_MAX.toMillis())
                 && all.stream().noneMatch(other -> other.closedAt() > due && other.received(message));
-        // Every member that is lost for good causes a notice, so a notice alone would excuse nearly every lost
-        // message. A fault must therefore explain the loss too.
+        // The permanent loss of any member causes an INTERRUPTED notice, so the notice alone would excuse nearly every
+        // lost message. A fault must therefore explain the loss too.
         long notifiedAt = Math.min(
                 subscriber.closedAt(),
                 subscriber
@@ -217,6 +218,7 @@ final class TopicChecks {
                 batch);
     }
 
+    /** Checks that a stored message appears in a replay (T4) and reaches every durable name (T5). */
     private void checkStored(Event<Published> batch, Message message, List<Subscriber> all) {
         Optional<Subscriber> replay = all.stream()
                 .filter(subscriber -> subscriber.opened().fact().start() == Start.EARLIEST)

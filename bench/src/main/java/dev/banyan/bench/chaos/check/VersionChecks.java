@@ -28,7 +28,7 @@ final class VersionChecks {
     /** A sender offers a file for 10 minutes. An offer older than this may expire before a member recovers, so the file need not arrive. */
     private static final Duration OFFER_AGE_MAX = Duration.ofMinutes(5);
 
-    /** The time, apart from outages, in which a send must reach a member. */
+    /** The time within which a send must reach a member, not counting outages. */
     private static final Duration DELIVERY_MAX = Duration.ofMinutes(1);
 
     private record Replica(String node, String name) {}

@@ -27,6 +27,7 @@ final class WaveChecks {
     private final Map<Integer, Set<String>> switched = new HashMap<>();
 
     private final Map<Integer, Set<String>> passed = new HashMap<>();
+    /** The members that have passed a health gate since their last switch. */
     private final Set<String> inService = new HashSet<>();
 
     /** The switches in progress that count towards a batch, by member. */
@@ -109,7 +110,7 @@ final class WaveChecks {
                 event);
     }
 
-    /** Returns the batch limit. Outside the version's own rollout, the member may use the limit of any later deployment too. */
+    /** Returns the version's batch limit in its own rollout; otherwise the largest limit of this or a later version. */
     private int batchLimit(Event<Operation> command, Switched step) {
         if (command.fact() instanceof Deployed deploy && deploy.version() == step.version()) {
             return deploy.waves().batch();

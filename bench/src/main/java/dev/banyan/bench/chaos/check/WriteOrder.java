@@ -30,7 +30,7 @@ final class WriteOrder {
         return Optional.ofNullable(writes.get(new Key(name, version)));
     }
 
-    /** Returns whether {@code earlier} must not replace {@code later}. The absence of a name precedes all its versions. */
+    /** Whether version {@code earlier} must never replace {@code later}. {@link Copy#ABSENT} precedes all versions. */
     boolean precedes(String name, int earlier, int later) {
         if (earlier == Copy.ABSENT) {
             return later != Copy.ABSENT;
@@ -41,8 +41,8 @@ final class WriteOrder {
         if (first == null || second == null || !first.fact().begun() || first.end() > second.start()) {
             return false;
         }
-        // Wall clocks order the writes of sources that did not know of each other, so that order is undefined after a
-        // clock jump. It stays undefined, because later writes inherit the wrong time.
+        // If the second source did not know of the first write, wall clocks order the two. After a clock jump, that
+        // order is undefined for the rest of the run, because later writes inherit the wrong time.
         return second.end() < firstClockJump
                 || first.node().equals(second.node())
                 || first.fact().confirmed().contains(second.node());

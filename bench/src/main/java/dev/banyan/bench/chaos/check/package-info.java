@@ -1,6 +1,6 @@
 /**
- * The checker: pure functions from a history to the promises that it violates. IDs such as F1 are those of {@link
- * dev.banyan.bench.chaos.check.Promise}. It does no I/O, and shares no code with the nodes.
+ * The checker: pure functions that find the guarantees (promises) that a chaos run's history violates. IDs such as F1
+ * are those of {@link dev.banyan.bench.chaos.check.Promise}. It does no I/O, and shares no code with the nodes.
  */
 @NullMarked
 package dev.banyan.bench.chaos.check;

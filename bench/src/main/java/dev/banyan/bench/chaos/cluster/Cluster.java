@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The nodes of a run, set up with {@code init} and {@code join}. They alternate between two sites, and the first ones are
- * core nodes. The last ones form a third site behind NAT if the run allows it. No setting changes a timeout of the protocols. Thread-safe.
+ * The nodes of a chaos run, set up with {@code banyan init} and {@code banyan join}. The permanent nodes alternate
+ * between two sites, and the first ones are core nodes. The last ones form a third site behind NAT if the run allows
+ * it. A <em>guest</em> is a temporary extra node. All protocol timeouts keep their defaults. Thread-safe.
  */
 public final class Cluster {
     /** The topic that no node stores. */
@@ -45,13 +46,13 @@ public final class Cluster {
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(3);
 
-    /** The skew that restricted topics tolerate. Two clocks can jump by an hour in opposite directions. */
+    /** The skew tolerated after {@link #restrictTopics}. Two clocks can jump by an hour in opposite directions. */
     private static final String CLOCK_SKEW = "3h";
 
     private static final int NODES_FOR_THREE_CORES = 6;
     private static final int NODES_FOR_THREE_BEHIND_NAT = 8;
 
-    /** With their default limits, a node's tables of ended work grow for hours, which would look like a leak. */
+    /** By default, a node's tables of ended streams and transfers grow for hours, which would look like a leak. */
     private static final List<String> SMALL_TABLE_SETTINGS = List.of(
             "banyan.live.tombstone-limit = 1000", "banyan.bulk.max-ended = 128", "banyan.bulk.resume-keep = 10m");
 
@@ -69,7 +70,7 @@ public final class Cluster {
     /**
      * Creates the machines, without starting a node.
      *
-     * @param smallTables whether to lower the limits of the nodes' tables of ended work, so that the tables fill in 20 minutes
+     * @param smallTables whether to shrink the tables of ended streams and transfers, so that they fill in 20 minutes
      */
     public Cluster(Testbed testbed, Build build, boolean smallTables, Path directory, Recorder recorder)
             throws IOException {

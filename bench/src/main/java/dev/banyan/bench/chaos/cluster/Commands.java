@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Runs one node's CLI commands as child processes. They are killed when the run ends, and when the node loses power. Thread-safe. */
+/**
+ * Runs one node's CLI commands as child processes. They are killed when the chaos run ends or simulates a power loss on
+ * the node. Thread-safe.
+ */
 final class Commands {
     private static final int SIGKILL_EXIT_CODE = 128 + 9;
 

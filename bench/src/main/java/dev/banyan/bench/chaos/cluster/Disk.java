@@ -11,31 +11,31 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The storage of one node: a directory, or an ext4 file system in a sparse file. The run's mount namespace holds the
- * mount, so it disappears with the run's processes. Thread-safe.
+ * The storage of one node: a directory, or an ext4 file system in a sparse file. The file system is mounted in the
+ * chaos run's own mount namespace, so the mount disappears with the run's processes. Thread-safe.
  */
 public final class Disk {
-    /** The programs that a file system needs. */
+    /** The external programs needed to create the ext4 file system and to inject its faults. */
     public static final List<String> PROGRAMS =
             List.of("mkfs.ext4", "mount", "umount", "mountpoint", "fallocate", "xfs_io");
 
-    /** Large enough for patches, which a node makes only if 1 GiB is free. */
+    /** A node computes patches between file versions only if 1 GiB is free, so the disk must be larger. */
     private static final long SIZE_BYTES = 2L << 30;
 
-    /** Without these options, ext4 syncs a file that is renamed, and its journal every 5 s, which hides a missing sync. */
+    /** By default, ext4 syncs renamed files, and commits its journal every 5 s, which hides a missing fsync. */
     private static final String MOUNT_OPTIONS = "loop,noauto_da_alloc,commit=600,noinit_itable";
 
     /** Without this guard, a script would act on the machine's own file system if the mount had gone. */
     private static final String REQUIRE_MOUNTED = "mountpoint \"$1\" || exit; ";
 
-    /** Stops all I/O without flushing the journal. The call is the same for XFS and ext4. */
+    /** Stops all I/O without flushing the journal. Despite its name, {@code xfs_io} can do this on ext4. */
     private static final String SHUT_DOWN = REQUIRE_MOUNTED + "xfs_io -x -c shutdown \"$1\"";
 
-    /** {@code fallocate} leaves the blocks that ext4 reserves for delayed writes, so {@code cat} takes the rest. */
+    /** {@code fallocate} cannot take the blocks that ext4 reserves for delayed writes, so {@code cat} does. */
     private static final String FILL = REQUIRE_MOUNTED + "cd \"$1\" && { fallocate -l " + SIZE_BYTES
             + " ballast; cat /dev/zero >>ballast; test -s ballast; }";
 
-    /** Retries, because a hook of the killed node can still have a file open. */
+    /** Retries, because a hook process that the killed node started can still have a file open. */
     private static final String UNMOUNT =
             "for try in $(seq 100); do umount \"$1\" 2>/dev/null && exit; sleep 0.2; done; umount \"$1\"";
 
@@ -70,7 +70,7 @@ public final class Disk {
         return root;
     }
 
-    /** Runs {@code access} while the disk is mounted. A simulated power loss waits for it, and vice versa. */
+    /** Runs {@code access} while the disk is mounted. Mutually exclusive with {@link #losePower}. */
     public <T> T whileMounted(Access<T> access) throws IOException {
         mountLock.lock();
         try {
@@ -103,7 +103,7 @@ public final class Disk {
     }
 
     /**
-     * Discards what has not been synced.
+     * Simulates a power loss: discards what has not been synced, and remounts the file system.
      *
      * @param kill ends the processes that use the disk; they must already be suspended, or they would see I/O errors
      */

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 public final class Firewall {
     private Firewall() {}
 
-    /** Creates the chain for faults, and forwards client connections to the host's loopback address, for the admin API and the mirror. */
+    /** Creates the chain for faults, and forwards the client's connections to loopback (admin API and mirror). */
     public static void install(Host host, String clientAddress) {
         run(host, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/eth0/route_localnet");
         run(
@@ -41,7 +41,7 @@ public final class Firewall {
         }
     }
 
-    /** Makes a host drop a percentage, 1 to 100, of the packets from other hosts. */
+    /** Makes a host drop a percentage, 1 to 100, of the packets from the given hosts. */
     public static void drop(Host host, List<Host> from, int percent) {
         String chance = percent < 100 ? " numgen random mod 100 < " + percent : "";
         run(host, "nft", "add rule ip chaos faults ip saddr { " + addresses(from) + " }" + chance + " drop");
@@ -52,16 +52,16 @@ public final class Firewall {
         run(host, "nft", "flush chain ip chaos faults");
     }
 
-    /** Prepares {@link #throttle}, after {@link #install}. HTB queues the packets with priority 1:1, and sends the others directly. */
+    /** Prepares {@link #throttle}, after {@link #install}. HTB queues only packets marked as class 1:1. */
     public static void installThrottle(Host host) {
         tc(host, "qdisc add dev eth0 root handle 1: htb");
         tc(host, "class add dev eth0 parent 1: classid 1:1 htb rate 1gbit quantum 1514");
-        // Fails now, and not during the run, if the kernel lacks TBF.
+        // Set a rate now, so that a kernel without TBF causes a failure here and not during the run.
         setRate(host, 1_000);
         run(host, "nft", "add chain ip chaos slow { type filter hook output priority 0; }");
     }
 
-    /** Limits the total rate at which a host sends to other hosts, with a queue of one second. */
+    /** Limits the total rate at which a host sends to the given hosts, with a queue of one second. */
     public static void throttle(Host host, List<Host> to, int kilobitsPerSecond) {
         setRate(host, kilobitsPerSecond);
         run(host, "nft", "add rule ip chaos slow ip daddr { " + addresses(to) + " } meta priority set 1:1");

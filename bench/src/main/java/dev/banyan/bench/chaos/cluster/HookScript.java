@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * The shell script that all nodes run as their hooks and health check. The first line of the received file (its label) decides the
  * result: a version marked {@code broken} fails the hook, and one marked {@code unhealthy} fails the health check.
  *
- * @param stepLog receives the hook runs of all nodes, in their true order, as {@code NODE PROGRAM ROLLBACK LABEL}
+ * @param stepLog the file that lists all nodes' hook runs, in order, as {@code NODE PROGRAM ROLLBACK LABEL}
  */
 record HookScript(Path file, Path stepLog) {
     private static final String TEXT = """

@@ -49,6 +49,7 @@ public final class Node {
      *
      * @param logs receives the output of the nodes and their hooks
      * @param scratch a directory for other files that no fault affects
+     * @param clockLibrary the path of libfaketime; null if the nodes use the real clock
      */
     record Environment(
             Path logs,
@@ -198,7 +199,7 @@ public final class Node {
         kill(pid().isPresent() ? Cause.SIGKILL : Cause.UNEXPECTED);
     }
 
-    /** Ends the node, its hooks and the machine's commands, and discards the writes that were not synced. */
+    /** Kills the node, its hooks and the commands running on its host, and discards unsynced writes. */
     public void losePower() {
         Cause cause = pid().isPresent() ? Cause.POWER_LOSS : Cause.UNEXPECTED;
         long start = environment.recorder().now();
@@ -273,7 +274,7 @@ public final class Node {
                 "LD_PRELOAD", library,
                 "FAKETIME_TIMESTAMP_FILE", clockFile().toString(),
                 "FAKETIME_CACHE_DURATION", "1",
-                // A real jump changes neither the monotonic clock nor the times of existing files.
+                // A real clock jump changes neither the monotonic clock nor the times of existing files.
                 "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                 "NO_FAKE_STAT", "1",
                 // The library's workaround for old versions of glibc turns the JVM's timed waits into busy loops.

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A phase of a run, such as that of the faults. Ending it wakes the threads that wait in {@link #sleepUnlessEnded}. Thread-safe. */
+/** A phase of a run, such as fault injection. Ending it wakes the threads in {@link #sleepUnlessEnded}. Thread-safe. */
 public final class Period {
     private final CountDownLatch ended = new CountDownLatch(1);
 

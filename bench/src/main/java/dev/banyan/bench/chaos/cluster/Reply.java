@@ -24,6 +24,7 @@ public record Reply(Result result, String output) {
         }
     }
 
+    /** Returns the reply for an operation that may or may not have taken effect. */
     static Reply unknown(String reason) {
         return new Reply(new Result(Result.UNKNOWN, reason), "");
     }

@@ -39,7 +39,7 @@ public final class StoredFiles {
         return files;
     }
 
-    /** Returns a key made of the inode and the content. It survives renames and hard links, but not copies or further writes. */
+    /** Returns a key made of the inode and the content. Renames and hard links keep it; copies and writes do not. */
     public static String identity(Path file, byte[] content) throws IOException {
         return Files.getAttribute(file, "unix:ino") + "/" + Arrays.hashCode(content);
     }

@@ -35,20 +35,21 @@ final class Corruption {
     /** Smaller files count as metadata. */
     static final int CONTENT_BYTES_MIN = 64 << 10;
 
-    /** This many of the newest content files, and as many metadata files, count as new. They are the most likely to be read again. */
+    /** This many content files, and as many metadata files, count as new. Those are likeliest to be read again. */
     private static final int NEW_FILES_MAX = 24;
 
     /** One in this many older files is damaged. */
     private static final int OLD_ONE_IN = 8;
 
     /**
-     * The files that are never damaged: those that an operator would have to restore before a node or a durable name works
-     * again, the run's admin credentials, and the {@code VERSION} files by which the run recognizes a version.
+     * The files that are never damaged: those that an operator would have to restore before a node or a durable
+     * subscription works again, the run's admin credentials, and the {@code VERSION} files by which the run recognizes
+     * a version.
      */
     private static final Pattern SPARED = Pattern.compile(
             "[^/]*|(state/)?(identity|issuer)/.*|state/admin\\..*|state/topics/.*/(messages\\.db.*|subscribers/.*)|.*/VERSION");
 
-    /** The first line of content names its version, and is never damaged. */
+    /** The first line of a generated content file, which names its version and is never damaged. */
     private static final Pattern LABEL = Pattern.compile("\\S+ v\\d+.*\\n");
 
     private static final int LABEL_BYTES_MAX = 64;
@@ -72,7 +73,7 @@ final class Corruption {
 
     /**
      * Damages each node's partial copies, about half of its newest files, and some older ones.
-     * Returns the details for the history.
+     * Returns a summary of the damage for the run's history.
      *
      * @param store the node whose durable messages are damaged; always the same one, so that a second copy survives
      */

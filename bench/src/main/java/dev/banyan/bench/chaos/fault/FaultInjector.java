@@ -55,7 +55,7 @@ public final class FaultInjector {
                 return;
             }
             List<Node> nodes = fault.nodes().stream().map(cluster.nodes()::get).toList();
-            // A full disk may restart its node, so that fault must not overlap with a fault of the process.
+            // Faults that may stop or suspend a node must not overlap on it. A full disk may restart its node too.
             boolean exclusive = !fault.kind().dropsPackets()
                     && fault.kind() != FaultKind.SLOW_LINK
                     && fault.kind() != FaultKind.CLOCK_JUMP;
@@ -75,7 +75,7 @@ public final class FaultInjector {
         }
     }
 
-    /** Injects a fault, waits for its length, and repairs it. Returns the details for the history. */
+    /** Injects a fault, waits for its duration, and repairs it. Returns the details for the history. */
     private String inject(PlannedFault fault, List<Node> nodes, Random random) throws IOException {
         Duration length = fault.length();
         return switch (fault.kind()) {
@@ -137,7 +137,7 @@ public final class FaultInjector {
     private String restart(List<Node> nodes, Duration length, Random random, Parallel.Action<Node> stop, String detail)
             throws IOException {
         Parallel.forEach(nodes, stop);
-        // A node reads most of its metadata only when it starts.
+        // Corrupt files while the node is down, because it reads most of its metadata only when it starts.
         if (kinds.contains(FaultKind.CORRUPT) && random.nextBoolean()) {
             Node victim = nodes.get(random.nextInt(nodes.size()));
             long start = recorder.now();

@@ -16,15 +16,16 @@ import java.util.stream.Stream;
  * Derives the faults of a run from its seed: one sequence that affects processes, and a concurrent one that affects
  * networks, disks and clocks. A sequence consists of rounds, each of which uses every kind of fault once.
  *
- * <p>A notice of lost messages can take minutes, and reaches only subscriptions that stay open. A restart of all nodes thus
- * occurs only in the first round or the first third of a run, and two nodes are spared from other restarts.
+ * <p>A notice of lost messages can take minutes, and a restart closes the subscriptions that await it. So that some
+ * stay open long enough, a restart of all nodes occurs only in the first round or the first third of a run, and two
+ * nodes are spared from other restarts.
  */
 public final class FaultPlan {
     private static final Set<FaultKind> PROCESS_FAULTS = EnumSet.range(FaultKind.KILL, FaultKind.CORRUPT);
     private static final int SPARED_COUNT = 2;
     private static final int FAULTS_BEFORE_CORRUPTION = 3;
 
-    /** The scale of the lengths of ordinary faults. It exceeds the timeouts of links, which are a few seconds. */
+    /** The bound of the random part of a fault's length. It exceeds the link timeouts, which are a few seconds. */
     private static final int SHORT_SECONDS_MAX = 14;
 
     /** On average, one in this many pauses and partitions outlasts the minute after which the cluster removes a node. */
@@ -85,7 +86,7 @@ public final class FaultPlan {
         return kind == FaultKind.POWER_LOSS || kind.dropsPackets();
     }
 
-    /** Returns the indexes of the nodes that are never restarted: alternately from the start and from the end, to cover both roles. */
+    /** Returns the indexes of the nodes that never restart: alternately from the start (core) and the end (edge). */
     public static List<Integer> steadyNodes(int nodes, int steady) {
         return IntStream.range(0, steady)
                 .mapToObj(i -> i % 2 == 0 ? i / 2 : nodes - 1 - i / 2)

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A fault that is yet to be injected.
  *
- * @param delay the pause after the repair of the previous fault of its sequence
+ * @param delay the time from the repair of the preceding fault in the same sequence to the injection of this one
  * @param nodes the indexes of the affected nodes; for a partition, those on one side
  * @param seed the seed for the random choices during the injection, such as a loss rate
  */

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The content that a client found in a file, a directory or a response.
  *
- * @param version the version that it claims to be; {@link #ABSENT} or {@link #UNKNOWN} if there is no content or no version label
+ * @param version the version in its label; {@link #ABSENT} without content, {@link #UNKNOWN} without a label
  * @param defects how it differs from that version; empty if it is intact
  */
 public record Copy(int version, List<Defect> defects) {
@@ -16,7 +16,8 @@ public record Copy(int version, List<Defect> defects) {
     /**
      * A file that is missing, unexpected or different.
      *
-     * @param file the file's identity, which equals an {@link Incident.Corrupted#file} if an injected fault caused the defect; may be empty
+     * @param file a key made of the file's inode and content; empty if there is none. It equals an {@link
+     *     Incident.Corrupted#file} if an injected fault caused the defect
      */
     public record Defect(String description, String file) {}
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The events of a run, indexed for the checker. All lists are in the order of the events' ends. Not thread-safe. */
+/** The events of a run, indexed for the checker. All lists are ordered by the events' end times. Not thread-safe. */
 public final class History {
     private final List<String> nodes;
     private final List<Event<?>> events;
@@ -29,7 +29,7 @@ public final class History {
         return events;
     }
 
-    /** Returns the events with facts of a type. */
+    /** Returns the events whose payload ({@link Fact}) has the given type. */
     @SuppressWarnings("unchecked") // the list holds only events whose fact is an instance of the type
     public <F extends Fact> List<Event<F>> all(Class<F> type) {
         return (List<Event<F>>) byType.computeIfAbsent(
@@ -109,7 +109,7 @@ public final class History {
                         fault.fact().kind() == kind && fault.fact().nodes().contains(node) && fault.overlaps(from, to));
     }
 
-    /** Returns whether, in an interval, the run damaged, on {@code node}, a file whose path contains {@code pathPart}. */
+    /** Returns whether a node's file whose path contains {@code pathPart} was corrupted in an interval. */
     public boolean corrupted(String node, String pathPart, long from, long to) {
         return any(
                 Incident.Corrupted.class,

@@ -33,7 +33,7 @@ public sealed interface Incident extends Fact {
         }
     }
 
-    /** The replacement of a node's build, from its stop until it serves requests again. */
+    /** An upgrade to another build. It lasts from the node's stop until the node serves requests again. */
     record Upgraded() implements Incident {
         @Override
         public String text() {
@@ -42,9 +42,9 @@ public sealed interface Incident extends Fact {
     }
 
     /**
-     * A file that the run has damaged.
+     * A file that the chaos run has damaged on purpose.
      *
-     * @param file a key made of the file's inode and its damaged content, which survives renames
+     * @param file identifies the file by its inode and damaged content, so that it is recognized after a rename
      */
     record Corrupted(String path, String file) implements Incident {
         @Override
@@ -53,7 +53,7 @@ public sealed interface Incident extends Fact {
         }
     }
 
-    /** An initial phase, before the faults and most workloads, in which all wall clocks differ. */
+    /** An initial phase, before the faults and most workloads, in which the nodes' wall clocks all differ. */
     record Skewed() implements Incident {
         @Override
         public String text() {

@@ -50,7 +50,7 @@ public sealed interface Observation extends Fact {
      * A run of the hook, at the time when its log line was read.
      *
      * @param digest the value of {@code BANYAN_DIGEST}
-     * @param version the version with that digest; for a directory, the one that the hook found
+     * @param version the version with that digest; for a directory, the version that the hook found on disk
      */
     record HookRan(String name, String digest, int version) implements Observation {
         @Override
@@ -60,8 +60,8 @@ public sealed interface Observation extends Fact {
     }
 
     /**
-     * The start of the deployment's hook, which takes the member out of service. These events and {@link Passed} are in
-     * their true order across all nodes.
+     * The start of the deployment's hook, which takes the member out of service. These events and {@link Passed} are
+     * recorded in their true order across all nodes.
      */
     record Switched(int version, boolean rollback) implements Observation {
         @Override
@@ -70,7 +70,7 @@ public sealed interface Observation extends Fact {
         }
     }
 
-    /** A run of {@code after-healthy}, which returns the member to service. */
+    /** A run of the {@code after-healthy} hook: the member has passed its health gate and is back in service. */
     record Passed(int version) implements Observation {
         @Override
         public String text() {
@@ -87,7 +87,7 @@ public sealed interface Observation extends Fact {
     /** The position at which a subscription starts. */
     enum Start {
         LATEST,
-        /** At the position of the node's durable name. */
+        /** At the saved position of the node's durable subscription. */
         NAME,
         EARLIEST
     }
@@ -119,7 +119,7 @@ public sealed interface Observation extends Fact {
     /**
      * A message that the subscription received.
      *
-     * @param batch the batch of the message; -1 if its content is not that of any message
+     * @param batch the batch in which the message was published; -1 if its content matches no published message
      * @param index its position in the batch
      */
     record Delivered(long id, String publisher, long number, long batch, int index) implements Subscription {
@@ -146,7 +146,7 @@ public sealed interface Observation extends Fact {
         }
     }
 
-    /** A run of the node's responder. */
+    /** A query that the node's application has received and answers. */
     record Responded(String question) implements Observation {
         @Override
         public String text() {
@@ -157,7 +157,7 @@ public sealed interface Observation extends Fact {
     /**
      * The node's view of its cluster.
      *
-     * @param problem a failing health check, missing core nodes, or a wrong report of the site behind NAT; empty if there is none
+     * @param problem a failing health check, missing core nodes, or a wrongly reported NAT site; empty if there is none
      */
     record View(String problem, String root, Set<String> members, Set<String> revoked) implements Observation {
         @Override
@@ -178,7 +178,7 @@ public sealed interface Observation extends Fact {
     /**
      * The status of a deployment.
      *
-     * @param ofCommand whether it is the report with which a command ended; the event then spans the command
+     * @param ofCommand whether this is the final report of a command; the event then spans the command
      */
     record Rollout(String name, String generation, String state, Map<String, Target> members, boolean ofCommand)
             implements Observation {

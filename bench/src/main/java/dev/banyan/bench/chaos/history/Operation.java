@@ -16,7 +16,7 @@ public sealed interface Operation extends Fact {
     sealed interface Write extends Operation {
         String name();
 
-        /** Returns the version, which is positive and is written only once under this name. */
+        /** Returns the version, which is positive. No other write to this name has the same version. */
         int version();
 
         /** Returns whether the node is known to have begun the write before the operation ended. */
@@ -52,7 +52,7 @@ public sealed interface Operation extends Fact {
     /**
      * {@code banyan image push}.
      *
-     * @param failed the number of members that the command reports as failed or refusing
+     * @param failed the number of members that the command reports as having failed or refused the image
      */
     record Pushed(String name, int version, Result result, long failed, List<String> confirmed) implements Write {
         @Override
@@ -72,9 +72,9 @@ public sealed interface Operation extends Fact {
     }
 
     /**
-     * The limits of a rollout.
+     * The limits of a rollout, which switches the members to a new version in waves.
      *
-     * @param canaries how many members must pass their health gate before any other member switches; 0 or more
+     * @param canaries how many members must pass their health check before any other member switches; 0 or more
      * @param batch the most members that may switch at once; positive
      */
     record Waves(int canaries, int batch) {}
@@ -84,7 +84,7 @@ public sealed interface Operation extends Fact {
      *
      * @param targets the members that match the selector
      * @param broken whether the version's hook or health check fails
-     * @param current the members that the command reports as current
+     * @param current the members whose state in the command's report is CURRENT
      */
     record Deployed(
             String name,
@@ -113,7 +113,7 @@ public sealed interface Operation extends Fact {
      * {@code banyan rollback}.
      *
      * @param finished whether the command's report shows success
-     * @param current the version ID of each member that the command reports as current
+     * @param current the version ID of each member whose state in the command's report is CURRENT
      */
     record RolledBack(String name, Result result, boolean finished, Map<String, String> current) implements Operation {
         @Override
@@ -131,7 +131,7 @@ public sealed interface Operation extends Fact {
      * {@code banyan get}, or the equivalent request to the admin API.
      *
      * @param version the only correct version
-     * @param output what the client was left with
+     * @param output the content of the client's output after the operation
      * @param stored whether the node must already have the content in its cache
      */
     record Downloaded(String request, int version, boolean stored, Result result, Copy output) implements Operation {
@@ -154,11 +154,11 @@ public sealed interface Operation extends Fact {
     }
 
     /**
-     * Consecutive messages of one publisher.
+     * The publication of a batch: consecutive messages of one publisher.
      *
-     * @param batch unique in the run; each message carries it with its index
+     * @param batch the batch's ID, unique in the run; each message contains it and the message's index
      * @param firstNumber the publisher's sequence number of the first message
-     * @param acknowledged how many of the first messages were acknowledged
+     * @param acknowledged how many messages, counted from the first, were acknowledged
      * @param members for {@link Ack#ALL}, the number of members in each receipt
      */
     record Published(
@@ -175,7 +175,7 @@ public sealed interface Operation extends Fact {
         /** The topics on which each batch is one request, so that a batch's duration is the latency of its acknowledgement. */
         public static final List<String> LEDGER_TOPICS = List.of("ledger.debit", "ledger.credit");
 
-        /** The topic pattern that matches the {@link #LEDGER_TOPICS} topics. */
+        /** The topic pattern that matches the {@link #LEDGER_TOPICS}. */
         public static final String LEDGER_PATTERN = "ledger.*";
 
         @Override
@@ -185,7 +185,7 @@ public sealed interface Operation extends Fact {
         }
     }
 
-    /** A write of the node's state value. Values increase throughout the run. */
+    /** A write of the node's own value in the replicated state. Values increase throughout the run. */
     record Put(long value, Result result) implements Operation {
         @Override
         public Feature feature() {
@@ -201,7 +201,7 @@ public sealed interface Operation extends Fact {
     /**
      * A query, to which each member responds with its name and the question.
      *
-     * @param others the members that the result names as having no response
+     * @param others the members that the result lists as not having responded
      * @param members the smallest of the node's member counts before, during and after the query; 0 if any is unknown
      */
     record Asked(String question, Result result, Map<String, String> answers, Set<String> others, int members)

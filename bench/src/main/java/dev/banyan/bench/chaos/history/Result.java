@@ -3,7 +3,7 @@ package dev.banyan.bench.chaos.history;
 /**
  * The outcome of a command or request.
  *
- * @param code the exit code; for a request, 0 or 1; {@link #UNKNOWN} if the client gave up or was killed
+ * @param code the exit code; for a request, 0 (success) or 1; {@link #UNKNOWN} if the client gave up or was killed
  * @param message the error, if any
  */
 public record Result(int code, String message) {

@@ -16,13 +16,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The workload that enrols a guest node, revokes it, and lets it run a while longer. Also records each node's view of the cluster. */
+/** Enrols a temporary guest node, revokes it, and later kills it. Also records each node's view of the cluster. */
 final class Administrator extends Workload {
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
 
-    /** The retries of a revocation after the faults have ended, which leave the issuer enough time to restart. */
+    /** Limits the retries of a revocation once the faults have ended. Leaves the issuer time to restart. */
     private static final int LATE_RETRIES_MAX = 48;
 
     private int guests;
@@ -45,7 +45,7 @@ final class Administrator extends Workload {
         if (joined.result().succeeded()) {
             guest.start();
             period.sleepUnlessEnded(OBSERVATION_TIME);
-            // Retry even after the faults have ended, because every send fails until the lost guest is revoked.
+            // Retry even after the faults end: a killed, unrevoked guest stays a member, so every send would fail.
             for (int late = 0; !revoke(guest) && late < LATE_RETRIES_MAX; late += period.ended() ? 1 : 0) {
                 Pause.of(RETRY);
             }
@@ -90,7 +90,7 @@ final class Administrator extends Workload {
                 names(node.get("/v1/revocations").json()));
     }
 
-    /** Describes the core nodes that a core node cannot reach; otherwise empty. The tree can be whole while the cluster is split. */
+    /** Empty unless {@code node} is a core that cannot reach another core. An intact tree can hide such a split. */
     private static String missingCores(Cluster cluster, Node node, JsonNode status) {
         List<Node> cores = cluster.nodes().subList(0, cluster.coreCount());
         Set<String> missing = cores.stream().map(Node::name).collect(Collectors.toCollection(TreeSet::new));

@@ -20,12 +20,12 @@ import java.util.regex.Pattern;
 
 /**
  * Generates and verifies the versions of a test file or directory. The first line of a file, or of a directory's
- * {@code VERSION}, names the version. Successive versions share most of their bytes, so deltas and patches apply.
+ * {@code VERSION}, is a label with the version. Successive versions share most bytes, so patches are small.
  *
  * @param bytes the size of the file, or of each large file of the directory; at least 1 KiB
  */
 record Content(String name, int bytes, boolean directory) {
-    /** Deployed versions whose number is a multiple of this are broken: alternately their health check and their hook fails. */
+    /** Every n-th deployed version is broken: an odd one fails its health check, and an even one its hook. */
     private static final int BROKEN_EVERY = 3;
 
     /** A size just above the minimum for which nodes make patches. */
@@ -43,7 +43,7 @@ record Content(String name, int bytes, boolean directory) {
         return name.equals(Deployer.NAME) && version % BROKEN_EVERY == 0;
     }
 
-    /** Returns the version that a first line names; {@link Copy#UNKNOWN} if it names none. */
+    /** Returns the version that a label names; {@link Copy#UNKNOWN} if it names none. */
     static int versionOf(String label) {
         Matcher matcher = LABEL.matcher(label);
         return matcher.lookingAt() ? Integer.parseInt(matcher.group(1)) : Copy.UNKNOWN;
@@ -73,7 +73,7 @@ record Content(String name, int bytes, boolean directory) {
         return (name + " v" + version + (broken(version) ? defect : "") + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns the directory's files. One changes with every version, one with every third, one never, and one has a new name each time. */
+    /** The app changes with each version, the library with every third, the runtime never; the note is renamed. */
     private Map<String, byte[]> tree(int version) {
         return new TreeMap<>(Map.of(
                 LABEL_FILE,
@@ -88,7 +88,7 @@ record Content(String name, int bytes, boolean directory) {
                 label(version)));
     }
 
-    /** Creates a version in a directory, and returns its path. */
+    /** Writes a version of the file or directory into {@code parent}, and returns its path. */
     Path write(Path parent, int version) throws IOException {
         Path path = parent.resolve(name + "-" + version);
         if (!directory) {

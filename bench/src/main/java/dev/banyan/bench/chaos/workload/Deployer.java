@@ -29,13 +29,14 @@ final class Deployer extends Workload {
 
     private final Sources sources;
     private int version;
+    /** Selects the stage to deploy to: an index into {@link Cluster#STAGES}, modulo its size. */
     private int selector;
     /** The number of successful deployments that no rollback has undone. */
     private int stableVersions;
 
     private boolean everRolledBack;
 
-    /** Whether the last deployment has been rolled back, which precludes another rollback. */
+    /** Whether the last deployment was rolled back, by command or automatically. This precludes a rollback. */
     private boolean lastRolledBack;
 
     Deployer(WorkloadContext clients) {
@@ -53,7 +54,7 @@ final class Deployer extends Workload {
         if (stableVersions >= 2 && !lastRolledBack && (!everRolledBack || clients.oneIn(2))) {
             rollBack(deployer.get());
         } else {
-            // After the faults, keep the selector: the run awaits a rollback, which needs two versions with it.
+            // After the faults, the run waits for a rollback, which needs two working versions with one selector.
             selector += clients.faults().ended() || clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
             if (clients.faults().ended()) {
                 prepareNextVersion(false);
@@ -153,7 +154,7 @@ final class Deployer extends Workload {
                         ofCommand));
     }
 
-    /** Deploys a working version and then a broken one, so that every run checks waves and a rollback free of faults. */
+    /** Deploys a working version and then a broken one, to check waves and automatic rollback without faults. */
     @Override
     void finish() throws IOException {
         for (boolean broken : List.of(false, true)) {

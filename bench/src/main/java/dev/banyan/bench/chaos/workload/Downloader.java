@@ -137,7 +137,7 @@ final class Downloader extends Workload {
         }
     }
 
-    /** Returns whether {@link #CACHED} may have been evicted: all versions so far together exceed half of a node's cache. */
+    /** Whether all versions so far exceed half of a node's cache, so that {@link #CACHED} may have been evicted. */
     private boolean mayBeEvicted() {
         return versions.entrySet().stream()
                         .mapToLong(entry -> (long) entry.getKey().bytes() * entry.getValue())

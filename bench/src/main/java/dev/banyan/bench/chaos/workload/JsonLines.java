@@ -24,7 +24,7 @@ final class JsonLines {
                 }
             }
         } catch (IOException e) {
-            return; // under faults, this is an ordinary end of a stream
+            return; // injected faults often end a stream this way
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 final class Messages {
     private static final Pattern HEAD = Pattern.compile("m (\\d{1,18}) (\\d{1,9}) ");
     private static final int LARGE_ONE_IN = 97;
-    /** Enough for a message to span several frames. */
+    /** How often a large message repeats its batch and index; enough for it to span several frames. */
     private static final int LARGE_REPEATS = 8_000;
 
     private Messages() {}

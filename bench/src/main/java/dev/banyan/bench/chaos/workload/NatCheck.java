@@ -7,13 +7,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Compares a node's list of members with the NAT that the run has set up. */
+/** Compares a node's list of members with the NAT that the chaos run has set up. */
 final class NatCheck {
     private NatCheck() {}
 
     /**
-     * Describes how the list is wrong. Returns an empty string if exactly the nodes of {@code behindNat} are listed as behind NAT,
-     * with the public address and in one site of their own.
+     * Describes how the list is wrong; empty if it is correct. A correct list shows exactly the nodes of {@code
+     * behindNat} as behind NAT, all with the public address and all in the same NAT site.
      *
      * @param members as in {@code GET /v1/members}
      * @param behindNat the names of the nodes behind NAT

@@ -38,7 +38,7 @@ final class Publisher extends Workload {
      */
     record Style(Feature feature, String topic, List<Ack> acks, int countMax) {}
 
-    /** The result of a batch. {@code each} holds the receipts as JSON; it is empty if the node returned none, or for a POST. */
+    /** The outcome of a batch. The list holds the node's JSON receipts, if any; it is always empty for a POST. */
     private record Receipts(Result result, long firstNumber, int acknowledged, List<JsonNode> each) {}
 
     private final Style style;

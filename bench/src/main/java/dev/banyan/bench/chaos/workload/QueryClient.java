@@ -53,8 +53,7 @@ final class QueryClient extends Workload {
         String question = "q" + ++questionCount;
         int before = memberCount(node);
         long start = clients.now();
-        // Count during the query too: a member can leave just before it, and return while the query awaits another
-        // member.
+        // Count the members during the query too. One may leave after the first count and return before the last.
         CompletableFuture<Integer> during = CompletableFuture.supplyAsync(
                 () -> memberCount(node), CompletableFuture.delayedExecutor(RECOUNT_MILLIS, TimeUnit.MILLISECONDS));
         Reply reply =

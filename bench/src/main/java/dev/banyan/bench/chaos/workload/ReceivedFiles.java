@@ -20,8 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Acts as the application on every node: reads the received files and the hook's log. Thread-safe. */
 final class ReceivedFiles {
-    private static final int HOOK_FIELDS = 3;
-    private static final int STEP_FIELDS = 4;
+    private static final int HOOK_FIELDS = 3; // file name, digest, version label
+    private static final int STEP_FIELDS = 4; // node, program, rollback flag, version label
 
     /** One node's hook log, and each file's change stamp at its last read. Guarded by the lock of the node's disk. */
     private record ReadState(Map<String, String> stamps, LogReader hooks) {}
@@ -43,7 +43,7 @@ final class ReceivedFiles {
         watched.add(content);
     }
 
-    /** Remembers a file version's digest, to attribute hook runs to it: the file that a hook reads may already be newer. */
+    /** Lets a hook run's version be found by digest, because the label that the hook reads may already be newer. */
     void rememberDigest(Content content, int version) {
         if (!content.directory()) {
             versionsByDigest.put(Digests.of(content.file(version)), version);
@@ -99,8 +99,7 @@ final class ReceivedFiles {
                 read = stamp;
                 Copy copy = content.read(path);
                 stamp = changeStamp(node, path);
-                // Ignore defects if the copy was replaced during the read, because the node may have deleted the old
-                // files.
+                // If the copy was replaced during the read, its defects may be spurious, so read it again.
                 if (copy.intact() || stamp.equals(read)) {
                     recorder.add(start, node.name(), new Observation.Read(content.name(), copy));
                     state.stamps.put(content.name(), read);

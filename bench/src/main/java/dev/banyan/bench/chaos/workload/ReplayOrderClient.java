@@ -24,10 +24,10 @@ final class ReplayOrderClient extends Workload {
     private static final int SKEW_ROUNDS = 2;
     private static final int MESSAGES_PER_ROUND = 24;
 
-    /** The pause between messages. A node reads its clock's offset once a second, so the clocks jump in the middle of a round. */
+    /** A round then lasts over a second, so each node applies its new clock offset while messages are published. */
     private static final Duration SKEWED_PAUSE = Duration.ofMillis(50);
 
-    /** A node's first acknowledgements are slow, and the checker tolerates reordering for a while after a slow one. */
+    /** Outlasts the time for which the history checker excuses reordering after a node's slow first publication. */
     private static final Duration WARM_UP_PAUSE = Duration.ofSeconds(3);
 
     private static final Duration CLOCK_RESET_DELAY = Duration.ofMillis(1100);
@@ -45,7 +45,7 @@ final class ReplayOrderClient extends Workload {
         this.publishers = publishers;
     }
 
-    /** Publishes and replays with skewed clocks. Call it before the faults, during which the checker tolerates most reordering. */
+    /** Publishes and replays with skewed clocks. Call it before the faults, which excuse most reordering. */
     void runWithSkewedClocks() throws IOException {
         List<Node> nodes = clients.nodes();
         Parallel.forEach(nodes, node -> publishers.forEach(publisher -> publisher.post(node)));

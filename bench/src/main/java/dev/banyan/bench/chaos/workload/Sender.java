@@ -113,7 +113,7 @@ abstract class Sender extends Workload {
         private static final Content DIRECTORY = new Content("site", Content.PATCHABLE_BYTES / 3, true);
         private static final Content LARGE = new Content("model", 1_500 << 10, false);
         private static final int INBOX_BYTES = 1_000 << 10;
-        /** Inbox files are watched for as long as their transfers can be on offer. */
+        /** The number of recent inbox files that are watched. Sources no longer offer the older ones. */
         private static final int INBOX_FILES_MAX = 40;
 
         private final Deque<Content> inbox = new ArrayDeque<>();
@@ -129,7 +129,8 @@ abstract class Sender extends Workload {
 
         @Override
         void sendFrom(Node source) throws IOException {
-            // After the faults, the run may still await its first patch, so keep sending the large file.
+            // After the faults, steps continue only until a send and a patch have succeeded. Once a send has,
+            // resend the large file, so that a new version goes out as a patch.
             switch (clients.faults().ended() && clients.recorder().hasSucceeded(Feature.SEND) ? 0 : version % 4) {
                 case 0 -> send(source, LARGE);
                 case 1 -> send(source, DIRECTORY);

@@ -7,10 +7,10 @@ import java.util.Deque;
 
 /** Keeps the latest files and directories that a workload has sent or deployed, and deletes older ones. Not thread-safe. */
 final class Sources {
-    /** A node reads a source for as long as it offers the transfer. After this many later sources, that offer has ended. */
+    /** A node reads a source while it offers the transfer. That offer has ended after this many newer sources. */
     private static final int KEPT_MAX = 300;
 
-    /** The limit for large files. A later version ends the offer of such a file, so fewer are needed. */
+    /** The limit when a large file is added. It is lower because a newer version ends such a file's offer. */
     private static final int KEPT_HUGE_MAX = 16;
 
     private final Path directory;

@@ -9,7 +9,7 @@ import dev.banyan.bench.chaos.history.Recorder;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Subscribes to topics, and records every event. Thread-safe. */
+/** Subscribes to topics through a node's admin API, and records every event. Thread-safe. */
 final class Subscriptions {
     private static final String DURABLE_NAME = "audit";
     /** Only every nth message is acknowledged: an acknowledgement costs a request, and covers the earlier messages. */

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Records the memory, thread, file descriptor and disk usage of the nodes that are never restarted. */
 final class UsageSampler extends Workload {
-    /** The larger of these two metrics is recorded: depending on the JDK, the JVM's pool includes the node's buffers or lacks them. */
+    /** Direct memory is the larger of these, because only some JDKs count the node's buffers in the JVM's pool. */
     private static final List<String> DIRECT_METRICS =
             List.of("banyan_buffer_memory_bytes", "jvm_buffer_pool_used_bytes{pool=\"direct\"");
 

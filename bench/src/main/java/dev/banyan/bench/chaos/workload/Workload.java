@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A client of a chaos run that repeats one kind of operation. Its methods are called by one thread at a time. They record the failures
- * of nodes in the history, and throw {@link IOException} only if the run's own files fail.
+ * A client of a chaos run that repeats one kind of operation. Its methods are called by one thread at a time. They
+ * record node failures in the history, and throw {@link IOException} only for the harness's own files.
  */
 abstract class Workload {
     final WorkloadContext clients;
@@ -15,7 +15,7 @@ abstract class Workload {
     /** The average pause between two steps. */
     final Duration pause;
 
-    /** The workload continues after the faults until each of these features has had a successful operation. */
+    /** After the fault phase, the workload continues until an operation of each of these features has succeeded. */
     final List<Feature> features;
 
     Workload(WorkloadContext clients, Duration pause, Feature... features) {

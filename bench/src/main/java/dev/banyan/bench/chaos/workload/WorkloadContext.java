@@ -18,7 +18,7 @@ import java.util.stream.StreamSupport;
  * The context of one workload, with helpers for running commands, recording events and making random choices.
  *
  * @param faults the phase in which faults are injected
- * @param random belongs to this workload alone
+ * @param random not shared with other workloads
  */
 record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, Period faults, Random random) {
     /** An operator gives up on a command after this time. */
@@ -31,6 +31,7 @@ record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, 
         return cluster.nodes();
     }
 
+    /** Returns the nodes that send files, deploy, push images and store the durable topics. */
     List<Node> writers() {
         return cluster.writers();
     }
@@ -39,7 +40,7 @@ record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, 
         return recorder.now();
     }
 
-    /** Records a fact about a node that began at {@code start} and ends now. */
+    /** Records an event on a node. The event began at {@code start} and ends now. */
     void record(long start, Node node, Fact fact) {
         recorder.add(start, node.name(), fact);
     }

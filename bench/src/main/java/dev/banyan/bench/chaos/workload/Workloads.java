@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Workloads {
     private static final int SHORT_BATCH_MAX = 3;
     private static final int LONG_BATCH_MAX = 80;
-    /** Every nth node relays the plain topic without subscribing. */
+    /** One in this many nodes relays the non-durable topic without subscribing to it. */
     private static final int RELAY_ONE_IN = 5;
 
     /** The extra time after the faults for a workload that has not yet succeeded, as can happen on a busy machine. */
@@ -164,7 +164,7 @@ public final class Workloads {
     /**
      * Rethrows the failure of any client thread that has ended.
      *
-     * @throws dev.banyan.bench.harness.BenchException if a thread has failed because of the run itself, not a node
+     * @throws dev.banyan.bench.harness.BenchException if a thread has failed because of the benchmark, not a node
      */
     public void throwIfFailed() {
         List<CompletableFuture<Void>> all = new ArrayList<>(stepLoops);
@@ -178,7 +178,7 @@ public final class Workloads {
         return !stepLoops.stream().allMatch(CompletableFuture::isDone);
     }
 
-    /** Records the nodes' current state. */
+    /** Records the nodes' current state, and starts a replay of the durable topic unless one is running. */
     public void observe() throws IOException {
         if (replay.isDone()) {
             Node reader = cluster.nodes().get(2);

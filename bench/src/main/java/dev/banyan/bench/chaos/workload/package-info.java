@@ -1,4 +1,4 @@
-/** The clients of a run, one class for each feature. A client records results without judging them. */
+/** The clients of a chaos run, one class per feature. A client records results without checking them. */
 @NullMarked
 package dev.banyan.bench.chaos.workload;
 

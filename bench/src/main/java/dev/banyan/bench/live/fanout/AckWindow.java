@@ -5,7 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Limits the unacknowledged messages of a publisher, equally for all systems that store messages. Not thread-safe. */
+/** Limits a publisher's unacknowledged messages, with one limit for all benchmarked systems. Not thread-safe. */
 public final class AckWindow {
     private static final int MESSAGES_MAX = 1000;
     private static final long TIMEOUT_SECONDS = 30;

@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the contestants in alternation, each with one publisher and the same subscribers. After a failed turn, a contestant
- * gets new processes. After two failures in a row it is skipped, because a failing turn can take minutes.
+ * Measures the contestants (systems) in turns, each with one publisher and equally many subscribers. After a failed
+ * turn, a contestant gets a new crew of processes. After two failures in a row it is skipped, because a failing turn
+ * can take minutes.
  */
 public final class FanoutBench {
     private static final int FAILURES_IN_A_ROW_MAX = 2;

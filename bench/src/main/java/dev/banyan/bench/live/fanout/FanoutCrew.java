@@ -41,11 +41,12 @@ final class FanoutCrew implements AutoCloseable {
     private final List<Worker<PeerHost>> workers = new ArrayList<>();
     private final long startedNanos = System.nanoTime();
     private boolean open;
+    /** Whether the peers busy-poll. They are then closed after each turn, to free the CPUs for other contestants. */
     private boolean busyWhenIdle;
     private boolean warm;
     private long nextNumber;
 
-    /** Starts the workers. Their peers are opened in the first turn. */
+    /** Starts the workers. Each worker's {@link Peer} is opened in the first {@link #turn()}. */
     FanoutCrew(Contestant contestant, FanoutOptions options, BenchHosts hosts) {
         this.hosts = hosts;
         this.contestant = contestant;

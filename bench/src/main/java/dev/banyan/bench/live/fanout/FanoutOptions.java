@@ -136,7 +136,7 @@ public record FanoutOptions(
                         "Run each process in a network namespace with this bandwidth, such as 40mbit. Requires root.")
         Optional<String> linkRateText)
         implements BenchOptions {
-    /** The estimated time for the processes of a contestant to start and connect. */
+    /** The estimated time for the processes of a contestant (a measured system) to start and connect. */
     private static final double START_SECONDS = 8;
 
     private static final double TURN_OVERHEAD_SECONDS = 0.5;

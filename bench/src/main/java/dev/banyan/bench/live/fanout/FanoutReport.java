@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  * The results of {@code bench fanout}.
  *
  * @param mode {@code fixed-rate}, or {@code closed-loop} for as fast as the subscribers accept messages
- * @param messagesAheadMax see {@link Pace#aheadMax}
- * @param tuned whether the JVMs had the options and the class archive of {@code banyan node}
+ * @param perSecond the publisher's rate in messages per second; 0 for {@code closed-loop}
+ * @param messagesAheadMax how far the publisher may lead the slowest subscriber; 0 for no limit
+ * @param tuned whether the JVMs ran with the JVM options and the CDS archive of {@code banyan node}
  * @param linkBitsPerSecond the bandwidth of each process; 0 on the loopback interface
- * @param contestants by name, in the order of their turns
+ * @param contestants the measured systems by name, in the order of their turns (one measurement each per round)
  * @param banyan Banyan's figures relative to the other systems; null unless both Banyan and another system were measured
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

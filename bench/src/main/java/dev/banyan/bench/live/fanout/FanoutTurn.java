@@ -3,13 +3,15 @@ package dev.banyan.bench.live.fanout;
 import dev.banyan.bench.live.Latencies;
 
 /**
- * The results of one turn: a single measurement of one contestant.
+ * The results of one turn: a single measurement of one of the compared systems.
  *
- * @param startSeconds from the start of the processes until the first message was at every subscriber; NaN if the processes have had an earlier turn
+ * @param startSeconds from the start of the processes until the first message was at every subscriber; NaN after their
+ *     first turn
  * @param slowestPerSecond messages per second at the slowest subscriber
- * @param cpuSeconds of all processes together
- * @param residentBytes resident memory of all processes at the end of the window; 0 if the system does not report it
- * @param deliveries to all subscribers together
+ * @param cpuSeconds CPU time of all processes together
+ * @param residentBytes resident memory of all processes at the end of the measurement; 0 if the system does not report
+ *     it
+ * @param deliveries messages delivered to all subscribers together
  * @param latencies of all subscribers, from the scheduled send times; empty unless {@link Pace#measuresLatency}
  * @param lost messages of the whole turn that did not arrive, summed over the subscribers
  * @param repeated messages that arrived again

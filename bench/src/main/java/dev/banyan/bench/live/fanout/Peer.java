@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One member of a measured system. Implementations need a public constructor without arguments. One thread calls
- * {@link #publish} and {@link #flush}, and another calls all other methods.
+ * One member of a messaging system that is being benchmarked. Implementations need a public constructor without
+ * arguments. One thread calls {@link #publish} and {@link #flush}, and another calls all other methods.
  */
 public interface Peer extends AutoCloseable {
     /**
      * The configuration of one member.
      *
      * @param index 0 for the publisher; the subscribers follow
-     * @param fanOut the most children of a member, if the system has a tree
+     * @param fanOut the maximum number of children of a member, if the system has a tree
      * @param sizeBytes the size of each message
      * @param directory the directory for this member's files
      * @param host the IP address of this member
@@ -76,7 +76,7 @@ public interface Peer extends AutoCloseable {
         return 0;
     }
 
-    /** Returns whether the member busy-polls. Such a member is closed during the turns of other contestants. */
+    /** Returns whether the member busy-polls. It is then closed while other systems are measured. */
     default boolean busyWhenIdle() {
         return false;
     }

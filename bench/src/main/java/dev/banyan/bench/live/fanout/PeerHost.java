@@ -22,10 +22,11 @@ final class PeerHost implements Worker.WithChildren {
     private final Tally tally = new Tally(this::reached);
     private @Nullable Peer peer;
     private @Nullable Publisher publisher;
+    /** Where a subscriber records its progress for the publisher's flow control; null on the publisher. */
     private volatile @Nullable Positions positions;
     private int subscriberIndex;
 
-    /** @param publisherContact null for the publisher, and if the system's members are opened concurrently */
+    /** @param publisherContact how to reach the publisher; null on the publisher, or if all peers start at once */
     Opened open(String peerClass, Peer.Setup setup, Path positionsFile, @Nullable JsonNode publisherContact)
             throws Exception {
         Peer opened = Peer.create(peerClass);

@@ -18,10 +18,10 @@ public final class PeerWarmUp {
     private PeerWarmUp() {}
 
     /**
-     * Runs the rivals that are built and installed. Can block forever if a rival does not work.
+     * Runs those of the two systems that are built and installed. Can block forever if one does not work.
      *
      * @param directory for the files of their servers
-     * @throws BenchException if a rival fails
+     * @throws BenchException if one of them fails
      */
     public static void run(Path directory) {
         for (Contestant rival : RIVALS) {

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The progress of each subscriber, in a memory-mapped file. It gives the publisher a flow-control window over any system,
- * without additional messages. Thread-safe.
+ * The progress of each subscriber, in a memory-mapped file. The publisher uses it for flow control, which thus works
+ * with any benchmarked system and needs no messages. Thread-safe.
  */
 final class Positions {
     /** Each subscriber has its own cache line, which avoids false sharing. */

@@ -31,7 +31,7 @@ final class Publisher {
         message = ByteBuffer.allocate(sizeBytes);
     }
 
-    /** Starts publishing. Every subscriber must have set its position. */
+    /** Starts publishing. Every subscriber must have recorded its next message number in {@link Positions}. */
     void start(Pace pace) {
         stopped = false;
         thread = Parallel.startDaemon("publisher", () -> run(pace));
@@ -83,7 +83,7 @@ final class Publisher {
     /**
      * Waits until the slowest subscriber is within the window, and returns false if the publisher is stopped first.
      *
-     * @param aheadMax the size of the window; 0 for no limit
+     * @param aheadMax the window: the most messages by which the publisher may lead; 0 for no limit
      * @throws IOException if a subscriber stalls
      */
     private boolean awaitRoom(int aheadMax) throws Exception {

@@ -4,6 +4,6 @@ package dev.banyan.bench.live.fanout;
 public final class SignedBanyanPeer extends TlsBanyanPeer {
     @Override
     String restrictedTopics() {
-        return ">";
+        return ">"; // the pattern that matches every topic
     }
 }

@@ -41,7 +41,7 @@ final class Tally implements Peer.Receiver {
     /** The counts of {@link SequenceCheck} for one turn. */
     record Anomalies(long lost, long repeated, long reordered) {}
 
-    /** Begins a turn whose first message has this number. */
+    /** Begins a turn (a warm-up and a measurement window) whose first message has the number {@code first}. */
     void beginTurn(long first) {
         locked(() -> {
             sequence = new SequenceCheck(first);
@@ -85,7 +85,6 @@ final class Tally implements Peer.Receiver {
         });
     }
 
-    /** Ends the measurement window. */
     State end() {
         return locked(() -> {
             recordsLatency = false;
@@ -97,7 +96,7 @@ final class Tally implements Peer.Receiver {
         return new State(sequence.received(), sequence.next(), encodedLatencies, begun, firstAtNanos);
     }
 
-    /** Returns whether the message before {@code end}, or a later one, has arrived. */
+    /** Returns whether a message numbered {@code end - 1} or higher has arrived. */
     boolean hasReached(long end) {
         return locked(() -> sequence.next() >= end);
     }

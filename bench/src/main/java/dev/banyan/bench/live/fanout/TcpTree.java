@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The baseline: a fixed tree of blocking sockets with length-prefixed messages. Each member forwards the bytes that it reads,
- * and then counts the messages in them. There is no repair or acknowledgement, and one slow member stalls all.
+ * and then delivers the messages in them. There is no repair or acknowledgement, and one slow member stalls all.
  */
 public final class TcpTree implements Peer {
     private static final int BUFFER_BYTES = 256 * 1024;
@@ -63,7 +63,7 @@ public final class TcpTree implements Peer {
     private void relay(SocketChannel from) throws IOException {
         Receiver to = Objects.requireNonNull(receiver);
         ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + batch.capacity());
-        int forwardedBytes = 0; // the start of an incomplete message, which has already been forwarded
+        int forwardedBytes = 0; // the buffered bytes of an incomplete message, already forwarded
         while (from.read(buffer) >= 0) {
             buffer.flip();
             for (SocketChannel child : children) {

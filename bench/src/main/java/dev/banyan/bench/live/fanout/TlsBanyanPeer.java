@@ -3,9 +3,9 @@ package dev.banyan.bench.live.fanout;
 import java.util.List;
 import java.util.Map;
 
-/** As {@link BanyanPeer}, with certificates. The subscribers restrict only an unused topic, so the measured messages need no signatures. */
+/** As {@link BanyanPeer}, with TLS. Signatures are required only on an unused topic, not on the measured one. */
 public class TlsBanyanPeer extends BanyanPeer {
-    /** Returns the pattern of the topics that only the publisher may use. */
+    /** Returns the pattern of the topics on which subscribers accept only the publisher's signed messages. */
     String restrictedTopics() {
         return "other";
     }

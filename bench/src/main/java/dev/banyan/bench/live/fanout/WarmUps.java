@@ -3,7 +3,7 @@ package dev.banyan.bench.live.fanout;
 import java.time.Duration;
 
 /**
- * The periods of load before a measurement.
+ * The warm-up load that precedes the measurements of a contestant, a system under test.
  *
  * @param jitWaitMax the longest wait for JIT compilation to settle, at the start of a contestant's first round; may be 0
  * @param first the duration of the load before a contestant's first measurement

@@ -37,7 +37,7 @@ final class DelayingProxy implements AutoCloseable {
         try {
             work.run();
         } catch (IOException e) {
-            // Either side may close at any time. A real error shows up as a failed pull, which fails the benchmark.
+            // Either side may close at any time. A real error fails the download, and with it the benchmark.
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Measures {@code banyan get} against nginx, which serves one file under every path. */
+/** Measures {@code banyan get}. The origin is nginx, which serves the same file under every path. */
 final class GetCases {
     private static final long CONNECTION_BYTES_PER_SECOND = 20_000_000;
     private static final int SHARING_NODES = 4;
@@ -103,7 +103,7 @@ final class GetCases {
         return testbed.node("node-" + index, Map.of("banyan.origin.limit", bytes + bytes / 2));
     }
 
-    /** Verifies and deletes the downloaded file, and returns the argument. */
+    /** Verifies and deletes the output of a timed command, and passes its time through. */
     private double verifyOutput(double seconds) throws IOException {
         Rounds.verifyAndDelete(file, output);
         return seconds;

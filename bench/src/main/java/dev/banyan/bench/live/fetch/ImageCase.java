@@ -62,8 +62,8 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
     }
 
     private double pull(int port, String image) throws IOException {
-        // skopeo writes this format with six parallel requests. Use a new directory, because skopeo skips blobs that
-        // exist.
+        // skopeo pulls into an OCI layout with six parallel requests. Use a new directory, because skopeo skips blobs
+        // that are already there.
         Path layout = Files.createTempDirectory(testbed.path(""), "pulled");
         return Rounds.timeCommand(
                 "skopeo",

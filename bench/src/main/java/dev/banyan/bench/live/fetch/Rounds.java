@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Runs one warm-up and the measured rounds, and collects their values. Not thread-safe. */
+/** Runs a warm-up and the measured rounds, and collects Banyan's and the baseline's values. Not thread-safe. */
 final class Rounds {
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(20);
     private static final int DIGITS = 3;

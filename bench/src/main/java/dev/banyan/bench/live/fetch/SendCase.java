@@ -43,7 +43,7 @@ record SendCase(Testbed testbed, Rounds rounds, long bytes) {
             Path copy = received.resolve("file-" + round);
             Rounds.timeCommand("cmp", file, copy);
             // Truncate the copy: the member keeps it open to serve late joiners, so deleting it would not free its
-            // memory.
+            // storage.
             Files.write(copy, new byte[0]);
         });
     }

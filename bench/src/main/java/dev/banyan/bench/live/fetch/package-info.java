@@ -1,4 +1,4 @@
-/** {@code bench fetch}: downloads, sends and image pulls on loopback, with the real commands, each compared with a baseline. */
+/** {@code bench fetch}: times Banyan's real download, send and image-pull commands on loopback, against baselines. */
 @NullMarked
 package dev.banyan.bench.live.fetch;
 

@@ -5,14 +5,14 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.server.cli.LogLevel;
 import java.util.List;
 
-/** An application with a Banyan node that is a member of a group. */
+/** A minimal application that embeds a Banyan node and joins a group, so that its cost can be measured. */
 public final class EmbeddedMain {
     private EmbeddedMain() {}
 
     /**
      * Runs an embedded node until the process is stopped.
      *
-     * @param args the node's name and, except for the first node, the control address of the first one
+     * @param args the node's name, followed by its seed: the first node's control address. The first node has no seed
      */
     public static void main(String[] args) throws InterruptedException {
         LogLevel.warn.apply();

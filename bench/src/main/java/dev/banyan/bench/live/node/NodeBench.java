@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Measures the footprint of a node, one contestant after the other. */
+/** Measures a node's start time and idle resource use, for each compared system (contestant) in turn. */
 public final class NodeBench {
     private final NodeBenchOptions options;
     private final Watcher watcher;
@@ -70,7 +70,7 @@ public final class NodeBench {
         }
     }
 
-    /** A command that fails is skipped, so that the members' figures are still reported. */
+    /** Measures the status commands. One that fails is skipped, so that the nodes' costs are still reported. */
     private void measureCommands(NodeTurn turn) throws IOException {
         for (Map.Entry<String, List<String>> command : turn.commands().entrySet()) {
             try {

@@ -6,16 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The footprint of one contestant's members. A figure is null if the contestant failed, or if the system or JVM does not report it.
+ * The start time and resource use of the nodes (processes) of one compared system, or contestant. A figure is null if
+ * the contestant failed, or if the operating system or JVM does not report it.
  *
- * @param firstStartSeconds from the start of the first process until it was a member; null for edge nodes, which join a running core node
- * @param startSeconds the same for the processes that joined an existing member; null if there are none
- * @param startCpuSeconds the CPU time of a process until it was a member
- * @param idleCpuPercent in percent of one CPU
- * @param wakeUpsPerSecond voluntary context switches of all threads of an idle member
+ * @param firstStartSeconds the first node's time to start; null for edge nodes, which join a running core node
+ * @param startSeconds the time to start and join, for the nodes that joined an existing cluster; null if there are none
+ * @param startCpuSeconds the CPU time that a node used until it had joined
+ * @param idleCpuPercent the CPU use of an idle node, in percent of one CPU
+ * @param wakeUpsPerSecond voluntary context switches of all threads of an idle node
  * @param liveHeapBytes the heap in use after a garbage collection
- * @param clusterClasses the loaded classes of Pekko Remote and Pekko Cluster
- * @param busiestThreads the thread pools of the last member, by descending wake-ups
+ * @param clusterClasses the number of loaded classes of Pekko Remote and Pekko Cluster
+ * @param busiestThreads the thread pools of the node that started last, in descending order of wake-ups
  * @param failures why the contestant failed or was skipped
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

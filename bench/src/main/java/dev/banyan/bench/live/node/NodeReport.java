@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The results of {@code bench node}.
+ * The results of {@code bench node}: the resource use of a member in each contestant (system under test).
  *
  * @param nodes the number of members of each contestant
- * @param settlingSeconds between the last start and the idle window
- * @param contestants by name, in the order of their turns
- * @param commands by name; empty unless the contestant {@code banyan} was measured
+ * @param settlingSeconds the wait between the start of the last member and the measurement of idle members
+ * @param contestants the costs by contestant name, in the order of measurement
+ * @param commands the cost of each form of status request, by name; empty unless {@code banyan} was measured
  */
 public record NodeReport(
         int nodes,

@@ -33,7 +33,7 @@ final class NodeTurn implements AutoCloseable {
      *
      * @param address the seed for later members
      * @param startSeconds from the start of the process until it had joined
-     * @param startCpuSeconds its CPU time until then; NaN if the system does not report it
+     * @param startCpuSeconds its CPU time until then; NaN if the OS does not report it
      */
     private record Member(ChildProcess process, String address, double startSeconds, double startCpuSeconds) {
         static Member await(ChildProcess process, ChildProcess.Probe<Optional<String>> probe) {
@@ -60,7 +60,7 @@ final class NodeTurn implements AutoCloseable {
     private final JvmTools tools = new JvmTools();
     private final List<Member> members = new ArrayList<>();
 
-    /** All standalone nodes. For edge nodes, the first is their seed, which is not measured. */
+    /** All standalone nodes. When edge nodes are measured, the first is their core seed, which is not measured. */
     private final List<StandaloneNode> nodes = new ArrayList<>();
 
     /** @param progress receives a description of each step */
@@ -116,7 +116,7 @@ final class NodeTurn implements AutoCloseable {
         return Member.await(node.process(), node::controlAddress);
     }
 
-    /** Returns one window for each member; none if the system does not report threads. */
+    /** Waits for the members to settle, then measures each while idle. Empty if the OS has no thread counters. */
     private List<IdleWindow> watchIdle() {
         Pause.of(options.settling());
         List<Optional<ProcessCounters>> begin =
@@ -170,7 +170,7 @@ final class NodeTurn implements AutoCloseable {
         return values.isEmpty() ? null : Summary.of(values, Number::doubleValue, DIGITS);
     }
 
-    /** Returns the commands that request the status of the last member, by name; only for the contestant {@code banyan}. */
+    /** Returns named commands that request the last member's status; empty unless the contestant is Banyan. */
     Map<String, List<String>> commands() throws IOException {
         Map<String, List<String>> commands = new LinkedHashMap<>();
         if (contestant == Contestant.BANYAN) {

@@ -57,7 +57,7 @@ final class MemoryWatch {
         return usage == null ? 0 : usage.getUsed();
     }
 
-    /** Returns the peaks since the previous call. */
+    /** Returns the peaks since the previous call, and resets them. */
     synchronized Peak peak() {
         sample();
         Peak peak = new Peak(heapMax, liveHeapMax, directMax);

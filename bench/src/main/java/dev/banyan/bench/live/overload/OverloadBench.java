@@ -65,7 +65,7 @@ public final class OverloadBench {
         return subscriberJvms;
     }
 
-    /** The behaviour of the children in a phase. */
+    /** There is one phase per constant. A frozen child's process is suspended. */
     private enum Step {
         FAST,
         SLOW,
@@ -73,8 +73,8 @@ public final class OverloadBench {
         THAWED
     }
 
-    /** Returns whether the publisher survived all phases. */
-    @SuppressWarnings("EnumOrdinal") // the steps run in declaration order
+    /** Runs and records the phases, and returns whether the publisher survived all of them. */
+    @SuppressWarnings("EnumOrdinal") // the phases run in declaration order
     private boolean runPhases(Worker<OverloadedNode> publisher, List<Worker<Subscribers>> subscriberJvms) {
         try {
             for (Step step : Step.values()) {

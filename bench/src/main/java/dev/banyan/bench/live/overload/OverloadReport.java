@@ -10,7 +10,9 @@ import java.util.List;
  *
  * @param survived whether the publisher's process ran to the end, without running out of memory
  * @param heapBytesMax the heap in use, including garbage
- * @param keptBytesMax the heap in use after a garbage collection
+ * @param keptBytesMax the live heap, that is, the heap in use after a garbage collection
+ * @param sizeBytes the size of a message
+ * @param policy the policy for slow subscribers
  */
 public record OverloadReport(
         boolean survived,
@@ -30,7 +32,7 @@ public record OverloadReport(
     /**
      * One phase.
      *
-     * @param name the behaviour of the children
+     * @param name describes how the publisher's children in the tree behave in this phase
      * @param childrenLeft the children that were still attached at the end of the phase
      */
     public record Phase(

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** The measured node, which publishes as fast as it can and samples the memory of its process. */
 final class OverloadedNode {
     /**
-     * @param published the messages since the start
-     * @param peak since the previous sample
+     * @param published the number of messages published since the start
+     * @param peak the peak memory use since the previous sample
      */
     record Sample(long published, MemoryWatch.Peak peak) {}
 

@@ -19,7 +19,7 @@ final class Subscribers {
 
     private volatile long delayNanos;
 
-    /** Starts nodes that join through a control address, and subscribes to the topic on each node. */
+    /** Starts nodes that join through a seed's control address, and subscribes each to the benchmark's topic. */
     void start(String prefix, int count, String seed, SlowPolicy policy) {
         Map<String, Object> settings = Map.of(
                 "banyan.seed-nodes",

@@ -38,7 +38,7 @@ final class BanyanChain {
         authority = tls ? new Certificates(harness.scratch()) : null;
     }
 
-    /** Starts the workers, and waits for the tree. A leaf subscribes when it is activated. */
+    /** Starts the workers, and waits for the tree. A leaf subscribes only when the chain activates it. */
     Chain start(int fanOut) {
         Worker<ChainNode> source = join(SOURCE, UNMEASURED, 1);
         seeds = List.of(source.<String>call(host -> host.node.overlay().controlAddress()));

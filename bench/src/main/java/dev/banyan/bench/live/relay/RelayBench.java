@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the CPU cost of a relay. The systems alternate, and keep their processes throughout. The measurements
- * that are compared therefore run at about the same time, and never on a cold JVM.
+ * Measures the CPU cost of a relay. The contestants (the systems compared) take turns, one measurement each, and keep
+ * their processes throughout. Compared measurements thus run at about the same time, and never on a cold JVM.
  */
 public final class RelayBench {
 

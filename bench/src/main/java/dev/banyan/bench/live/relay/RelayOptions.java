@@ -77,12 +77,12 @@ public record RelayOptions(
     private static final List<String> CONTESTANTS = List.of(BANYAN, BANYAN_TLS, NIO, NETTY);
     private static final double TURN_OVERHEAD_SECONDS = 0.8;
 
-    /** The estimated first warm-up, averaged over the contestants; Banyan's nodes take by far the longest. */
+    /** The estimated warm-up for the first cell, averaged over the contestants. Banyan's is by far the longest. */
     private static final double FIRST_WARM_UP_SECONDS = 45;
 
     private static final double NEXT_WARM_UP_SECONDS = 8;
 
-    /** One combination of message size and number of leaves below the relay. */
+    /** A cell of the report: one combination of message size and fan-out, the relay's number of children. */
     public record CellKey(int sizeBytes, int fanOut) {}
 
     static final List<CellKey> DEFAULT_CELLS =

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The results of {@code bench relay}.
  *
- * @param cpuToNio the highest median of Banyan's {@link Figures#cpuToNio} in any cell; null unless both relays ran
- * @param rounds the number of turns of each contestant in each cell
+ * @param cpuToNio Banyan's highest median {@link Figures#cpuToNio} in any cell; null unless both it and the NIO relay
+ *     ran
+ * @param rounds the number of turns (measurements) of each contestant in each cell
+ * @param windowSeconds the measurement time of one turn
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RelayReport(

@@ -9,8 +9,8 @@ import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes messages to a socket as fast as the socket accepts them. Small messages are batched, so the relay gets large reads, which
- * is the cheapest case for a minimal relay.
+ * Writes messages to a socket as fast as the socket accepts them. Small messages are batched, so that the receiving
+ * relay can read many at once, which minimises its cost per message.
  */
 final class SocketSource implements Chain.Source, AutoCloseable {
     private static final int BATCH_BYTES = 64 * 1024;

@@ -13,7 +13,7 @@ final class Arrivals {
 
     private long first;
     private SequenceCheck sequence = new SequenceCheck(0);
-    /** Arrival times, indexed by the number minus {@code first}; 0 if the message has not arrived. */
+    /** Arrival times, indexed by the message number minus {@code firstNumber}; 0 if the message has not arrived. */
     private long[] arrivalNanos = new long[INITIAL_CAPACITY];
 
     private boolean timingStalls;
@@ -24,6 +24,7 @@ final class Arrivals {
     /**
      * A subscriber's counts for one run.
      *
+     * @param next the highest received message number plus one
      * @param longestStallMillis the longest time without a message between {@link #startStallTimer} and {@link #stopStallTimer}
      */
     record State(
@@ -41,7 +42,7 @@ final class Arrivals {
         }
     }
 
-    /** Begins a run whose first message has that number. */
+    /** Begins a run whose first message has the given number. */
     synchronized void beginRun(long number) {
         first = number;
         sequence = new SequenceCheck(number);
@@ -105,8 +106,9 @@ final class Arrivals {
     }
 
     /**
-     * Counts the false receipts. A receipt is false if its message never arrived, or if the listener was idle between the receipt
-     * and the message. A listener pauses only when its node has nothing to deliver, so the node did not yet have the message.
+     * Counts the false receipts. A receipt is false if its message never arrived, or if the subscriber received nothing
+     * for longer than {@code pauseMaxNanos} between the receipt and the message. Such a pause means that the
+     * subscriber's node had nothing to deliver, and thus lacked the message.
      *
      * @param pauseNanos the longest idle time that is attributed to CPU contention
      */

@@ -24,7 +24,7 @@ final class ConfirmedPublisher {
     private static final Duration RECEIPTS_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-    /** @param missing the receipts that failed or did not arrive */
+    /** @param missing the number of receipts that failed or did not arrive */
     record Receipts(List<Arrivals.Confirmed> confirmed, int missing) {}
 
     private final Publisher<byte[]> publisher;

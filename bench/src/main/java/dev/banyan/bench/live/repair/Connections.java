@@ -36,7 +36,7 @@ final class Connections {
         }
     }
 
-    /** Returns the established sockets, in the form in which the links in {@code /proc/self/fd} name them. */
+    /** Returns the established sockets, each as {@code socket:[INODE]}, like the links in {@code /proc/self/fd}. */
     private static Set<String> established() throws IOException {
         Set<String> found = new HashSet<>();
         for (Path table : TABLES) {

@@ -3,7 +3,7 @@ package dev.banyan.bench.live.repair;
 import java.time.Duration;
 import java.util.Locale;
 
-/** A fault of a relay. */
+/** A fault that the repair benchmark injects into a relay, a node that forwards messages to others. */
 public enum Fault {
     /** The relay's process is killed, so its connections are reset. */
     KILL(Duration.ofSeconds(3)),

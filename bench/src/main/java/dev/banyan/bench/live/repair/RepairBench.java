@@ -42,15 +42,15 @@ public final class RepairBench {
     private static final Duration TREE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     /**
-     * A killed process closes its sockets only after releasing its memory, which is three times as fast with huge pages. Only
-     * Linux has that option.
+     * A killed process closes its sockets only after releasing its memory, which is three times as fast with huge
+     * pages. Only Linux JVMs have the huge-page option.
      */
     private static final Jvm JVM = Jvm.tuned(
             "-Xms160m", "-Xmn96m", "-Xmx384m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages");
 
     private static final int RECEIPT_EVERY = 20;
 
-    /** The longest pause of a listener that is attributed to CPU contention; see {@link Arrivals#countFalseReceipts}. */
+    /** The longest subscriber pause attributed to CPU contention; see {@link Arrivals#countFalseReceipts}. */
     private static final long PAUSE_MAX_NANOS = Duration.ofMillis(100).toNanos();
 
     /** The results of {@link Arrivals#countFalseReceipts} and {@link Arrivals#maxReceiptLeadMillis}. */
@@ -116,7 +116,7 @@ public final class RepairBench {
         Map<String, Object> settings = new TreeMap<>(role);
         settings.put("banyan.tree.fan-out", options.fanOut());
         Worker<RepairNode> worker = harness.startWorker(name, JVM, () -> new RepairNode(name, settings));
-        worker.reading(); // waits for the node, because nodes time out if too many start at once
+        worker.reading(); // blocks until the node has started, because nodes time out if too many start at once
         return worker;
     }
 
@@ -232,7 +232,7 @@ public final class RepairBench {
         }
     }
 
-    /** Checks receipts against a subscriber's arrivals, except those that name it as departed, for example because it was too slow. */
+    /** Checks receipts against a subscriber's arrivals. Skips receipts that list it as departed, e.g. as too slow. */
     private static ReceiptCheck checkReceipts(Worker<RepairNode> subscriber, Stream<Arrivals.Confirmed> receipts) {
         List<Arrivals.Confirmed> binding = receipts.filter(
                         receipt -> !receipt.departed().contains(subscriber.name()))

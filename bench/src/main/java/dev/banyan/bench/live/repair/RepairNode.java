@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A node that either publishes with receipts, or records when each message arrives. */
+/** A node of the repair benchmark. It either publishes and requests receipts, or records when messages arrive. */
 final class RepairNode {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);

@@ -71,7 +71,7 @@ public record RepairOptions(
                 description = "Repeat the runs with edge nodes as subscribers, and compare the stalls.")
         boolean compareEdges)
         implements BenchOptions {
-    /** The time until the tree has formed and JIT compilation has settled. */
+    /** The estimated time until the tree has formed and JIT compilation has settled. */
     private static final double START_SECONDS = 160;
 
     private static final double RUN_SECONDS = 27;

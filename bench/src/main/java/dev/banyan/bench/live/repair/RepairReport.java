@@ -11,10 +11,11 @@ import java.util.function.ToLongFunction;
 /**
  * The results of {@code bench repair} for one role, core or edge. Counts are summed over subscribers and runs.
  *
- * @param falseReceipts see {@link Arrivals#countFalseReceipts}; an idle time of up to 100 ms is tolerated
- * @param receiptsAheadMillis the longest time by which a receipt preceded its message at a listener; this is not a defect,
- *     because a receipt covers a node's log, which the listener reads later
- * @param longestStallMillis for each run, the longest time without a message at any subscriber, from just before the fault
+ * @param falseReceipts acknowledgements (receipts) of messages that a subscriber's node did not have; {@link
+ *     Arrivals#countFalseReceipts} infers this if the listener idles for over 100 ms before the message
+ * @param receiptsAheadMillis the longest time by which a receipt preceded its message at a listener; this is not a
+ *     defect, because a receipt only means that the listener's node has the message
+ * @param longestStallMillis each run's longest wait for a message at any subscriber, from just before the fault on
  * @param stallMillisOf9In10 the 90th percentile of those times
  */
 public record RepairReport(

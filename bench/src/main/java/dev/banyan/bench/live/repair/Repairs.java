@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 /**
  * A node's recovery times, from its journal. They are 0 if the node did not lose its parent.
  *
- * @param noticedMillis from the fault until it knew that its parent was lost
- * @param attachedMillis from the fault until it had its new parent
+ * @param noticedMillis from the fault until the node detected the loss of its parent
+ * @param attachedMillis from the fault until the node had a new parent
  */
 record Repairs(double noticedMillis, double attachedMillis) {
     /** Uses the first loss of a parent, and the first repair, after the fault. */

@@ -18,6 +18,7 @@ record Victim(String name, int children) {
                         () -> new BenchException("only the root has children; choose a smaller --fan-out: " + tree));
     }
 
+    /** Returns whether some node other than the root has children, so that {@link #of} succeeds. */
     static boolean exists(EmbeddedNode.TreeView tree) {
         return !childrenByParent(tree).isEmpty();
     }

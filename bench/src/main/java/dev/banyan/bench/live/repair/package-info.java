@@ -1,6 +1,6 @@
 /**
- * {@code bench repair}: the loss, reordering, false receipts and stalls that subscribers see when a relay is killed, frozen or
- * disconnected under load.
+ * {@code bench repair}: measures message loss, reordering, stalls and receipts for undelivered messages when a relay
+ * is killed, frozen or disconnected under load.
  */
 @NullMarked
 package dev.banyan.bench.live.repair;

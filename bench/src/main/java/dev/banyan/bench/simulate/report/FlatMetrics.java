@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Flattens metrics into names and values, in the order of the record; nested ones are {@code part.name}. */
+/** Flattens {@link SimulationMetrics} to names and values in declaration order; nested ones as {@code outer.inner}. */
 public final class FlatMetrics {
     /** Keeps trailing zeros, as in 1.500. */
     private static final ObjectMapper MAPPER = JsonMapper.builder()

@@ -30,7 +30,7 @@ public final class HtmlReport {
     /**
      * Returns the page.
      *
-     * @param runs at least one, in ascending order of size
+     * @param runs at least one, in ascending order of group size
      * @param command the command line that produced them
      */
     public static String of(List<SimulationRun> runs, String command) {
@@ -119,7 +119,7 @@ public final class HtmlReport {
         plots.add(control);
     }
 
-    /** Plots a metric by group size, for each protocol's tree and the forwarding of its paper. Null omits a point. */
+    /** Plots a metric by group size, for Banyan's tree and for each protocol as published. Omits null values. */
     private Plot versusMembers(
             String title,
             String unit,

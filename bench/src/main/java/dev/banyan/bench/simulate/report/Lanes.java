@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A Gantt chart in SVG: intervals in named rows along a time axis. Each interval has its description as a tooltip. */
+/** A Gantt chart in SVG: intervals in named rows (lanes) along a time axis, with descriptions as tooltips. */
 public final class Lanes {
     private static final int WIDTH = 1_200;
     private static final int LEFT = 100;
@@ -35,7 +35,7 @@ public final class Lanes {
     /**
      * Adds an interval. Lanes appear in the order of their first intervals.
      *
-     * @param colour an index of the legend
+     * @param colour an index into the legend
      */
     public void add(String lane, int colour, double from, double to, String description) {
         lanes.computeIfAbsent(lane, _ -> new ArrayList<>()).add(new Bar(colour, from, to, description));

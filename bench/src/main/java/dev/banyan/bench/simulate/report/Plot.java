@@ -33,8 +33,8 @@ public final class Plot {
     /**
      * An axis.
      *
-     * @param label with its unit
-     * @param logarithmic whether equal steps are doublings; the values must be positive then
+     * @param label the axis title, including the unit
+     * @param logarithmic whether the scale is logarithmic (base 2), which requires positive values
      */
     public record Axis(String label, boolean logarithmic) {
         double scaled(double value) {
@@ -48,6 +48,7 @@ public final class Plot {
     private final Axis x;
     private final Axis y;
     private final List<Curve> curves = new ArrayList<>();
+    // The range of the points, after Axis.scaled has been applied.
     private double xMin = Double.POSITIVE_INFINITY;
     private double xMax = Double.NEGATIVE_INFINITY;
     private double yMin;

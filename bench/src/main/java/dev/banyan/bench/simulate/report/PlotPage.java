@@ -53,7 +53,6 @@ public final class PlotPage {
         return "<pre class=\"table\">" + Svg.escaped(String.join("\n", report)) + "</pre>\n" + END;
     }
 
-    /** Returns the page up to the end of the plots. */
     static String start(String title, String heading, String command, List<Plot> plots) {
         return heading(title, heading, command) + grid(plots);
     }

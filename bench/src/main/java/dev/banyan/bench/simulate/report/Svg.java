@@ -11,7 +11,7 @@ final class Svg {
 
     private final StringBuilder markup = new StringBuilder();
 
-    /** Begins a chart with its title, which starts at {@code left}. All sizes are in pixels. */
+    /** Begins a chart, and draws its title at the x coordinate {@code left}. All sizes are in pixels. */
     Svg(int width, int height, int left, String title) {
         add("<svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">\n", width, height, title);
         add("<text class=\"title\" x=\"%d\" y=\"18\">%s</text>\n", left, title);

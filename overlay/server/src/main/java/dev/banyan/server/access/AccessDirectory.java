@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The directory that holds the grants and keys of the remote port. The node reads a grant for each request, so a change by another
- * process takes effect at once. Thread-safe; all methods block on the local disk.
+ * The grants (named sets of permissions) and keys of the remote port, which serves the admin API to other machines.
+ * Grants are read for each request, so changes by other processes apply at once. Thread-safe; all methods block.
  */
 public record AccessDirectory(Path path) {
     /** Format 2 adds {@link ImageRetention}. A grant without a retention is written in format 1, which 0.3.0 reads. */
@@ -122,7 +122,7 @@ public record AccessDirectory(Path path) {
         return path.resolve("grants").resolve(grant + SUFFIX);
     }
 
-    /** Returns the CA that certifies the port's addresses, and creates it on first use. Nodes do not trust this CA. */
+    /** Returns the CA of the remote port's TLS certificates, created on first use. Nodes do not trust this CA. */
     CertificateAuthority authority(String node) throws IOException {
         Path file = path.resolve("authority.pem");
         return locked(() -> {
@@ -135,7 +135,7 @@ public record AccessDirectory(Path path) {
         });
     }
 
-    /** Returns the key that signs sessions, and creates it on first use. */
+    /** Returns the key that signs session tokens, and creates it on first use. */
     byte[] sessionKey() throws IOException {
         Path file = path.resolve("session.key");
         return locked(() -> {

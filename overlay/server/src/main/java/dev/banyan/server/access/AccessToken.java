@@ -15,10 +15,11 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Everything that a client needs to use a remote port. Only {@link #encode} reveals the secret.
+ * Everything that a client needs to use a node's remote admin port. Only {@link #encode} reveals the secret.
  *
  * @param addresses {@code host:port} of one node, to be tried in order
- * @param secret 64 hexadecimal digits; empty for an OIDC grant, whose client first obtains a session
+ * @param grant the name of the {@link Grant} that defines the client's permissions
+ * @param secret 64 hexadecimal digits; empty for an OIDC grant, whose client logs in with an OIDC token
  */
 public record AccessToken(List<String> addresses, ServerPin pin, String grant, Optional<String> secret) {
     /** The environment variable that holds a token. */
@@ -82,7 +83,7 @@ public record AccessToken(List<String> addresses, ServerPin pin, String grant, O
         return hashes;
     }
 
-    /** Returns the token as users copy it, including the secret. It needs no quoting in a shell or in YAML, and GitLab can mask it. */
+    /** Returns the token with its secret. It needs no quoting in a shell or YAML, and GitLab can mask it in logs. */
     public String encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {

@@ -6,10 +6,13 @@ import java.time.Instant;
  * One line of the audit log. Text that is unknown or does not apply is empty.
  *
  * @param timeMillis since the epoch
+ * @param grant the access grant that the client used, or that was changed
+ * @param subject who acted: the authenticated client, or {@code local:USER}
+ * @param job the CI job that sent the request
  * @param address the IP address of the client
  * @param name the deployments, sent files or image repositories that the request names, separated by commas
  * @param result {@link #OK}, {@link #FAILED} or {@link #REFUSED}
- * @param detail the reason for a failure or refusal, or the terms of a new grant
+ * @param detail the reason for a failure or refusal, or what a new grant allows
  */
 public record AuditEntry(
         long timeMillis,

@@ -29,7 +29,7 @@ import java.util.Map;
  * refused requests cannot displace the record of what was done. Thread-safe; all methods block on the local disk.
  */
 public final class AuditLog {
-    /** A part has its current file and one predecessor, each of at most this size. */
+    /** The size at which a part's file is rotated. One rotated file is kept. */
     static final long FILE_BYTES_MAX = 8 << 20;
 
     static final int ANONYMOUS_PER_MINUTE_MAX = 300;
@@ -40,7 +40,7 @@ public final class AuditLog {
 
     /** A category of entries that has its own files. */
     public enum Part {
-        /** Changes of grants. Written by commands, under {@link AccessDirectory#locked}; only the node writes the other parts. */
+        /** Grant changes, written by CLI commands under {@link AccessDirectory#locked}. The node writes the rest. */
         GRANTS,
         /** Actions that a grant allowed. */
         ACTIONS,
@@ -53,7 +53,7 @@ public final class AuditLog {
     private final Path directory;
     private final long fileBytesMax;
 
-    // The anonymous entries of the current minute.
+    // The rate limit's counts of anonymous entries in the current minute.
     private final Map<String, Integer> countByAddress = new HashMap<>();
     private long minute;
     private int anonymousCount;
@@ -75,6 +75,7 @@ public final class AuditLog {
         }
     }
 
+    /** Counts the entry. In a new minute, first logs how many entries the rate limit has omitted. */
     private boolean passesRateLimit(AuditEntry entry) throws IOException {
         if (entry.timeMillis() / MINUTE_MILLIS != minute) {
             minute = entry.timeMillis() / MINUTE_MILLIS;

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Authenticates the clients of the remote port by their tokens. Thread-safe; each call reads one small file. */
+/** Authenticates remote clients by the tokens of their {@link Grant}s. Thread-safe; a call reads one small file. */
 public final class Authenticator {
-    /** As long as the longest job on a hosted runner of GitHub. */
+    /** Equals the time limit of a job on a GitHub-hosted runner. */
     static final Duration SESSION_LIFETIME = Duration.ofHours(6);
 
     private final AccessDirectory directory;
@@ -37,7 +37,7 @@ public final class Authenticator {
     }
 
     /**
-     * Returns the holder of an access token or a session.
+     * Returns the caller that an access token or a session token identifies.
      *
      * @throws UnauthenticatedException if the token is invalid or has expired
      */

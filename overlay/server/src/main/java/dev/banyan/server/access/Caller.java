@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An authenticated client of the remote port. The methods that start with {@code require} throw a {@link ForbiddenException}.
+ * An authenticated client of the node's remote API port. Its grant lists the permitted verbs (actions), names,
+ * environments and members. The {@code require} methods throw a {@link ForbiddenException} if the check fails.
  *
  * @param subject the grant's name, followed by the identity from the ID token if the grant has an OIDC issuer
  * @param job the URL or ID of the CI job; empty if unknown
@@ -24,7 +25,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     private static final Pattern RESERVED_NAME =
             Pattern.compile("(?is).*\\.(versions|shared)|\\..*\\.(part|state|tree)");
 
-    /** Returns the holder of a grant's secret. */
+    /** Returns the caller for a client that has presented the grant's secret. */
     public static Caller of(Grant grant) {
         return new Caller(grant, grant.name(), "", grant.expiresMillis());
     }
@@ -34,7 +35,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         return job.isEmpty() ? new Caller(grant, subject, stated, expiresMillis) : this;
     }
 
-    /** Returns this caller without any verb but {@link Verb#READ}. */
+    /** Returns a copy of this caller whose only verb is {@link Verb#READ}. */
     public Caller readOnly() {
         Permissions all = grant.permissions();
         Permissions reading = new Permissions(all.names(), all.environments(), all.selector(), List.of(Verb.READ));
@@ -77,7 +78,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         }
     }
 
-    /** Requires {@link #can(Verb, String)}. */
+    /** Requires {@link #can(Verb, String)}. For {@link Verb#SEND}, also rejects reserved names. */
     public void require(Verb verb, String name) {
         require(verb);
         if (verb == Verb.SEND && (RESERVED_NAME.matcher(name).matches() || StoredImages.isRepositoryName(name))) {
@@ -99,7 +100,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         }
     }
 
-    /** Requires the grant to include the repositories of the images that a deployment names. The caller could otherwise run those images, and keep them from expiring. */
+    /** Requires read access to a deployment's images, since deploying them runs them and stops their expiry. */
     public void requireImages(DeployOptions options) {
         for (String image : options.images().orElse(List.of())) {
             require(Verb.READ, image.replaceFirst("[:@].*", ""));

@@ -9,7 +9,7 @@ import java.util.Optional;
 final class CiClaims {
     private CiClaims() {}
 
-    /** Returns the claim {@code sub}, and the user who started the job if it is known. */
+    /** Returns the claim {@code sub}, followed by the user who started the job, if known. */
     static String subject(JWTClaimsSet claims) {
         return Objects.requireNonNullElse(claims.getSubject(), "")
                 + text(claims, "actor")

@@ -1,6 +1,6 @@
 package dev.banyan.server.access;
 
-/** A request exceeds its caller's grant. The message is for the caller, and reveals nothing outside the grant. */
+/** A request exceeds its caller's access grant. The message, for the caller, reveals nothing outside the grant. */
 public final class ForbiddenException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A grant in JSON, for {@code GET /v1/access} and {@code banyan access}. Omits the hash of the secret.
  *
- * @param selector empty for all members
+ * @param names patterns for the names of the permitted deployments, sent files and image repositories
+ * @param selector the members that a request may target; empty for all members
+ * @param can the permitted actions
  * @param expires in ISO 8601; null for never
- * @param subject the caller; only in the API
- * @param token only when the grant is created
+ * @param subject the caller's identity; null unless the report describes a caller's own grant
+ * @param token the secret token; null unless the grant has just been created
  */
 public record GrantReport(
         String grant,

@@ -3,7 +3,10 @@ package dev.banyan.server.access;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Enforces a per-grant and a total quota on a resource, such as threads or bytes, so that no grant takes all of it. Thread-safe. */
+/**
+ * Enforces a total quota on a resource, such as threads or bytes, and a quota per grant (a client's named set of
+ * permissions), so that no grant takes all of it. Thread-safe.
+ */
 public final class GrantShares {
     private final long perGrantMax;
     private final long totalMax;
@@ -24,7 +27,7 @@ public final class GrantShares {
         usedByGrant.merge(grant, amount, Long::sum);
     }
 
-    /** Adds to a grant's usage if both quotas allow it, and returns whether they do. */
+    /** Adds to a grant's usage if both quotas allow it, and returns whether the amount was added. */
     public synchronized boolean tryAdd(String grant, long amount) {
         boolean hasRoom = hasRoom(grant, amount);
         if (hasRoom) {

@@ -36,9 +36,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies OIDC ID tokens against the {@link OidcTrust} of a grant. Thread-safe; no method blocks. */
+/** Verifies OIDC ID tokens against the {@link OidcTrust} of an access {@link Grant}. Thread-safe; no method blocks. */
 record IdTokens(IssuerKeys keys, InstantSource clock) {
-    /** Only public-key algorithms: with HMAC, the issuer's public key would serve as the secret. */
+    /** HMAC is excluded: the issuer's public key would serve as its secret, so anyone could forge a token. */
     private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
             JWSAlgorithm.RS384,
@@ -61,10 +61,10 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
     /** The accepted {@code typ} headers. Issuers sign other types, such as access and logout tokens, with the same keys. */
     private static final Pattern ACCEPTED_TYPE = Pattern.compile("(?i)(application/)?(jwt|jose)");
 
-    /** A new token must be accepted even if the node's clock is behind the issuer's. */
+    /** Applies to {@code nbf}, so that a new token is accepted even if the node's clock is behind the issuer's. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
 
-    /** Returns the claims of a token that the grant accepts. Fails as {@link Authenticator#openSession} does. */
+    /** Returns the claims of a token that the grant accepts. For the errors, see {@link Authenticator#openSession}. */
     CompletionStage<JWTClaimsSet> verify(Grant grant, String jwt) {
         OidcTrust trust = Objects.requireNonNull(grant.oidc());
         SignedJWT token = parse(grant, jwt);
@@ -99,7 +99,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
         return token;
     }
 
-    /** Verifies with newly downloaded keys, which the issuer may have rotated, or with stale keys if the download fails. */
+    /** Downloads the keys, in case the issuer has rotated them, and verifies. Uses stale keys if the download fails. */
     private CompletionStage<JWTClaimsSet> verifyWithNewKeys(Grant grant, String issuer, SignedJWT token) {
         return keys.download(issuer)
                 .handle((current, failure) -> failure == null
@@ -174,7 +174,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
         for (Map.Entry<String, List<String>> required : trust.claims().entrySet()) {
             Object value = claims.getClaim(required.getKey());
             if (!matches(required.getValue(), value)) {
-                // Every customer of the issuer can get this far, so the patterns are not revealed.
+                // Do not reveal the grant's patterns: anyone with a token from this issuer can get this message.
                 throw refusal(
                         grant,
                         "of " + quoted(claims.getSubject()) + " does not match the grant: its claim "

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The retention rules that a grant applies to images pushed by registry clients, which cannot specify any rules.
+ * The retention rules in an access grant. They apply to pushes by registry clients, which cannot specify rules.
  *
  * @param keep the number of images to keep in a repository; 0 to keep the repository's current setting
  * @param pin patterns of the tags that do not expire

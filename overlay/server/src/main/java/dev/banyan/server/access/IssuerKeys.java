@@ -30,11 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads and caches the signing keys of the OIDC issuers that grants name. Each issuer has at most one download at a
- * time, which all waiting requests share. Thread-safe; no method blocks.
+ * Downloads and caches the signing keys of the OIDC issuers that are named in access grants. Each issuer has at most
+ * one download at a time, which all waiting requests share. Thread-safe; no method blocks.
  */
 public final class IssuerKeys {
-    /** A key that the issuer has withdrawn is accepted for this long at most. */
+    /** How long cached keys are used, and thus how long a key that the issuer has withdrawn stays valid. */
     static final Duration FRESH_AGE_MAX = Duration.ofMinutes(5);
 
     /** Replaces {@link #FRESH_AGE_MAX} while the issuer is unreachable. */
@@ -164,7 +164,7 @@ public final class IssuerKeys {
             try {
                 keys.add(JWK.parse(key.toString()));
             } catch (ParseException e) {
-                // RFC 7517, section 5: such a key must not invalidate the others.
+                // RFC 7517, section 5: an unsupported or malformed key must not invalidate the others.
                 LOG.debug("ignoring a key of {}", issuer, e);
             }
         }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The ID tokens that a grant accepts in place of a secret.
+ * Specifies which OpenID Connect ID tokens a grant (a set of permissions) accepts in place of a secret.
  *
  * @param issuer an HTTPS URL, exactly as in the claim {@code iss}; HTTP only on a loopback address
- * @param claims patterns by claim name; not empty. Each claim must match one of its patterns. The patterns of {@code aud} also name
- *     the further audiences that a token may have
+ * @param claims patterns by claim name; not empty. Each claim must match one of its patterns. A token may have
+ *     audiences besides {@code audience} only if they match the patterns of {@code aud}
  */
 public record OidcTrust(String issuer, String audience, Map<String, List<String>> claims) {
     private static final List<String> LOOPBACK = List.of("127.0.0.1", "[::1]", "localhost");
@@ -28,7 +28,7 @@ public record OidcTrust(String issuer, String audience, Map<String, List<String>
         if (audience.isBlank()) {
             throw new IllegalArgumentException("the audience must not be empty");
         }
-        // A hosted provider signs tokens with any audience for all of its customers.
+        // Issuer and audience are not enough: any customer of a hosted provider can obtain a token for any audience.
         if (claims.entrySet().stream().noneMatch(claim -> restrictsIdentity(claim.getKey(), claim.getValue()))) {
             throw new IllegalArgumentException("an OIDC grant needs a claim that identifies your project, such as"
                     + " --claim repository=acme/shop; otherwise every user of the issuer could use it");

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param names patterns for the names of deployments, sent files and image repositories; at least one
  * @param environments patterns of environments, in which {@link #DEFAULT_ENVIRONMENT} is the unnamed one; at least one
- * @param selector the members that a request may target, and targets by default; empty for all members
+ * @param selector the members that a request may target, which are also its default targets; empty for all members
  * @param verbs at least one
- * @param retention null if the grant has none
+ * @param retention the retention rules for images that are pushed under the grant; null if there are none
  */
 public record Permissions(
         List<String> names,

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
 /**
  * The certificates of the remote port at one moment. Immutable.
  *
- * <p>If the operator supplies a certificate, all clients get it. Otherwise a client that asks for the node's name (SNI) gets the
- * node's certificate, which cannot list further host names, because each would be a node name in the cluster. All other
- * clients therefore get a certificate for the advertised addresses, from a CA that only this port uses.
+ * <p>If the operator supplies a certificate, all clients get it. Otherwise, if the port is advertised under the node's
+ * name, a client that asks for that name (SNI) gets the node's certificate. That certificate cannot list further host
+ * names, because the cluster would accept each as a node name. All other clients therefore get a certificate for the
+ * advertised addresses, from a CA that only this port uses.
  */
 public final class RemoteCertificates {
     private static final Duration LIFETIME = Duration.ofDays(30);
@@ -65,7 +66,7 @@ public final class RemoteCertificates {
                 node.name());
     }
 
-    /** Returns the node's key and its chain including the CA. The server must present the CA, because a token holds only its key's hash. */
+    /** Returns the node's key and its chain with the CA, which must be sent: a client's token has only its key hash. */
     private static Signer withAuthority(NodeIdentity node) {
         List<X509Certificate> all = new ArrayList<>(node.signer().chain());
         all.addAll(node.trusted());
@@ -88,7 +89,7 @@ public final class RemoteCertificates {
                 .toList();
     }
 
-    /** Returns the pin for new tokens. */
+    /** Returns the key hashes and node name that new access tokens contain, and by which clients verify this server. */
     public ServerPin pin() {
         return pin;
     }

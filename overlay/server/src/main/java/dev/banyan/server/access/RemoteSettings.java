@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Settings of {@code banyan.remote}, for a port that is enabled.
+ * The settings ({@code banyan.remote}) of an enabled remote port, on which remote clients reach the node.
  *
  * @param host address to listen on
  * @param addresses {@code host:port} at which clients reach the port; 1 to 8
- * @param supplied the files of a certificate that replaces the node's
+ * @param supplied the operator's certificate, if the port presents one instead of the node's own
  * @param uploadBytesMax the size limit of one upload
  */
 public record RemoteSettings(
@@ -59,7 +59,7 @@ public record RemoteSettings(
                 remote.bytesBetween(1, UPLOAD_BYTES_MAX, "upload-limit", UPLOAD_BYTES_DEFAULT)));
     }
 
-    /** Throws a {@link com.typesafe.config.ConfigException} unless the node has a certificate, and a supplied one is usable. */
+    /** Throws a {@code ConfigException} if the node has no certificate, or if the supplied one is unusable. */
     public void requireCertificates(Section banyan) {
         if (SecuritySettings.from(banyan.section("security")).credentials().isEmpty()) {
             throw banyan.section("remote")

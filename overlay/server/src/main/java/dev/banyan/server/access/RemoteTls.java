@@ -24,7 +24,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** The server side of TLS on the remote port. Open connections are not affected by a reload. Thread-safe. */
+/** Server-side TLS for the remote port. Reloading certificates does not affect open connections. Thread-safe. */
 public final class RemoteTls {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final int SESSIONS_MAX = 1024;
@@ -37,7 +37,7 @@ public final class RemoteTls {
     /** Guarded by this object. */
     private ReloadTriggers loaded;
 
-    /** The certificates are reloaded when any input changes. {@code day} renews the certificate for the advertised addresses daily. */
+    /** Any change causes a reload, so {@code day} renews the certificate for the advertised addresses daily. */
     private record ReloadTriggers(List<X509Certificate> node, List<String> suppliedHashes, LocalDate day) {}
 
     /** Loads the certificates. Blocks. */

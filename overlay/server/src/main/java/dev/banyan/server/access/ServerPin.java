@@ -19,12 +19,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * The certificate pin in an access token, which identifies the servers to which a client may reveal the token.
  *
  * <p>With a node name, the server's chain must lead to a pinned key and its certificate must name that node. Other
- * members of the cluster therefore cannot pose as the node, and renewals change nothing. The host name is irrelevant.
+ * members of the cluster therefore cannot pose as the node, and the pin survives certificate renewals. The host name is
+ * irrelevant.
  *
- * <p>Without a node name, the operator has supplied the certificate, which must be valid for the host that the client has
- * dialled, and lead to a pinned key or to a CA that the client trusts anyway, because public CAs change their chains.
+ * <p>Without a node name, the operator has supplied the certificate. It must be valid for the dialled host. Its chain
+ * must lead to a pinned key or, because public CAs change their chains, to a CA that the client already trusts.
  *
  * @param keyIds the hashes of the pinned public keys; see {@link Certificates#keyId}
+ * @param node the node name; empty if there is none
  */
 public record ServerPin(List<String> keyIds, String node) {
     public ServerPin {
@@ -35,7 +37,7 @@ public record ServerPin(List<String> keyIds, String node) {
      * Returns a client context that performs all checks, including that of the name, during the handshake.
      * Sockets and engines must be created with the server's host.
      *
-     * @param authorities trusted for a supplied certificate, in addition to the CAs of the JVM
+     * @param authorities the CAs to trust, besides those of the JVM, if the pin has no node name
      */
     public SSLContext clientContext(List<X509Certificate> authorities) {
         try {

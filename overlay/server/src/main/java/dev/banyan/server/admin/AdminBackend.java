@@ -54,7 +54,7 @@ public interface AdminBackend {
     /** Returns the sites of the group's members, by name; an empty string for a member without a site. */
     Map<String, String> sites();
 
-    /** Returns the reachability of the group's members, by name. The results do not name the members' relays. */
+    /** Returns the reachability of the group's members, by name, without the names of their relay nodes. */
     Map<String, Reachability> reachability();
 
     /** Returns the limit on transfers into and out of the node's site, in bits per second; 0 for none. */

@@ -46,7 +46,7 @@ public record AdminSettings(
                 TopicTokensFile.read(section, "topic-tokens-file"));
     }
 
-    /** Returns a copy with another port. A node keeps its bound port when it replaces its ActorSystem. */
+    /** Returns a copy with another port, so that a node can bind the same port after replacing its ActorSystem. */
     public AdminSettings withPort(int other) {
         return new AdminSettings(
                 host, other, requestLimitBytes, requestTimeout, streamLimit, readToken, subscriberLimit, topicTokens);

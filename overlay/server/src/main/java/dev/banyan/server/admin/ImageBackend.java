@@ -14,8 +14,9 @@ public interface ImageBackend {
      * Unpacks an archive while it arrives, verifies its images and records their tags. Blocks, and closes the stream.
      *
      * @param unpackedBytesMax the limit of the archive's uncompressed size
-     * @param addresses the addresses of the remote port, which are removed from the start of the images' names
-     * @param grantSelector the selector of the client's grant; empty for all members. A push without a selector inherits one within it
+     * @param addresses the addresses of this node's remote port; an image name that starts with one loses that prefix
+     * @param grantSelector selects the members that the client may affect; empty for all. A push without a selector
+     *     uses that of the repository's last push within this limit, or else this one
      * @param authorize receives each repository before anything is recorded, and throws to refuse the push
      */
     PushReport push(
@@ -29,13 +30,14 @@ public interface ImageBackend {
     /** Returns the images by repository, the newest first. */
     List<ImageLine> list();
 
-    /** Asks the members about the push with this ID. With {@code byDigest}, a tag that now names another image does not count as a failure. */
+    /** Asks the members for the status of a push, by ID. With {@code byDigest}, a moved tag is not a failure. */
     CompletionStage<PushReport> status(String push, boolean byDigest);
 
     /**
      * Removes a tag, a digest or all tags of a repository, and returns what was removed.
      *
-     * @param grantSelector the selector of the client's grant; empty for all members. Only pushes that target no other members are removed
+     * @param grantSelector selects the members that the client may affect; empty for all. Pushes that target others are
+     *     kept
      */
     CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String grantSelector);
 }

@@ -5,7 +5,7 @@ import dev.banyan.tree.config.Section;
 /**
  * Settings of {@code banyan.metrics}.
  *
- * @param port 0 if the port is disabled
+ * @param port 0 disables the metrics port
  */
 public record MetricsSettings(String host, int port) {
     public static MetricsSettings from(Section section) {

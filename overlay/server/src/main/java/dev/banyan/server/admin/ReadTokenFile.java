@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads the read-only token. Unlike the admin token it survives restarts, and its file can be readable by another user,
- * such as Prometheus's.
+ * Reads the read-only token. Unlike the admin token, it survives restarts, and its file may be readable by
+ * another user, such as the one that runs Prometheus.
  */
 final class ReadTokenFile {
     static final int LENGTH_MIN = 16;

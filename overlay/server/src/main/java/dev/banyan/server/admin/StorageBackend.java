@@ -23,10 +23,10 @@ public interface StorageBackend {
     /** Removes this node's unprotected items of the given kinds. */
     CompletionStage<PruneReport> prune(Set<StorageKind> kinds, boolean dryRun);
 
-    /** Pins files under the name and version of {@code pin}, on the selected members other than this node. An empty selection means all. */
+    /** Pins files under the name and version of {@code pin} on the other members in {@code to}; empty means all. */
     CompletionStage<PinReport.Added> pin(Pins.Pin pin, List<Preloads.Item> files, List<String> to);
 
-    /** Removes a pin from the selected members. */
+    /** Removes a pin from the members that {@code to} selects, as in {@link #pin}. */
     CompletionStage<PinReport.Removed> unpin(String name, List<String> to);
 
     /** Asks all members for the pins whose names start with {@code prefix}. */

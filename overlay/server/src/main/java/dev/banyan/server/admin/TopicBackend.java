@@ -35,7 +35,7 @@ public interface TopicBackend {
     /** As {@link #subscribe}, for all topics that match a pattern. */
     Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options);
 
-    /** Returns the name that the publishers of this node have in their IDs. */
+    /** Returns this node's name, as it appears in the IDs of its publishers. */
     String nodeName();
 
     /** Returns how long the messages of a closed publisher are retained. */
@@ -89,7 +89,7 @@ public interface TopicBackend {
     /** Saves the read position of the durable subscriber with this name, including all its acknowledgements so far. */
     CompletionStage<Void> savePosition(String name);
 
-    /** Starts to measure how far this node's durable subscribers lag behind, for a later status, unless a recent measurement exists. */
+    /** Starts measuring the lag of this node's durable subscribers for status reports, unless recently measured. */
     void measureLags();
 
     /** Copies this node's stored messages to a new file. */

@@ -35,8 +35,8 @@ public record TopicToken(
 
     /** Returns whether one of the token's patterns matches every topic that this pattern does. */
     public boolean maySubscribe(TopicFilter pattern) {
-        // Match the pattern as if it were a topic name, so that only a wildcard matches a wildcard. But '*' must not
-        // cover '>'.
+        // Match the pattern as if it were a topic name, so that only a wildcard matches a wildcard. But an allowed '*'
+        // (one segment) must not match a requested '>' (all remaining segments).
         return subscribe.stream()
                 .anyMatch(allowed -> allowed.matches(pattern.text())
                         && (allowed.text().endsWith(">") || !pattern.text().endsWith(">")));

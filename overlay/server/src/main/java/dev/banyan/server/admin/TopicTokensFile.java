@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Reads the file of topic tokens. Error messages never quote a token. */
+/** Reads the file of tokens that only permit publishing and subscribing. Error messages never quote a token. */
 final class TopicTokensFile {
     private static final int TOKENS_MAX = 1024;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");

@@ -103,6 +103,6 @@ public interface TransferBackend {
     /** Asks each member which peers sent it a transfer's content. */
     CompletionStage<TransferLinks> links(String id);
 
-    /** Finds the bottleneck of a transfer: on its source, that of the slowest recipient; on any other node, that of the node itself. */
+    /** Finds a transfer's bottleneck: the slowest recipient's if this node is the source, otherwise this node's. */
     CompletionStage<BottleneckReport> bottleneck(String id);
 }

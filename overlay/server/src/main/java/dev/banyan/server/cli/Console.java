@@ -64,7 +64,7 @@ public final class Console {
      */
     public record TerminalFeatures(
             boolean outTerminal, boolean errTerminal, int columns, boolean colour, Charset charset) {
-        /** Reads the properties that the launcher sets, because Java cannot detect which stream is a terminal. */
+        /** Reads system properties set by the launcher, because Java cannot detect which stream is a terminal. */
         public static TerminalFeatures of(Properties properties, Map<String, String> environment) {
             boolean colour = environment.getOrDefault("NO_COLOR", "").isEmpty()
                     && !"dumb".equals(environment.getOrDefault("TERM", ""));
@@ -168,7 +168,7 @@ public final class Console {
         return features.outTerminal() ? features.columns() : Integer.MAX_VALUE;
     }
 
-    /** Returns whether results may be coloured: stdout is a terminal and NO_COLOR is not set. */
+    /** Returns whether results may be coloured: stdout is a terminal, and neither NO_COLOR nor TERM forbids it. */
     public boolean colour() {
         return features.colour() && features.outTerminal();
     }
@@ -228,8 +228,8 @@ public final class Console {
     }
 
     /**
-     * Returns whether the reader has closed the pipe, as {@code head} does. Any failed write to a pipe or socket counts,
-     * because there is no other cause and the text of the error depends on the locale.
+     * Returns whether the reader has closed the pipe, as {@code head} does. Any failed write to a pipe or socket
+     * counts: it has no other cause, and the error text depends on the locale, so it cannot be matched.
      */
     public boolean readerHasGone() {
         return outFailed() && outPath.isPresent() && (stdoutType() == PIPE || stdoutType() == SOCKET);
@@ -254,7 +254,7 @@ public final class Console {
         print(printableJson(Json.line(result)));
     }
 
-    /** Returns equivalent JSON that survives the encoding of the output. */
+    /** Returns the JSON, with non-ASCII characters escaped unless the output is UTF-8. */
     public String printableJson(String json) {
         return features.charset().equals(StandardCharsets.UTF_8) ? json : asciiOnly(json);
     }
@@ -289,7 +289,7 @@ public final class Console {
         return progress(task, totalBytes, Format::bytes);
     }
 
-    /** Like {@link #progress(String, long)}, for seconds of virtual time. */
+    /** Like {@link #progress(String, long)}, for seconds of simulated time. */
     public Progress virtualTimeProgress(String task, long totalSeconds) {
         return progress(task, totalSeconds, seconds -> seconds + " virtual s");
     }
@@ -301,7 +301,7 @@ public final class Console {
 
     /**
      * Like {@link #progress(String, long)}, but without a terminal it prints a line every 10 %. Set the
-     * {@linkplain Progress#setRemark remark} before reporting the bytes that it belongs to.
+     * {@linkplain Progress#setRemark remark} before each update that should show it.
      *
      * @param rateSuffix the text after the rate in the printed lines; may be empty
      */

@@ -20,7 +20,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports a failure in one line on stderr, and returns its exit code. */
 public final class Failures {
-    /** Suggestions for commands that users often guess, where the most similar spelling would suggest the wrong one. */
+    /** Maps wrong commands that users often guess to the right ones, where matching by spelling would mislead. */
     private static final Map<String, String> CORRECTIONS = Map.ofEntries(
             Map.entry("banyan deployment rollback", "'banyan rollback'"),
             Map.entry("banyan deployment cancel", "'banyan rollback' or 'banyan deployment pause'"),

@@ -3,14 +3,14 @@ package dev.banyan.server.cli;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Lets a signal stop a command from waiting for work that continues on the node. */
+/** Lets a signal, such as SIGINT, end a command's wait for work on the node. The work itself continues. */
 public final class Interruptible {
     private Interruptible() {}
 
     /**
      * Runs {@code wait}, a blocking call that must throw {@link CommandFailedException} when its thread is interrupted.
      *
-     * @param message the error after a signal, which says that the work continues
+     * @param message the error message to report after a signal; it should say that the work continues
      */
     public static <T> T await(Signals signals, String message, Supplier<T> wait) {
         AtomicInteger signal = new AtomicInteger();

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 
 /** Reads and writes JSON. Output is one line, with the components of a record in declaration order. */
 public final class Json {
-    /** Newer nodes may send additional fields. */
+    /** Ignores unknown fields, because newer nodes may send additional ones. */
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();

@@ -32,7 +32,7 @@ public enum LogLevel {
     /** Sets the level of the root logger. */
     public void apply() {
         if (this == warn && !isLevelSet) {
-            return; // initialising Logback takes longer than a short command runs
+            return; // already the default; initialising Logback takes longer than a short command runs
         }
         isLevelSet = true;
         ((Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)).setLevel(level);
@@ -49,7 +49,7 @@ public enum LogLevel {
         isLevelSet = true;
         apply();
         limitVerbosity("org.apache.pekko", warn);
-        // Artery warns of every refused connection. The membership log and the event log already name the peer.
+        // Pekko's transport warns of every refused connection. The membership and event logs already name the peer.
         limitVerbosity("org.apache.pekko.remote.artery", error);
         // Late heartbeats need no action. A node that lacks CPU time reports its own pauses, and an unreachable node
         // still causes a warning.
@@ -59,6 +59,7 @@ public enum LogLevel {
         limitVerbosity("org.apache.pekko.io.TcpListener", off);
     }
 
+    /** Gives a logger the quieter of this level and {@code limit}. At debug and trace, the limit is ignored. */
     private void limitVerbosity(String logger, LogLevel limit) {
         Level quieter = limit.level.isGreaterOrEqual(level) ? limit.level : level;
         ((Logger) LoggerFactory.getLogger(logger)).setLevel(showsStackTraces() ? null : quieter);

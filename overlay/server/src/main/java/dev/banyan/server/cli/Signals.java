@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-/** The termination signals of a process. */
+/** Intercepts the termination signals of this process, and halts the process on request. */
 public interface Signals {
     /** Handles signals. Each is delivered on its own thread. */
     interface Receiver {

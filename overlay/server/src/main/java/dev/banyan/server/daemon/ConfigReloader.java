@@ -142,7 +142,7 @@ final class ConfigReloader {
                 || (encrypted && CERTIFICATE_KEYS.contains(key));
     }
 
-    /** Applies only the changed settings, so that other limits keep the values that 'banyan limits' has set. */
+    /** Applies only the changed settings, so that limits set at run time with 'banyan limits' otherwise remain. */
     private void apply(Set<String> changed, NodeSettings settings) {
         if (changed.contains(UP_LIMIT) || changed.contains(DOWN_LIMIT) || changed.contains(SOURCE_LIMIT)) {
             node.changeLimits(before -> new NodeLimits(

@@ -27,7 +27,7 @@ final class HealthProbe {
         this.ended = node.ended().toCompletableFuture();
     }
 
-    /** Polls a core node's membership until the node stops, so that {@link Readiness} notices whenever it joins or rejoins. Call once. */
+    /** Polls a core node's membership, so that {@link Readiness} notices each join and rejoin. Call once. */
     void pollUntilStopped() {
         if (ended.isDone() || node.settings().edge().isEdge()) {
             return;
@@ -44,6 +44,7 @@ final class HealthProbe {
         });
     }
 
+    /** Returns the node's health. Also updates {@link Readiness}, which remembers whether the node has joined. */
     CompletionStage<Health> check() {
         // Read the membership first, so that the other facts cannot predate the node's admission.
         return node.cluster()

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalEntries {
     private JournalEntries() {}
 
-    /** Converts both lists, and merges them by time. The events keep their order, even if the clock has been set back. */
+    /** Merges the events and rollout takeovers by time. Events keep their order, even if the clock was set back. */
     static List<JournalEntry> of(List<OverlayEvent> events, List<RolloutTakeover> takeovers) {
         List<JournalEntry> entries = new ArrayList<>();
         Deque<RolloutTakeover> remaining = new ArrayDeque<>(takeovers);
@@ -43,7 +43,7 @@ final class JournalEntries {
                 "generation " + takeover.generation() + " of " + takeover.deployment());
     }
 
-    /** Converts one event. Returns empty for events that the log omits, such as changes deeper in the subtree. */
+    /** Converts one event. Returns empty for events that the log omits, such as tree changes below the children. */
     static Optional<JournalEntry> of(OverlayEvent event) {
         return switch (event) {
             case OverlayEvent.ParentChanged e ->

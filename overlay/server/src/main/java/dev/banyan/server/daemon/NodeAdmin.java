@@ -171,7 +171,7 @@ final class NodeAdmin implements AdminBackend {
         return node.cluster().thenApply(_ -> new Health(true, List.of()));
     }
 
-    /** Runs on its own thread, because it reads files and tests certificates. */
+    /** Reloads the configuration on a new thread, because reading files and testing certificates blocks. */
     @Override
     public CompletionStage<ReloadReport> reload() {
         return CompletableFuture.supplyAsync(reload, task -> startThread("reload", task));

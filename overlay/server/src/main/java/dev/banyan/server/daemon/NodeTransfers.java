@@ -94,7 +94,7 @@ final class NodeTransfers implements TransferBackend {
                         .orElse(null),
                 t.isDirectory(),
                 t.growing(),
-                // Whether it is a rollback: the manifest of a directory that is really sent is never empty.
+                // Only a rollback is a directory of 0 bytes; a sent directory has at least its manifest.
                 t.isDirectory() && t.fileBytes() == 0,
                 t.hook().map(HookLine::of).orElse(null),
                 group.savings(t.id()).orElse(Savings.NONE));
@@ -184,8 +184,8 @@ final class NodeTransfers implements TransferBackend {
             boolean isOriginUnreachable = OriginException.findIn(failure)
                     .filter(origin -> origin.isOutage() && origin.status() == 0)
                     .isPresent();
-            // Fall back to the group's caches. This is safe: onlyFromGroup offers the same, and the digest rules out
-            // stale content.
+            // Fall back to the group's caches. This is safe: the client could have requested that with
+            // onlyFromGroup, and the digest rules out stale content.
             return isOriginUnreachable && options.digest().isPresent()
                     ? group.fetchRequests()
                             .fetch(uri, options.withoutOrigin(), output)
@@ -220,7 +220,7 @@ final class NodeTransfers implements TransferBackend {
                 others.retainAll(Set.copyOf(group.resolve(to.receivers())));
             }
             if (others.isEmpty()) {
-                return to; // Only this node matches; the transfer is refused with that cause.
+                return to; // Only this node matches; group.preload() then reports that error.
             }
             Collections.shuffle(others);
             return to.withReceivers(others.subList(0, Math.min(members, others.size())));

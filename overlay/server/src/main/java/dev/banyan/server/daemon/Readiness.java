@@ -21,7 +21,7 @@ final class Readiness {
      * What a node knows at one moment.
      *
      * @param listed the names of the group's core nodes according to the cluster, oldest first
-     * @param hasResponses see {@link dev.banyan.overlay.node.OverlayNode#hasClusterResponded}
+     * @param hasResponses whether the other core nodes have responded; on an edge node, whether any seed responds
      */
     record Facts(ClusterView cluster, TreeSnapshot tree, List<String> listed, boolean hasResponses) {}
 

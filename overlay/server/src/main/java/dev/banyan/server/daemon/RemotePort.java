@@ -104,7 +104,7 @@ final class RemotePort {
         }
     }
 
-    /** Binds the port. A failure aborts the node's start-up; after the ActorSystem has been replaced, binding is retried instead. */
+    /** Binds the port and schedules certificate reloads. A failure aborts start-up; later failed binds are retried. */
     private synchronized void serve(ActorSystem<?> system) {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;

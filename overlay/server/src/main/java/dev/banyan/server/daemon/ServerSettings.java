@@ -41,7 +41,7 @@ public record ServerSettings(
     public static void validate(OverlaySettings settings) {
         NodeConfig.checkStandalone(settings);
         Optional<RemoteSettings> remote = from(settings).remote();
-        // A node that has yet to join gets its certificate when it starts.
+        // A node that has yet to join has no certificate to check: it obtains one when it starts.
         if (!Enrolment.isPending(settings.config(), System.getenv())) {
             remote.ifPresent(
                     port -> port.requireCertificates(Section.at(Enrolment.complete(settings.config()), "banyan")));

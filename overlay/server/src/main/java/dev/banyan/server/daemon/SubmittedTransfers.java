@@ -130,7 +130,7 @@ final class SubmittedTransfers {
         if (entry.isEmpty() || wait.isZero()) {
             return CompletableFuture.completedStage(id);
         }
-        // Unlike a callback, anyOf leaves nothing behind in the transfer's future when the time has passed.
+        // A callback would stay attached to the transfer's future after the timeout; anyOf detaches itself.
         return CompletableFuture.anyOf(
                         entry.get().completion(),
                         new CompletableFuture<String>().completeOnTimeout(id, wait.toNanos(), TimeUnit.NANOSECONDS))

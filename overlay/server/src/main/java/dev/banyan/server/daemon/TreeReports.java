@@ -58,7 +58,7 @@ final class TreeReports {
         return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
     }
 
-    /** Returns the member's reachability. If it needs a relay, that is its nearest ancestor that needs none. */
+    /** Returns the member's reachability with its relay, if it needs one: the nearest ancestor that needs no relay. */
     private static @Nullable Reachability withRelay(
             TreeSurvey.Member member, Map<String, TreeSurvey.Member> members, Map<String, Reachability> reachability) {
         Reachability own = reachability.get(member.name());

@@ -61,7 +61,7 @@ final class ConnectionLimit {
         enforce();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // every close is reported back, and the check cannot fail
+    @SuppressWarnings("FutureReturnValueIgnored") // onClosed reports every close, and checkAgain cannot fail
     private void enforce() {
         boolean hasRoom = openCount < max;
         isFull = !hasRoom;

@@ -16,13 +16,13 @@ public interface Exchange {
     /** The first request header field with this name. */
     Optional<String> header(String name);
 
-    /** The response header, which can be changed until {@link #respond}. The server adds the framing fields. */
+    /** The response's header fields, changeable until {@link #respond}. The server adds the framing fields. */
     HttpHeaders responseHeaders();
 
     /** Whether the status has been sent. From then on a failure can be reported only by closing the connection. */
     boolean isCommitted();
 
-    /** Sends the status and the header, for a body of this length. */
+    /** Sends the status and the header fields. A body of {@code bodyBytes} then follows through {@link #write}. */
     void respond(int status, long bodyBytes) throws IOException;
 
     /** Sends a response whose body is in memory. */

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-    /** Must exceed the pipeline depth of apt, which is 10. */
+    /** The most requests that may wait behind the current one. Must exceed apt's pipeline depth, which is 10. */
     private static final int PIPELINED_MAX = 32;
     /** The first byte of a TLS handshake record; no HTTP method starts with it. */
     private static final byte TLS_HANDSHAKE = 0x16;

@@ -47,7 +47,7 @@ public final class HttpExchange implements Exchange {
     /** Characters that clients send unescaped, but {@link URI} rejects or misreads. Brackets need escaping only in the path. */
     private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
-    /** After its timeout, a write is aborted only once the server is at a limit. This is the interval between those checks. */
+    /** A timed-out write is aborted only if the server is full. This is how often that is checked. */
     private static final Duration FULL_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final AttributeKey<OptionalInt> CLIENT_UID = AttributeKey.valueOf(HttpExchange.class, "uid");
@@ -322,7 +322,7 @@ public final class HttpExchange implements Exchange {
     void end(boolean isComplete) {
         channel.closeFuture().removeListener(onClose);
         if (isComplete && remainingBytes == 0) {
-            // For a body of known length, the end marker adds no bytes, so the worker has left it to the event loop.
+            // For a body of known length, the end marker adds no bytes, so finishResponse() has not sent it.
             channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
         }
         if (!isComplete && isCloseDelimited && channel.isActive()) {

@@ -10,7 +10,8 @@ import java.time.Duration;
  * @param headerBytesMax size of the request line, and of all header fields together
  * @param requestTimeout from the first byte of a request, or from connecting, to the end of the request
  * @param idleTimeout from the end of a response to the first byte of the next request
- * @param writeTimeout how long one write may wait for a client that does not read, if the server is at one of its limits
+ * @param writeTimeout how long one write may wait for a client that does not read; enforced only while the server is
+ *     full
  */
 public record HttpLimits(
         int connectionsMax,

@@ -20,8 +20,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A plain-text HTTP/1.1 server for blocking handlers. One event loop does all socket I/O, so an idle connection costs no thread. Request
- * bodies are buffered up to a limit. Thread-safe.
+ * An HTTP/1.1 server without TLS, for blocking handlers. One event loop does all socket I/O, so an idle connection
+ * costs no thread. Request bodies are buffered up to a limit. Thread-safe.
  */
 public final class HttpServer implements AutoCloseable {
     private static final int SHUTDOWN_SECONDS = 5;
@@ -53,7 +53,7 @@ public final class HttpServer implements AutoCloseable {
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
-                // Accept one connection at a time, so that the limit is checked after each.
+                // Accept one connection at a time, so that the connection limit is checked after each.
                 .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override

@@ -13,6 +13,7 @@ final class RequestBodies {
     static final int TOTAL_BYTES_MAX = 16 << 20;
 
     private final Semaphore budget;
+    /** The body that is being received; null once it has exceeded the size limit or the budget. */
     private @Nullable ByteArrayOutputStream incoming = new ByteArrayOutputStream();
     private int heldBytes;
 

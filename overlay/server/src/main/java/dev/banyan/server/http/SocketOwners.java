@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Finds the user of a TCP socket on this machine, in the tables that Linux has in {@code /proc/net}. Blocking. */
+/** Finds the user that owns a TCP socket on this machine, in Linux's tables in {@code /proc/net}. Blocking. */
 final class SocketOwners {
-    /** The tables are not snapshots, so a reader can miss a socket while others are closed. */
+    /** The tables are read repeatedly, because one read can miss a socket while other sockets are being closed. */
     private static final int READS_MAX = 3;
 
     private static final int LOCAL_COLUMN = 1;

@@ -8,8 +8,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The daemon threads that run an {@link HttpServer}'s handlers. A task goes to an idle thread if there is one, then to a new thread, and waits only
- * at the limit. A {@link ThreadPoolExecutor} with a queue would start a thread for every task until it reaches its limit. Thread-safe.
+ * The daemon threads that run an {@link HttpServer}'s handlers. A task goes to an idle thread if there is one, then to
+ * a new thread, and waits only while {@code runningMax} tasks run. The queue is separate, because a {@link
+ * ThreadPoolExecutor} with a queue starts new threads up to its limit even if some are idle. Thread-safe.
  */
 final class Workers {
     private static final int IDLE_SECONDS = 10;

@@ -1,4 +1,4 @@
-/** The certificate authority and the issuer, which give nodes their certificates. */
+/** The certificate authority, and the issuer: the node that gives other nodes their certificates. */
 @NullMarked
 package dev.banyan.server.identity;
 

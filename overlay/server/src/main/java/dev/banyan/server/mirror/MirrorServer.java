@@ -31,10 +31,10 @@ import java.util.function.Supplier;
  * continue while the node replaces its ActorSystem.
  */
 public final class MirrorServer implements AutoCloseable {
-    /** Bearer tokens that carry a certificate chain or many scopes have tens of kilobytes. */
+    /** Bearer tokens that carry a certificate chain or many scopes can be tens of kilobytes long. */
     private static final int HEADER_BYTES_MAX = 32 * 1024;
 
-    /** The idle timeout is above the 90 s of Go clients, so that the client closes first and never sends on a connection that is closing. */
+    /** The idle timeout (2 min) exceeds Go clients' 90 s, so a client never sends on a connection being closed. */
     private static final HttpLimits LIMITS = new HttpLimits(
             512, 256, HEADER_BYTES_MAX, Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofMinutes(10));
 

@@ -17,7 +17,7 @@ public final class ServiceFiles {
 
     private ServiceFiles() {}
 
-    /** Throws an {@link OverlayException} if this process is root, and the state directory's node runs as another user. */
+    /** Throws an {@link OverlayException} if this process is root, but the node normally runs as another user. */
     public static void refuseRoot(Path stateDirectory) {
         if (!RootAccess.isRoot()) {
             return;
@@ -55,7 +55,7 @@ public final class ServiceFiles {
         }
     }
 
-    /** Whether the file system gives root's files to another user, as NFS and shared folders do. */
+    /** Whether files that root creates here get another owner, as with NFS root squashing or shared folders. */
     private static boolean squashesRoot(Path directory) throws IOException {
         Path probe = Scratch.createFile(directory, ".owner", "");
         try {

@@ -37,7 +37,7 @@ public record ServiceUnit(String user, boolean isEnabled) {
             return Optional.empty();
         }
         String user = property(properties, "User");
-        // Other states, such as "static", mean that another unit starts this one.
+        // All other states count as enabled: "static", for example, means that another unit starts this one.
         boolean isDisabled = property(properties, "UnitFileState").matches("disabled|linked|.*-runtime");
         return Optional.of(new ServiceUnit(user.isEmpty() ? "root" : user, !isDisabled));
     }

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends systemd's keep-alive notifications while all event loops of the node run tasks, so that systemd replaces a frozen or
- * deadlocked process. Otherwise container runtimes would wait indefinitely for its mirror. Thread-safe.
+ * deadlocked process. Container runtimes would otherwise wait indefinitely for that node's registry mirror.
+ * Thread-safe.
  */
 public final class Watchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
@@ -62,8 +63,8 @@ public final class Watchdog implements AutoCloseable {
     }
 
     /**
-     * Gives each loop a task, and notifies systemd when all have run it, however late. A blocked loop accumulates at most {@value
-     * #NOTIFICATIONS_PER_TIMEOUT} tasks before systemd ends the process.
+     * Gives each loop a probe task, and notifies systemd when all have run it, however late. A blocked loop accumulates
+     * at most {@value #NOTIFICATIONS_PER_TIMEOUT} tasks before systemd ends the process.
      *
      * @return completes after the notification
      */

@@ -1,8 +1,8 @@
 /**
  * A node as a service of its host: its systemd unit, and the user who owns its files.
  *
- * <p>It reads systemd's environment and file attributes, notifies systemd, and produces advice for the operator. Code that a
- * node needs on a host without systemd does not belong here.
+ * <p>This package reads systemd's environment and the attributes of files, notifies systemd, and produces advice for
+ * the operator. Code that a node needs on a host without systemd does not belong here.
  */
 @NullMarked
 package dev.banyan.server.service;

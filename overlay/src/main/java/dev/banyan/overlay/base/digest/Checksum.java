@@ -12,8 +12,8 @@ import java.util.zip.CRC32C;
  * Detects damage to small stored values. A value is followed by a separator and {@code crc32c:XXXXXXXX}, which covers the value and the
  * separator.
  *
- * <p>The suffix is optional, because earlier releases ignore it and do not write it. A malformed suffix is accepted if it
- * differs from the correct one in only one character, because its other characters show that the value is intact.
+ * <p>The suffix is optional, because earlier releases do not write it (and ignore it). A malformed suffix is accepted
+ * if it differs from the correct one in only one character, because its other characters show that the value is intact.
  */
 public final class Checksum {
     private static final String LABEL = "crc32c:";

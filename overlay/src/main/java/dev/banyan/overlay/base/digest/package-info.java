@@ -1,4 +1,7 @@
-/** SHA-256, checksums and the canonical encoding of signed data, for all layers, including the pure cores. Depends only on the JDK. */
+/**
+ * SHA-256, checksums and the canonical encoding of signed data, for all layers, including the I/O-free state machines.
+ * Depends only on the JDK.
+ */
 @NullMarked
 package dev.banyan.overlay.base.digest;
 

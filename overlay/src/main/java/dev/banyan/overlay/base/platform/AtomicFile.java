@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a file atomically and durably: writes {@code NAME.new}, syncs it, renames it, and syncs the directory. After a power failure the
- * file has its old or its new content, and the new one if the call had returned. Links, renames, deletions and new directories are made
- * durable in the same way.
+ * Replaces a file atomically and durably: writes {@code NAME.new}, syncs it, renames it, and syncs the directory. A
+ * power failure leaves the old or the new content; once the call has returned, always the new. Links, renames,
+ * deletions and new directories are made durable in the same way.
  *
  * <p>Immutable. File access blocks and must not run on an event loop. Writes of the same file must not overlap.
  */
@@ -120,8 +120,9 @@ public final class AtomicFile {
     }
 
     /**
-     * As {@link #write(byte[])}, but if that fails, as on a full disk, overwrites the existing file in place. This needs no new block.
-     * It is done only for content that fits in one sector, which is written atomically; the file is truncated in a separate step.
+     * As {@link #write(byte[])}, but if that fails, as on a full disk, overwrites the existing file in place.
+     * Overwriting needs no new disk block. It is used only for content that fits in one sector, which is written
+     * atomically; the file is truncated in a separate step.
      */
     public void writeEvenIfDiskFull(byte[] content) throws IOException {
         try {

@@ -53,7 +53,7 @@ public final class AtomicRenamer {
         return SYSTEM;
     }
 
-    /** Whether a file that one process has open cannot be replaced by another. */
+    /** Whether the operating system refuses to replace a file while a process has it open. */
     public boolean isBlockedByReaders() {
         return isBlockedByReaders;
     }

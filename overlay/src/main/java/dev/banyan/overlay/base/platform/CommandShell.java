@@ -28,7 +28,7 @@ public enum CommandShell {
 
         @Override
         String quote(String word) {
-            // Backslashes escape only when they precede a quote.
+            // Backslashes are escapes only before a quote, including the closing one, so double only those.
             return '"' + word.replaceAll("(\\\\*)\"", "$1$1\"\"").replaceAll("(\\\\+)$", "$1$1") + '"';
         }
     };

@@ -19,7 +19,7 @@ public final class FileLinks {
 
     private static final FileLinks SYSTEM = new FileLinks(OperatingSystem.current(), FileLinks::createSymbolic);
 
-    /** Creates a symbolic link. Tests imitate other file systems here. */
+    /** Creates a symbolic link. Tests replace it to simulate other file systems. */
     @FunctionalInterface
     interface Linker {
         void create(Path link, Path target) throws IOException;
@@ -108,7 +108,7 @@ public final class FileLinks {
         }
     }
 
-    /** Whether a regular file can be created. Writes a byte to detect a full disk, on which creating a link may fail too. */
+    /** Whether a regular file can be created. Writes a byte, because a full disk could also explain a failed link. */
     private static boolean canCreateFile(Path file) {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {

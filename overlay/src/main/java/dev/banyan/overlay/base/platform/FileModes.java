@@ -26,7 +26,7 @@ public final class FileModes {
         }
     }
 
-    /** The mode that the umask and the default ACL give a new file in a directory, or {@link #NONE}. Creates a file to find out. */
+    /** The mode of a new file in a directory (by umask and default ACL), or {@link #NONE}. Creates a probe file. */
     public static int ofNewFiles(Path directory) throws IOException {
         return UnixAttributes.areSupported(directory)
                 ? readModeAndDelete(Files.createFile(FileLinks.newProbePath(directory)))

@@ -34,7 +34,7 @@ public final class FileOwners {
         }
     }
 
-    /** Sets the user and the group, each a name or a number. Follows no link, and does nothing on a system without modes. */
+    /** Sets user and group, by name or number. Follows no symbolic link; does nothing on a non-POSIX file system. */
     public void setOwnerAndGroup(Path file, String userName, String groupName) throws IOException {
         PosixFileAttributeView posix =
                 Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

@@ -36,13 +36,13 @@ public record FileStatus(
         OTHER
     }
 
-    /** Identifies a file on this machine. {@code names} is its number of hard links. */
+    /** Identifies a file on this machine, and states its number of hard links. */
     public record Identity(long device, long inode, int names) {}
 
     private static final int TYPE_BITS = 0170000;
     private static final int MODE_BITS = 07777;
 
-    /** Linux's file systems that write-protect a clean page, and update the timestamps on the next write to it. tmpfs does neither. */
+    /** Linux file systems that update a file's timestamps when a clean mapped page is written. tmpfs does not. */
     private static final Set<String> TYPES_TRACKING_MAPPED_WRITES = Set.of("ext3", "ext4", "xfs", "btrfs", "f2fs");
 
     public static FileStatus of(Path file) throws IOException {

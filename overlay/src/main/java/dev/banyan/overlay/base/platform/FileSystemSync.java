@@ -10,7 +10,7 @@ public final class FileSystemSync {
     private FileSystemSync() {}
 
     /**
-     * Starts a program that exits with 0 once the file system of a path is on disk.
+     * Starts a program that exits with 0 once all pending writes to the path's file system are on disk.
      *
      * @return empty except on Linux. On other systems, {@code sync} ignores its arguments and may exit before the writes are complete
      */

@@ -13,7 +13,7 @@ public final class Libc {
 
     private Libc() {}
 
-    /** Whether this JVM runs on musl, as on Alpine. A native library that was built for glibc may crash it. */
+    /** Whether this JVM runs on musl, as on Alpine. A native library built for glibc may then crash the JVM. */
     public static boolean isMusl() {
         return IS_MUSL;
     }

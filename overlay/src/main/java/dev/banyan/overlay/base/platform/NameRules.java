@@ -66,7 +66,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
                         .map(other -> "this system treats it as '" + other + "'; use another name"));
     }
 
-    /** As {@link #violation}, for a {@linkplain RawNames raw name}, which does not depend on the locale. */
+    /** As {@link #violation}, for a {@linkplain RawNames raw name} (one char per byte). Ignores the locale. */
     public Optional<String> rawViolation(String raw) {
         if (!mayFoldNames()) {
             return Optional.empty();
@@ -117,12 +117,12 @@ public record NameRules(OperatingSystem system, Charset encoding) {
         return system == OperatingSystem.WINDOWS || system == OperatingSystem.MACOS;
     }
 
-    /** A text that is equal for all names that differ only in case or Unicode normalization. */
+    /** Returns a comparison key that is the same for names that differ only in case or Unicode normalization. */
     public static String folded(String name) {
         return Normalizer.normalize(name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT), Normalizer.Form.NFD);
     }
 
-    /** Finds an existing file that this absolute path denotes although the file's name is spelt differently, for example in case. Blocking. */
+    /** Returns the existing file at this absolute path if its name is spelt differently (e.g. in case). Blocking. */
     public static Optional<Path> findAlias(Path target) throws IOException {
         Path directory = target.getParent();
         if (directory == null || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {

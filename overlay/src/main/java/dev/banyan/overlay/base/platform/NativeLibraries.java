@@ -30,7 +30,7 @@ public final class NativeLibraries {
     /** Unpacks and loads one library. */
     @FunctionalInterface
     public interface Loader {
-        /** Loads the library, which reads its directory from the library's system property. */
+        /** Loads the library. Its system property already names the directory to unpack it into. */
         void load() throws Exception;
     }
 
@@ -55,7 +55,7 @@ public final class NativeLibraries {
                 : Optional.of(noDirectoryWarning(Scratch.systemDirectory()));
     }
 
-    /** The consequence and the remedy if neither this temporary directory nor the state directory is usable. */
+    /** Returns the warning to show if neither this temporary directory nor the state directory is usable. */
     public static String noDirectoryWarning(Path temporary) {
         return "the temporary directory " + temporary
                 + " is missing, read-only or mounted noexec, so native libraries cannot be loaded; set"
@@ -117,9 +117,9 @@ public final class NativeLibraries {
     }
 
     /**
-     * Deletes the directories of earlier processes, because Windows refuses to delete a library while it is loaded. In a shared
-     * temporary directory, another user could plant a junction, which Java walks like a directory. Therefore, only directories that
-     * have the same owner as {@code own} are deleted.
+     * Deletes the directories that earlier processes left behind: on Windows, a process cannot delete a library that it
+     * has loaded. In a shared temporary directory, another user could plant a junction, which Java walks like a
+     * directory. Therefore, only directories that have the same owner as {@code own} are deleted.
      */
     static void deleteLeftovers(Path parent, Path own) {
         long limitMillis = System.currentTimeMillis() - LEFTOVER_AGE.toMillis();

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
     private static final Path PROC = Path.of("/proc");
 
-    /** Inspects all processes, and keeps the paths that contain some text. Blocking. */
+    /** Inspects all processes, and keeps the paths that contain {@code text}. Blocking. */
     public static OpenFiles scanFor(String text) {
         TreeSet<String> paths = new TreeSet<>();
         Consumer<String> found = path -> {
@@ -32,7 +32,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
         boolean isComplete = showsWholeHost();
         for (Path process : processes()) {
             if (Character.isDigit(String.valueOf(process.getFileName()).charAt(0))) {
-                // The init process may be protected even from root, and is not an application, so it may stay hidden.
+                // The init process may be protected even from root, and is no application, so ignore a denial.
                 isComplete &= inspect(process, found) || process.endsWith("1");
             }
         }

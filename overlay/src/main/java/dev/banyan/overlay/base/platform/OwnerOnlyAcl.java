@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The Windows equivalent of the modes 600 and 700: one entry that gives this process's account full control. All methods block. */
+/** The Windows equivalent of modes 600 and 700: an ACL that admits only this process's account. Blocking. */
 final class OwnerOnlyAcl {
     /** Cached, because the lookup of a domain account can be a network request. */
     private static volatile @Nullable Account cachedAccount;
@@ -43,13 +43,13 @@ final class OwnerOnlyAcl {
                 .setPrincipal(user(path))
                 .setPermissions(EnumSet.allOf(AclEntryPermission.class));
         if (isDirectory) {
-            // Windows does not check access to a file's parents, so each file needs the entry itself.
+            // Windows does not check access to a file's parent directories, so each file must inherit the entry.
             entry.setFlags(AclEntryFlag.FILE_INHERIT, AclEntryFlag.DIRECTORY_INHERIT);
         }
         return List.of(entry.build());
     }
 
-    /** Returns this process's account. The owner of a new file is no substitute: in an elevated process, that is the group Administrators. */
+    /** Returns this process's account. A new file's owner would not do: it is Administrators in an elevated process. */
     private static UserPrincipal user(Path path) throws IOException {
         Account account = cachedAccount;
         if (account == null || !account.fileSystem().equals(path.getFileSystem())) {

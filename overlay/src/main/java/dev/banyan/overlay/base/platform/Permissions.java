@@ -28,7 +28,7 @@ public final class Permissions {
 
     private Permissions() {}
 
-    /** Whether the files of this path's file system have modes. */
+    /** Whether this path's file system has POSIX permission bits (modes). */
     public static boolean arePosix(Path path) {
         return hasView(path, "posix");
     }
@@ -69,7 +69,7 @@ public final class Permissions {
         }
     }
 
-    /** The permissions of a file; empty if its file system has no modes. Follows links. */
+    /** The permissions of a file; the empty string if its file system has no modes. Follows links. */
     public static String of(Path file) throws IOException {
         return arePosix(file) ? PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) : "";
     }
@@ -108,7 +108,10 @@ public final class Permissions {
         }
     }
 
-    /** Gives a new file the owner, group and mode of {@code model}. Follows no link to the new file, and does nothing if the file system has no modes. */
+    /**
+     * Gives a new file the owner, group and mode of {@code model}. Does not follow a link at {@code created}. Does
+     * nothing without modes.
+     */
     public static void copyAccess(Path model, Path created) throws IOException {
         PosixFileAttributeView view = viewWithoutLinks(created);
         if (view == null) {

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens files that only the node's user may read and write. Partial copies and their chunk digests need this, because the original file
- * may be private. On a file system without modes, permissions are left unchanged. All methods block.
+ * Opens files that only the node's user may read and write. Partly received files and their chunk digests need this,
+ * because the original file may be private. On a file system without modes, permissions are left unchanged. All methods
+ * block.
  */
 public final class PrivateFile {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateFile.class);
@@ -30,7 +31,7 @@ public final class PrivateFile {
 
     private PrivateFile() {}
 
-    /** Opens or creates a file, and follows no link. An existing file may still need {@link #restrictToOwner}. */
+    /** Opens or creates a file, without following links. An existing file may still need {@link #restrictToOwner}. */
     public static FileChannel open(Path path, AtomicFile.Opener opener) throws IOException {
         PosixFileAttributeView posix = posixView(path);
         if (posix == null) {
@@ -52,7 +53,7 @@ public final class PrivateFile {
 
     /**
      * Restricts an existing file to its owner before more is written to it. A partial copy may already have its final mode, or
-     * come from a release that left it readable by all. The caller holds the file's lock.
+     * come from an older Banyan that left it readable by all. The caller holds the file's lock.
      */
     public static void restrictToOwner(Path path) {
         // A view with NOFOLLOW_LINKS would open and close the file, which releases this process's lock.
@@ -69,7 +70,6 @@ public final class PrivateFile {
         }
     }
 
-    /** Whether the mode of the file differs from 600. */
     public static boolean isOpenToOthers(Path path) throws IOException {
         PosixFileAttributeView posix = posixView(path);
         return posix != null && !OWNER_ONLY.equals(posix.readAttributes().permissions());

@@ -24,7 +24,7 @@ public final class ProcFiles {
     }
 
     private static Optional<String> read(Path file) {
-        // Files.readString starts with a one-byte read, after which a sysctl file reports its end.
+        // Files.readString would truncate a sysctl file: it first reads one byte, and a second read returns EOF.
         try (InputStream in = Files.newInputStream(file)) {
             return Optional.of(new String(in.readNBytes(Integer.MAX_VALUE), StandardCharsets.ISO_8859_1));
         } catch (IOException unreadable) {

@@ -23,13 +23,14 @@ public final class Programs {
     }
 
     /**
-     * Returns a builder for a command. Windows would search the working directory first, where another member may have put a program. On
-     * Windows, the program is therefore looked up on the {@code PATH} alone, and the child process is told to do the same. Blocks.
+     * Returns a builder for a command. Windows would search the working directory first, where a file received from
+     * another member may pose as the program. On Windows, the program is therefore looked up on the {@code PATH} alone,
+     * and the child process is told to do the same. Blocks.
      */
     public static ProcessBuilder builder(List<String> command) throws IOException {
         ProcessBuilder builder = builder(command, IS_WINDOWS, System.getenv());
-        // The launcher script sets "02", so that its default can be told from a user's "2". That default is meant only
-        // for the node, not for its child processes.
+        // Child processes must not inherit the launcher script's default, which is meant only for the node. The script
+        // spells it "02" to distinguish it from a user's "2", which is kept.
         builder.environment().remove("MALLOC_ARENA_MAX", "02");
         return builder;
     }
@@ -66,7 +67,7 @@ public final class Programs {
                 .toList();
     }
 
-    /** Splits a list of directories at this system's separator, and omits those that cannot exist. */
+    /** Splits a list of directories at this system's separator, and omits entries that are not valid paths. */
     public static List<Path> directories(String list) {
         return Stream.of(list.split(File.pathSeparator, -1))
                 .flatMap(entry -> pathOf(IS_WINDOWS ? entry.replace("\"", "") : entry))

@@ -44,7 +44,7 @@ public final class RawNames {
             return ofText(text);
         }
         String uri = ROOT.resolve(name).toUri().getRawPath();
-        // A directory that happens to have this path gets a slash at the end.
+        // toUri() appends a slash if a directory happens to exist at this path.
         int end = uri.endsWith("/") ? uri.length() - 1 : uri.length();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(end);
         for (int at = 1; at < end; at++) {

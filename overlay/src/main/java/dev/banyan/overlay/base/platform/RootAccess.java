@@ -85,7 +85,7 @@ public final class RootAccess {
     /** Changes the owner or mode of a directory's entry. */
     @FunctionalInterface
     interface Change {
-        /** Applies the change. The view follows no link. */
+        /** Applies the change through {@code entry}, which does not follow a symbolic link. */
         void apply(PosixFileAttributeView entry, PosixFileAttributes directory) throws IOException;
     }
 
@@ -118,7 +118,7 @@ public final class RootAccess {
         }
     }
 
-    /** Sets the mode of a file that root has just created, as {@code ls -l} shows it. */
+    /** Sets the permissions, such as {@code rw-r-----}, of a file that root has just created. */
     public static void setPermissions(Path created, String permissions) throws IOException {
         change(created, (entry, _) -> entry.setPermissions(PosixFilePermissions.fromString(permissions)));
     }

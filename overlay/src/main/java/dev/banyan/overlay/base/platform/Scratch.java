@@ -41,7 +41,10 @@ public final class Scratch {
         return Files.isDirectory(directory) && Files.isWritable(directory);
     }
 
-    /** As {@link #open(Path, String, String)}, in {@link #directory}. The error names the remedy. */
+    /**
+     * As {@link #open(Path, String, String)}, in {@link #directory}. If that is not writable, the error says what to
+     * set.
+     */
     public static FileChannel open(String prefix, String suffix) throws IOException {
         Path directory = directory();
         try {
@@ -51,7 +54,7 @@ public final class Scratch {
         }
     }
 
-    /** Creates an empty file with a unique name, for this user alone. */
+    /** Creates an empty file with a unique name, accessible only to its owner. */
     public static Path createFile(Path directory, String prefix, String suffix) throws IOException {
         Path file = Files.createTempFile(
                 directory, prefix, suffix, Permissions.creationAttributes(directory, Permissions.PRIVATE_FILE));
@@ -59,7 +62,7 @@ public final class Scratch {
         return file;
     }
 
-    /** Creates a directory with a unique name, for this user alone. */
+    /** Creates a directory with a unique name, accessible only to its owner. */
     public static Path createDirectory(Path parent, String prefix) throws IOException {
         Path directory = Files.createTempDirectory(
                 parent, prefix, Permissions.creationAttributes(parent, Permissions.PRIVATE_DIRECTORY));

@@ -32,17 +32,17 @@ public final class UnixAttributes {
         return areSupported(path) ? (int) Files.getAttribute(path, "unix:mode") : ABSENT;
     }
 
-    /** The inode number, or 0. Follows links. */
+    /** The inode number; 0 on non-Unix systems. Follows symbolic links. */
     public static long inode(Path path) throws IOException {
         return areSupported(path) ? (long) Files.getAttribute(path, "unix:ino") : 0;
     }
 
-    /** The number of hard links, or 1. */
+    /** The number of hard links; 1 on non-Unix systems. */
     public static int linkCount(Path path, LinkOption... options) throws IOException {
         return areSupported(path) ? (int) Files.getAttribute(path, "unix:nlink", options) : 1;
     }
 
-    /** A value that is equal for the absolute paths of one file system: the device number, or else the drive. */
+    /** Identifies the file system of an absolute path: its device number or, if unavailable, the path's root. */
     public static Object device(Path path) {
         try {
             return areSupported(path) ? Files.getAttribute(path, "unix:dev") : String.valueOf(path.getRoot());

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recovers arguments from the command line that {@code banyan.cmd} saves in an environment variable. {@code java.exe} damages two kinds:
+ * Recovers arguments from the command line that {@code banyan.cmd} saves in an environment variable. {@code java.exe}
+ * damages arguments in two ways:
  *
  * <ul>
  *   <li>Characters outside the ANSI code page become similar letters or question marks, which are then expanded as wildcards.
- *   <li>In {@code "C:\my dir\"}, as PowerShell completes a directory, the last backslash escapes the quote.
+ *   <li>In {@code "C:\my dir\"}, which PowerShell's tab completion produces, the last backslash escapes the quote.
  * </ul>
  */
 public final class WindowsArguments {

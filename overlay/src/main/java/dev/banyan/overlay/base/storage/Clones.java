@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes copies that share their blocks with the original until either is modified, on file systems such as XFS and Btrfs. {@link Files#copy}
- * would silently write a full copy, for which no space is reserved, where it cannot clone. So this runs {@code cp --reflink}. Blocking; thread-safe.
+ * Makes clones (reflinks): copies that share their blocks with the original until either is modified, on file systems
+ * such as XFS and Btrfs. {@link Files#copy} would silently write a full copy, for which no space is reserved, where it
+ * cannot clone. So this runs {@code cp --reflink}. Blocking; thread-safe.
  */
 public final class Clones {
     private static final Logger LOG = LoggerFactory.getLogger(Clones.class);
@@ -39,8 +40,8 @@ public final class Clones {
     }
 
     /**
-     * Clones files into a directory, under their own names, which must differ. A file that cannot be cloned is missing or empty in that
-     * directory.
+     * Clones files into a directory, keeping their file names, which must be distinct. A file that cannot be cloned is
+     * missing or empty in that directory.
      *
      * @param directory must exist, and be private to the caller
      */

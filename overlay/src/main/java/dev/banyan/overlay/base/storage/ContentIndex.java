@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * file that could be lost or out of date. Every result is only a candidate, which the caller verifies. Blocking; thread-safe.
  */
 public final class ContentIndex {
-    /** Shorter files are cheaper to transfer than to find, unless their digest is known. */
+    /** The minimum length for a search by length. Shorter files are cheaper to transfer than to find. */
     public static final long FILE_BYTES_MIN = 1 << 20;
 
     /** The maximum number of entries of one directory that a search by length examines. */

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Grants the disk space for all content that a node writes. It keeps a reserve free on each file system and the content within its
- * limit, by evicting unprotected items in the order of {@link StorageKind}. Blocking unless stated otherwise; thread-safe.
+ * Grants the disk space for all content that a node writes. Writers <em>claim</em> space before they use it. To keep
+ * the reserve free on each file system, and the total size within the limit, it evicts unprotected items in the order
+ * of {@link StorageKind}. Blocking unless stated otherwise; thread-safe.
  */
 public final class DiskBudget {
     private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
@@ -51,7 +52,7 @@ public final class DiskBudget {
     /** Held while content is counted or evicted, which takes long. Must be acquired before the budget's own monitor. */
     private final Object evictionLock = new Object();
 
-    /** The room below the limit when the content was last measured, less what has been granted since. Guarded by this object. */
+    /** The room below the limit at the last measurement, less the bytes granted since. Guarded by this object. */
     private long bytesLeftBelowLimit;
 
     private long measuredAtNanos;
@@ -83,7 +84,7 @@ public final class DiskBudget {
     }
 
     /**
-     * Returns the existing claim for a file or tree, or else a new one of 0 bytes. The caller closes it.
+     * Returns the existing claim for a file or directory, or else a new one of 0 bytes. The caller closes it.
      *
      * @param name describes the content in error messages
      */
@@ -91,7 +92,7 @@ public final class DiskBudget {
         return Optional.ofNullable(claims.get(file)).orElseGet(() -> new SpaceClaim(this, file, name));
     }
 
-    /** Claims space for content that is not worth an eviction. Empty if it does not fit. */
+    /** Claims space without evicting anything. Returns empty if the content does not fit. */
     public Optional<SpaceClaim> claimIfFree(Path file, long bytes) {
         SpaceClaim claim = claim(file, "");
         try {
@@ -213,7 +214,7 @@ public final class DiskBudget {
         }
     }
 
-    /** Waits up to 2 s for evicted space. A cache entry occupies its space until the transfer that offers it closes the file. */
+    /** Waits up to 2 s for evicted space, which is freed only when the transfers of a cache entry close its file. */
     private static void awaitDelayedSpace(BooleanSupplier isPending) {
         for (int poll = 0; poll < CLOSING_POLLS_MAX && isPending.getAsBoolean(); poll++) {
             LockSupport.parkNanos(CLOSING_POLL_NANOS);
@@ -271,8 +272,8 @@ public final class DiskBudget {
         if (settings.limitBytes() == 0) {
             return;
         }
-        // Read before the content is counted, so that bytes which are written meanwhile count twice rather than not at
-        // all.
+        // Read the claims before measuring the content, so that bytes written in between count twice rather than not
+        // at all.
         long claimed = claimedBytes(otherThan(claim));
         List<StoredItem> content = content();
         if (!evictBeyondLimit(content, claimed + bytes, mayEvict, false)) {

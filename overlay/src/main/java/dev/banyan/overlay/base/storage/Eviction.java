@@ -21,7 +21,7 @@ final class Eviction {
     private long freedBytes;
     private long cacheBytes;
 
-    /** @param candidates the items to consider; protected ones are skipped */
+    /** @param candidates the items to consider; those that cannot be removed are skipped */
     Eviction(Stream<StoredItem> candidates) {
         this.sizes = new ItemSizes(candidates
                 .filter(item -> item.removal().isPresent())
@@ -35,12 +35,12 @@ final class Eviction {
         return sizes.items().stream().mapToLong(sizes::freedBytes).sum();
     }
 
-    /** The space of the removed items. Clones may still occupy part of it. */
+    /** The space of the removed items. Copy-on-write clones of their files may still occupy part of it. */
     long freedBytes() {
         return freedBytes;
     }
 
-    /** The part of {@link #freedBytes} that is freed with a delay, when the transfers that offer cache entries have closed them. */
+    /** The part of {@link #freedBytes} in cache entries, which is free only once transfers have closed the files. */
     long delayedBytes() {
         return cacheBytes;
     }

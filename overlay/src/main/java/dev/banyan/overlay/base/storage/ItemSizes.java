@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ItemSizes {
     private static final int BLOCK_BYTES = 4096;
 
-    /** A shorter file is assumed to have no holes. */
+    /** A shorter file is assumed not to be sparse. */
     private static final long SPARSE_BYTES_MIN = 16 << 20;
 
     /** A file that is large or has several hard links. */

@@ -7,15 +7,15 @@ import java.util.regex.Pattern;
 public final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** Precedes the names of the largest content in a message. */
+    /** Starts the usage report: the part of a message that names the largest stored content. */
     static final String USAGE_PREFIX = "; Banyan uses ";
 
     /** Matches the usage report in a message. The match ends at "; see" or, if the message was truncated, at the end of the text or of a JSON string. */
     private static final Pattern USAGE_PART = Pattern.compile(USAGE_PREFIX + "\\d(?:(?!; see ')[^\"\\\\]|\\\\.)*+");
 
     /**
-     * Removes the usage report, which names unrelated content, from all such messages in a text or JSON document. This works on text
-     * because members report the failure only as a message.
+     * Removes the usage report, which names unrelated content, from all such messages in a text or JSON document. It
+     * takes text because other members report the failure only as a message.
      */
     public static String withoutUsage(String text) {
         return USAGE_PART.matcher(text).replaceAll("");

@@ -56,7 +56,7 @@ public final class SpaceClaim implements AutoCloseable {
         remainingBytes.addAndGet(-bytes);
     }
 
-    /** Evicts content after the file system has refused a write that the claim covers, so that a retry may succeed. Blocking. */
+    /** Evicts content after a write has failed despite the claim, so that a retry may succeed. Blocking. */
     public void evictForRetry() {
         budget.evictAfterFailedWrite(this);
     }

@@ -14,7 +14,10 @@ public interface StorageArea {
         return List.of();
     }
 
-    /** Like {@link #withDigest}, but lists further files that may only be read, and only on behalf of a client that is authorized for the digest. */
+    /**
+     * Lists files with this SHA-256 that {@link #withDigest} omits, such as containerd's. They may only be read, and
+     * only for a client that is authorized for the digest.
+     */
     default List<Path> readOnlyWithDigest(String hex) {
         return List.of();
     }

@@ -16,9 +16,9 @@ public enum StorageKind {
     PARTIAL,
     /** A received file. */
     FILE,
-    /** The shared paths of a deployment. */
+    /** The data that a deployment's versions share through links, and that outlives each version. */
     SHARED,
-    /** Files that an application wrote into a version that has been pruned. Only an operator deletes them. */
+    /** Files that an application wrote into a version, kept when it was pruned. Only an operator deletes them. */
     UNSHARED,
     /** Durable topics. */
     TOPICS,

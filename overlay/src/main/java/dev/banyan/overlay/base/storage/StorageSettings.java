@@ -9,7 +9,8 @@ import java.util.OptionalLong;
  *
  * @param reserveBytes free space to leave on each file system; empty to derive it from the file system's size
  * @param limitBytes maximum size of all content; 0 for none
- * @param discarded names of files and directories that are deleted with a version, even if an application has written them
+ * @param discarded names of files and directories that are deleted when a deployed version is pruned; other files that
+ *     an application wrote there are saved
  */
 public record StorageSettings(OptionalLong reserveBytes, long limitBytes, List<String> discarded) {
     /** No reserve and no limit. */

@@ -23,7 +23,8 @@ public record StorageUsage(long bytes, long limitBytes, List<Disk> disks, List<E
     /**
      * A file system.
      *
-     * @param directory one of the node's directories on it
+     * @param directory one of the node's directories on this file system
+     * @param reserveBytes the space that the node leaves free
      */
     public record Disk(String directory, long sizeBytes, long freeBytes, long reserveBytes) {
         public Disk {
@@ -84,7 +85,8 @@ public record StorageUsage(long bytes, long limitBytes, List<Disk> disks, List<E
 
     /** Sums items by kind and name, the largest first. Walks all their files. */
     static List<Entry> entriesOf(List<StoredItem> items) {
-        // Protected items first, so that the files which they share with others do not count as evictable.
+        // A shared file counts for the first item that has it. Put protected items first, so that their files do not
+        // count as evictable.
         ItemSizes sizes = new ItemSizes(items.stream()
                 .sorted(Comparator.comparing(StoredItem::isEvictable)
                         .thenComparing(StoredItem::kind)

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Files that are counted and removed together.
+ * Files whose disk usage is counted together, and which are removed together.
  *
- * @param name the name that users know; empty if reports show only its kind
+ * @param name the name that users know; empty if reports show only the item's kind
  * @param paths files and directory trees, all on one file system; at least one
  * @param lastUse the time of the last use; the least recently used item of a kind is evicted first
  * @param removal deletes the item; empty if the item is protected, which means that it must not be removed now

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class SystemCommand {
     private static final Logger LOG = LoggerFactory.getLogger(SystemCommand.class);
 
-    /** Keeps the arguments below the system's limit. */
+    /** The batch size, which keeps a command line below the operating system's length limit. */
     private static final int OPERANDS_MAX = 200;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

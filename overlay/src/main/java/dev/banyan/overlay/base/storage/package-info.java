@@ -5,7 +5,7 @@
  *
  * <dl>
  *   <dt>Area
- *   <dd>The data of one feature, which lists it as items: sets of files that are counted and removed together.
+ *   <dd>The data of one feature. It consists of items: sets of files that are counted and removed together.
  *   <dt>Protected item
  *   <dd>An item that must not be removed now, for example because it is in use.
  *   <dt>Reserve

@@ -6,7 +6,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The warning that a report omits unreachable members. The group has discarded their labels, so it is unknown whether they are targets. */
+/**
+ * The warning that a report omits unreachable members. Their labels are no longer known, so the node cannot tell
+ * whether the command's selector matches them.
+ */
 public enum UnreachableNote {
     /** For deployments and pushed images. */
     CATCH_UP("targets catch up when they return"),

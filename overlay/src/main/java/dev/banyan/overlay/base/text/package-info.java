@@ -1,4 +1,4 @@
-/** Message fragments that the library and the commands share, and the back-off of repeated warnings. Pure. */
+/** Message fragments shared by the library and the commands, and the back-off of repeated warnings. No I/O. */
 @NullMarked
 package dev.banyan.overlay.base.text;
 

@@ -15,6 +15,6 @@ public interface Feed<T> {
     /** Returns whether all elements have been polled and no more will follow. */
     boolean isExhausted();
 
-    /** Releases the feed's resources. Called once, last. */
+    /** Releases the feed's resources. Called once, after all other calls. */
     void close();
 }

@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
  * thread as a leak, and cannot unload the application while that thread runs. Thread-safe.
  */
 public final class LibraryThreads {
-    /** {@link #awaitEnd} gives up if no thread ends for this long. Such a thread is blocked in application code, disk I/O or a DNS lookup. */
+    /**
+     * {@link #awaitEnd} gives up if no thread ends for this long. The remaining threads are blocked in application
+     * code, disk I/O or a DNS lookup.
+     */
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long POLL_MILLIS = 5;
@@ -118,6 +121,7 @@ public final class LibraryThreads {
         }
     }
 
+    /** Returns the threads that remain once none has ended for {@link #PROGRESS_TIMEOUT}; otherwise empty. */
     private static List<Thread> joinUntilStalled() throws InterruptedException {
         int fewest = Integer.MAX_VALUE;
         long deadlineNanos = 0;

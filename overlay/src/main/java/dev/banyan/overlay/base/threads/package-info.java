@@ -1,6 +1,6 @@
 /**
- * The library's threads, which end with the last node; features that start on first use; and the application's
- * listeners, which run on threads where they may block.
+ * Threading utilities: the library's shared threads, which end when the last node stops; lazy start of features; and
+ * the threads for the application's listeners, which may block.
  */
 @NullMarked
 package dev.banyan.overlay.base.threads;

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class ContentSupply {
     private static final Logger LOG = LoggerFactory.getLogger(ContentSupply.class);
 
-    /** The time for other members to request the same version, and for a transfer to be announced. */
+    /** The wait before each query, to batch requests, and after planning, to let the transfers be announced. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(300);
 
     /** The number of query rounds after which the root stops waiting for members whose need is undecided. They get a later transfer. */
@@ -154,7 +154,7 @@ public final class ContentSupply {
                         && request.recipients().contains(request.content().version(), member))
                 .toList();
         DeployedVersions versions = context.versionsOf(request.name()).orElse(null);
-        // Small versions have additional slots, so that they do not wait for large ones.
+        // Small versions have a higher limit of concurrent transfers, so that they do not wait for large ones.
         boolean isSmall = request.content().streamBytes() <= TransferHeader.SMALL_BYTES_MAX;
         // Any member can forge a request, so supply only recorded versions, never a directory that was merely sent to
         // this member.

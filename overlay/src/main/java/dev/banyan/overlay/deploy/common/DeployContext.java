@@ -81,7 +81,9 @@ public record DeployContext(
         return needed;
     }
 
-    /** The trusted ledgers of a name, by environment. */
+    /**
+     * A deployment's ledgers by environment, merged from the records of this node and the deployers that it follows.
+     */
     public SortedMap<String, Ledger> trusted(String name) {
         return records.trustedLedgers(host.group(), name);
     }
@@ -97,7 +99,7 @@ public record DeployContext(
                 : records.displayedLedgers(host.group(), key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
     }
 
-    /** Whether labels meet a selector in the form of {@link Intent#selector}. */
+    /** Whether a member's labels satisfy a selector, given as text. The empty selector matches all members. */
     public static boolean matches(String selector, Map<String, String> labels) {
         return selector.isEmpty() || Selector.parse(selector).matches(labels);
     }

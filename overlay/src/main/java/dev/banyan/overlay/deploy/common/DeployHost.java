@@ -16,7 +16,7 @@ public interface DeployHost {
 
     NodeId self();
 
-    /** Monotonic time, without pauses of the process. */
+    /** Monotonic time that does not advance while the process is paused. */
     long nowNanos();
 
     /** When this node last became the root of the tree or, if it never has, when it joined the group. */
@@ -29,7 +29,7 @@ public interface DeployHost {
 
     Set<String> members();
 
-    /** The names of the members that have recently failed or been cut off. */
+    /** The names of the members that failed or were cut off within {@code banyan.state.grace}. */
     List<String> vanishedMembers();
 
     /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
@@ -47,6 +47,6 @@ public interface DeployHost {
     /** Creates an unnamed temporary file. */
     FileChannel temporaryFile(String name);
 
-    /** The bytes that compression, reuse and patches saved this member in the last transfer of this name; empty if none is remembered. */
+    /** The bytes that compression, reuse and patches saved here in the name's last transfer, if known. */
     Optional<SavedBytes> savedBytes(String transferName);
 }

@@ -37,10 +37,10 @@ public final class DeployMessages {
     /**
      * Asks for a member's report on a deployment.
      *
-     * @param author the node whose record the member must follow
+     * @param author the deployer that the member must list in {@code banyan.deploy.from} to accept the deployment
      * @param verify whether the member must verify its files
-     * @param scope if the head is an abort or a rollback, the selector of the members that it applies to
-     * @param position if the survey is about an unfinished rollout, the progress that the sender's ledger shows
+     * @param scope if the current generation is an abort or a rollback, the selector of the members that it applies to
+     * @param position for an unfinished rollout, its progress as the sender knows it
      */
     public record Probe(
             DeploymentKey key,
@@ -61,7 +61,7 @@ public final class DeployMessages {
     public enum Purpose {
         DEPLOYMENT,
         IMAGE,
-        /** Only asks who has the version, which need not be in any history. */
+        /** Only asks which members have the version, which need never have been deployed. */
         LOOKUP
     }
 
@@ -71,10 +71,10 @@ public final class DeployMessages {
      * @param generation the ID of the generation that needs a deployment's version; otherwise empty
      */
     public record Want(Purpose purpose, String name, Content content, String generation) {
-        /** Sent as the generation of an image, because an empty generation denotes a lookup. */
+        /** The dummy generation ID of an image request; on the wire, an empty ID denotes a lookup. */
         private static final String IMAGE = "image";
 
-        /** Drops the hooks and images from the content, because a supply transfers only files. */
+        /** Drops the hooks and images from the content, because a holder sends only the version's files. */
         public Want {
             content = content.withoutApplication();
         }
@@ -166,7 +166,7 @@ public final class DeployMessages {
                         .text(probe.author())
                         .text(probe.selector())
                         .flag(probe.verify()));
-        // The scopes and positions follow the list, where nodes of 0.3.0 expect them.
+        // The scopes and positions follow the list, where Banyan 0.3.0 expects them.
         probes.forEach(probe -> out.texts(probe.scope().stream().toList()));
         probes.forEach(probe -> out.list(
                 probe.position().stream().toList(),

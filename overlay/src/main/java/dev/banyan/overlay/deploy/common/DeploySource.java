@@ -70,7 +70,7 @@ public final class DeploySource implements Closeable {
 
     private final ContentId fingerprint = new ContentId();
 
-    /** The offset in the stream up to which {@link #fingerprint} is computed; -1 before {@link #startFingerprint}. */
+    /** The offset in the scanned content that {@link #fingerprint} has reached; -1 before {@link #startFingerprint}. */
     private long fingerprintOffset = -1;
 
     private DeploySource(SentDirectory scanned, String file, List<String> shared, Optional<Path> original) {
@@ -149,7 +149,7 @@ public final class DeploySource implements Closeable {
         }
     }
 
-    /** Fails if a parent of one of these shared paths is a link or a file. */
+    /** Fails if a parent of one of these shared paths (paths that outlive a version) is a link or a file. */
     public void requireSharedPathParents(List<String> paths) throws IOException {
         if (original.isPresent()) {
             SharedPaths.requireDirectoryParents(original.get(), paths);
@@ -228,7 +228,7 @@ public final class DeploySource implements Closeable {
     }
 
     /**
-     * Copies the content into the versions of a name, unless an intact copy is there. The original may be deleted afterwards.
+     * Stores the content as a version of {@code name}, unless an intact copy exists. The original is then unneeded.
      */
     public Content store(ReceivedDirectories directories, Path receiveDirectory, String name, NodeId self)
             throws IOException {
@@ -262,7 +262,7 @@ public final class DeploySource implements Closeable {
         return content(copy(directories, receiveDirectory.toAbsolutePath().normalize(), header));
     }
 
-    /** Whether a version is an intact copy of this source, an OCI image layout. Blobs that are hard links to the source's blobs are not read. */
+    /** Whether a version is an intact copy of this source, an OCI image. Hard-linked blobs match without being read. */
     private boolean isIntactCopy(StoredVersion version) {
         try {
             for (ManifestReader entries = scanned.entries(); entries.hasNext(); ) {

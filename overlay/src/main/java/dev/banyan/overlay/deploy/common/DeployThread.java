@@ -93,7 +93,7 @@ public final class DeployThread implements Executor {
         return stopped;
     }
 
-    /** Drops all further tasks, without waiting. */
+    /** Drops all further tasks and fails the pending calls. Does not wait for the running task. */
     public void stop() {
         stopped = true;
         executor.shutdown();

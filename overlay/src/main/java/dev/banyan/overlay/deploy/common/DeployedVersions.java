@@ -213,8 +213,8 @@ public final class DeployedVersions {
     public Path activate(StoredVersion version, int keepVersions, String activation) throws IOException {
         synchronized (versions.lock()) {
             VersionHistory history = versions.history();
-            // Stamp it later than every release and rollback so far, so that none of those is applied again after the
-            // deployment has been removed.
+            // Give the version a later timestamp than every release and rollback so far, so that none of those is
+            // applied again after the deployment has been removed.
             VersionMetadata deployed = version.metadata()
                     .asDeployed(keepVersions, history.applied().millis() + 1);
             VersionHistory next = history.withRelease(
@@ -233,7 +233,7 @@ public final class DeployedVersions {
         return versions.current();
     }
 
-    /** Keeps a stored version from being evicted until it is pinned. */
+    /** Protects a stored version from eviction for a grace period, which leaves time to pin it. */
     void protectFromEviction(Content content) throws IOException {
         versions.findAndReserve(idOf(content));
     }
@@ -303,7 +303,10 @@ public final class DeployedVersions {
                         "version " + idOf(content).shortText() + " of " + path() + " has been deleted"));
     }
 
-    /** The version's own shared paths, plus the paths that are currently shared, which an earlier version or another deployer may not list. */
+    /**
+     * Returns the version's own shared paths, plus those of the running version. The latter must stay shared even if
+     * this version does not list them, because it is older or comes from another deployer.
+     */
     private List<String> sharedPaths(StoredVersion version, Content content, Intent intent) throws IOException {
         if (!content.file().isEmpty()) {
             return List.of();
@@ -368,7 +371,7 @@ public final class DeployedVersions {
         }
     }
 
-    /** Opens a version for recipients, which verify it; empty without an unmodified copy. The caller closes the content. */
+    /** Opens a version to send; recipients verify it. Empty without an unmodified copy. Close the content. */
     public Optional<SentDirectory> open(VersionId id, boolean withOwners) throws IOException {
         StoredVersion version = versions.bestCopy(id)
                 .filter(best -> best.modification().isEmpty())

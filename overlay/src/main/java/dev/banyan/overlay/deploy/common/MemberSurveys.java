@@ -64,6 +64,7 @@ public final class MemberSurveys {
         return Duration.ofMillis(150L + host.members().size());
     }
 
+    /** Creates the request by which a survey asks about the generation {@code head}. */
     public static DeployMessages.Probe probe(DeploymentKey key, Generation head, boolean verify) {
         return new DeployMessages.Probe(
                 key, head.progress().turn().driver(), head.selector(), verify, head.revertedScope(), Position.of(head));
@@ -92,8 +93,8 @@ public final class MemberSurveys {
     }
 
     /**
-     * If a silent target is still in the group, repeats a survey and waits for the rest of {@link #TIMEOUT_MAX}, so that a final result
-     * does not report a busy member as offline.
+     * Repeats a survey for the rest of {@link #TIMEOUT_MAX} if a target that did not respond is still in the group, so
+     * that a final result does not report a busy member as offline.
      */
     public CompletableFuture<Survey> awaitLateMembers(DeployMessages.Probe probe, Survey survey) {
         Duration remainingTime = TIMEOUT_MAX.minus(timeout(context.host()));
@@ -132,11 +133,11 @@ public final class MemberSurveys {
             }
         });
         // This node's own response travels through the root too. If it is late, compute it locally, so that
-        // this node does not appear to have stopped driving.
+        // this node does not appear to have stopped being the driver.
         reports.computeIfAbsent(context.self(), _ -> responder.apply(probe));
         Ledger ledger = context.displayedLedger(probe.key());
         ledger.head().ifPresent(head -> excludeRevoked(head, reports));
-        // Without a selector, labels cannot distinguish an absent deployer from a target, so the authors are excluded.
+        // An empty selector also matches deployers that have since left. Do not report them as silent targets.
         Set<String> deployers = probe.selector().isEmpty()
                 ? ledger.generations().stream()
                         .map(one -> one.intent().author())

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads the version that the members have, if this deployer lacks it, so that the next version can be sent as a patch. A new build
- * machine thus costs one download instead of a whole copy for every member. Thread-safe; no method blocks.
+ * Downloads the version that the members have, if this deployer lacks it, so that the next version can be sent as a
+ * patch. A new deployer thus costs one download, not a whole copy for every member. Thread-safe; no method blocks.
  */
 public record PatchBases(
         DeployContext context, RootRequests root, ContentSupply supply, VersionSupply transfers, boolean isEnabled) {
@@ -49,7 +49,7 @@ public record PatchBases(
                 });
     }
 
-    /** Whether this node must download the base. False on a target, which downloads it anyway, or if storing the base would evict other content. */
+    /** False if this node has the base, downloads it anyway as a target, or would evict other content to store it. */
     private boolean shouldDownload(DeployMessages.Want base) {
         try {
             DeployedVersions versions = context.versionsOf(base.name()).orElseThrow();
@@ -81,7 +81,7 @@ public record PatchBases(
                 .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Returns this node's demand for a version; empty unless it is downloading the version as a base. */
+    /** Returns whether this node lacks or is receiving a version; empty unless it has requested it as a base. */
     public Optional<SupplyPlan.Demand> demand(DeployMessages.Want want) {
         return transfers
                 .hasStarted(want.supplyName())

@@ -26,7 +26,7 @@ public final class SavingsSurvey {
     /** The maximum number of member names that fit into a query. With more targets, the query goes to all members. */
     private static final int NAMES_MAX = 100;
 
-    /** The maximum number of transfers to ask about, with one query each. Above this limit, all members count as unreported. */
+    /** Each transfer takes one query. With more transfers, none is sent, and all members count as not responding. */
     private static final int TRANSFERS_MAX = 16;
 
     private final DeployHost host;
@@ -43,7 +43,7 @@ public final class SavingsSurvey {
     /**
      * See {@link dev.banyan.overlay.Deployments#savings}.
      *
-     * @param version the ID of the transferred files, which does not cover hooks and images
+     * @param version the ID of the version's files alone, without its hooks and images
      */
     public CompletionStage<Savings> ask(DeploymentStatus status, String version) {
         List<String> current = status.members().stream()
@@ -56,7 +56,7 @@ public final class SavingsSurvey {
                 current);
     }
 
-    /** Sums the savings of the named transfers. Of a member's reasons for not using a patch, only the first is counted. */
+    /** Sums the savings of the named transfers. Counts only each member's first reason for not using a patch. */
     public CompletionStage<Savings> ask(List<String> transfers, List<String> members) {
         List<String> targets = members.stream().filter(host.members()::contains).toList();
         if (targets.isEmpty() || transfers.size() > TRANSFERS_MAX) {

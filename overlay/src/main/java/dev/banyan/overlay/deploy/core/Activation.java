@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a member through the steps of one activation: drain, switch and hook, health gate, and return to service. Part of {@link Follower}. */
+/** One activation by a {@link Follower}: drain, switch the version, run its hook, check health, return to service. */
 final class Activation {
-    /** A hook that is no longer needed may still run until this time after its start, so that a nearly finished hook is not killed. */
+    /** A hook that is no longer needed is cancelled only once it has run this long, so that a short hook can finish. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The time that a rollback allows for draining. It is limited because the faulty version may never finish draining. */
@@ -128,8 +128,8 @@ final class Activation {
     /**
      * Starts a health check or cancels the running hook if either is due, and returns the time of the next poll.
      *
-     * @param isWithdrawn whether the member is to leave this version
-     * @param isUrgent whether the hook of a withdrawn version or the drain of a rollback is cancelled without a grace period
+     * @param isWithdrawn whether the member should no longer run {@link #target}
+     * @param isUrgent whether to cancel without waiting for {@link #GRACE_NANOS} or {@link #ROLLBACK_DRAIN_NANOS}
      */
     long poll(long nowNanos, boolean isWithdrawn, boolean isUrgent) {
         if (step == Step.CHECKING) {

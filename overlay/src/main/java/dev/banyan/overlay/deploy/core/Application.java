@@ -10,7 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The hooks and images that belong to a version. They are part of the signed record. The components are JSON fields on disk.
+ * The hooks and images that belong to a version. They are part of the deployment's signed record. The component names
+ * are also the names of JSON fields on disk.
  *
  * @param hooks programs with their arguments, by their keys in the project file
  * @param images in the order in which the operator has named them

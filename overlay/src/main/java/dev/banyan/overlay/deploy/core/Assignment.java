@@ -27,7 +27,7 @@ public record Assignment(String selector, Content content, String fingerprint, L
         return matches.test(selector) && except.stream().noneMatch(matches);
     }
 
-    /** Whether the assignment applies to every member that a selector can match. */
+    /** Whether the assignment applies to every member that the selector {@code scope} can match. */
     boolean covers(String scope) {
         return Selectors.implies(scope, selector) && except.stream().allMatch(one -> Selectors.areDisjoint(one, scope));
     }

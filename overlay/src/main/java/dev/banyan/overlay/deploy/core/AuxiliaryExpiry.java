@@ -7,9 +7,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides which {@link AuxiliaryImages} of one repository expire with a push or a removal. A referrer expires with the last image that contains
- * its subject. A manifest that was pushed by digest expires with the last index that lists it. An orphan is an auxiliary image that belongs to
- * no image; the newest orphans are kept.
+ * Decides which {@link AuxiliaryImages} of one repository expire with a push or a removal. A referrer (such as a
+ * signature) expires with the last image that contains its subject, the manifest that it describes. A manifest that was
+ * pushed by digest expires with the last index that lists it. An orphan is an auxiliary image that belongs to no image;
+ * the newest orphans are kept.
  *
  * @param layouts tells which manifests the images on this node contain
  * @param isNeeded whether an image is exempt from expiry
@@ -27,9 +28,9 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
     /**
      * Returns the auxiliary images that expire in addition to {@code removed}.
      *
-     * @param remaining the images of a repository and its side repositories after the change, the newest first
+     * @param remaining the images of a repository, including its auxiliary images, after the change, the newest first
      * @param removed the images that the push or removal itself removes
-     * @param limit a selector; only images whose own selector implies it are removed
+     * @param limit a member selector; an image is removed only if its own selector implies this one
      * @param keep the number of orphans to keep among those whose selector equals {@code limit}
      */
     public List<PushedImage> alsoExpiring(

@@ -9,9 +9,10 @@ import java.util.regex.Pattern;
  * Generates and parses the names of auxiliary images: OCI manifests that are pushed by digest, referrers (manifests that describe another
  * manifest, their subject, as a signature does), and the fallback tags that list referrers.
  *
- * <p>These images are recorded like tags, so that every release of Banyan relays them. Each kind is recorded in a side repository, such as
- * {@code shop/_referrers}, whose name is not valid in a registry. They are kept apart because the newest version of a repository is the base of
- * its next patch, and a signature or the image of another platform would be a useless base.
+ * <p>These images are recorded like tags, so that older releases of Banyan relay them. Each kind is recorded in a side
+ * repository, such as {@code shop/_referrers}, whose name is not valid in a registry. They are kept apart because the
+ * newest version of a repository is the base of its next patch, and a signature or the image of another platform would
+ * be a useless base.
  */
 public final class AuxiliaryImages {
     static final String SIDE_REPOSITORY_SEPARATOR = "/_";

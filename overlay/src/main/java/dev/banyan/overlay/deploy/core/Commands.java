@@ -41,7 +41,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         }
     }
 
-    /** Checks that most of the members concerned accept commands from this node. */
+    /** Checks that the members that refuse this node's commands do not outnumber the responding targets. */
     public void requireAuthorised() {
         List<String> refusing = survey.membersWhere(Commands::isRefusal);
         if (refusing.size() > survey.targets().size()) {
@@ -153,7 +153,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     /**
      * Returns the generation of a new rollout, which this node drives.
      *
-     * @param unshare the paths that stop being shared; all other currently shared paths are added to the shared paths of {@code version}
+     * @param unshare the paths that stop being shared; all other shared paths stay shared, along with those of {@code
+     *     version}
      */
     public Generation deploy(
             Stamp stamp, Assignment version, List<String> unshare, Strategy strategy, boolean supersede) {
@@ -299,7 +300,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     /**
-     * Makes this node the driver. Promotes a rollout that is held after its canaries, and retries the failed members of a failed rollout.
+     * Makes this node the driver. Continues a rollout that is held after its canaries, and retries the failed members
+     * of a failed rollout.
      *
      * @param forgetOffline whether the targets that do not respond stop counting towards {@code --min-reachable}
      */
@@ -434,7 +436,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 phase.isFinal() ? last.withState(Migration.State.DONE) : last.withPlannedRun(survey, targets, 0));
     }
 
-    /** The targets of a new generation. Only a successful rollout counts as missed; after another, absent targets may be merely cut off. */
+    /** The targets of a new generation. Absence counts only after a successful rollout; else it may be a partition. */
     private Targets targets() {
         return ledger.head()
                 .map(head ->

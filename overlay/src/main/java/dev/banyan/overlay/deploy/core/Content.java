@@ -12,6 +12,7 @@ import java.util.Objects;
  * @param manifest SHA-256 of the manifest, in hexadecimal digits
  * @param digest SHA-256 of the manifest and all contents; empty only for a version that a member received with an earlier release of Banyan
  * @param streamBytes length of the manifest and all contents
+ * @param withOwners whether received files get the owners of the originals
  * @param file for a single file, its name inside the version; empty for a directory
  * @param shared relative paths that are linked to storage outside the version
  * @param application the hooks and images; versions that differ only in these share their files

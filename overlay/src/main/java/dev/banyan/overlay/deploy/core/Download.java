@@ -10,7 +10,7 @@ final class Download {
     /** The number of failed downloads after which the member reports a failure. It continues to try. */
     private static final int FAILURES_MAX = 3;
 
-    /** The number of unanswered requests after which a rollback uses a modified copy, and an image pull tries another source. */
+    /** Beyond this, a rollback uses a modified local copy, and an image pull tries another source. */
     private static final int EXPECTED_REQUESTS_MAX = 3;
 
     /** The number of unanswered requests after which the member reports that an image is unavailable. */
@@ -45,7 +45,7 @@ final class Download {
         failedHolders.clear();
     }
 
-    /** Records the need for a version. If several versions have these files, the version with the greatest need is kept. */
+    /** Records the need for a version. Of versions with the same files, the most needed one is kept. */
     void recordNeed(Content version, SupplyPlan.Need versionNeed) {
         if (versionNeed.compareTo(need) >= 0) {
             content = version;

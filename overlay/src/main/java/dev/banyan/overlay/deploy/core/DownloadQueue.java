@@ -8,9 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which image repositories a member downloads concurrently. Repositories that share a layer, or whose layers are unknown, take
- * turns, so that a layer arrives only once. A repository whose download does not start loses its turn. A pure state machine; thread-safe,
- * by synchronizing on itself.
+ * Decides which image repositories a member downloads concurrently. A repository needs a turn to download. Those that
+ * may share a layer never have turns at once, so a layer arrives only once. A repository whose download does not start
+ * loses its turn. A pure state machine; thread-safe, by synchronizing on itself.
  */
 public final class DownloadQueue {
     /** The time after which a turn is lost if no download has started. It allows for a request and one retry. */
@@ -35,7 +35,7 @@ public final class DownloadQueue {
     /** The repositories that lack an image, in order of arrival. */
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
-    /** Queues a repository unless it is already queued, and returns whether it has a turn. */
+    /** Queues a repository if it is new, expires and grants turns, and returns whether this repository has one. */
     public synchronized boolean requestTurn(long nowNanos, String name) {
         entries.computeIfAbsent(name, _ -> new Entry());
         for (String other : head()) {
@@ -60,7 +60,7 @@ public final class DownloadQueue {
         }
     }
 
-    /** Sets the digests of the large blobs that a queued repository downloads. */
+    /** Sets the digests of the large layers that a queued repository needs. Until then, it may share any layer. */
     public synchronized void setLayers(long nowNanos, String name, Set<String> layers) {
         Entry entry = entries.get(name);
         if (entry != null) {

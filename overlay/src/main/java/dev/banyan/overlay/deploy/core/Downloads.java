@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The versions of one name that a member wants, and its attempts to download them. One download serves all versions that
+ * The versions of one deployment that a member wants, and its download attempts. One download serves all versions that
  * have the same files. A pure state machine; its methods synchronize on it, because any thread may report a transfer.
  */
 public final class Downloads {
@@ -34,15 +34,15 @@ public final class Downloads {
             next.computeIfAbsent(key(content), key -> downloads.getOrDefault(key, new Download(nowNanos, content)))
                     .recordNeed(content, needs.apply(content));
         }
-        // A transfer continues when its version is no longer needed, and a later generation may need that version
-        // again.
+        // Keep a download in progress even if its version is no longer needed: its transfer continues, and a later
+        // generation may need that version again.
         downloads.values().stream()
                 .filter(download -> download.receiving)
                 .forEach(download -> next.putIfAbsent(key(download.content), download));
         downloads = next;
     }
 
-    /** Forgets the requests and failures of some versions, but not a transfer in progress. */
+    /** Forgets the requests and failures of the matching versions. A transfer in progress is unaffected. */
     public synchronized void resetAttempts(long nowNanos, Predicate<Content> condition) {
         downloads.values().stream()
                 .filter(download -> condition.test(download.content))
@@ -108,7 +108,7 @@ public final class Downloads {
                 .map(download -> download.content);
     }
 
-    /** Whether a version is the {@link #currentVersion} one, and is either arriving or expected soon with no failed attempt. */
+    /** Whether a version is the {@link #currentVersion}, and is arriving, or expected soon with no failed attempt. */
     public synchronized boolean isImminent(Content content) {
         return currentVersion().equals(Optional.of(content))
                 && propertyOf(content, Download::isImminent).orElse(false);

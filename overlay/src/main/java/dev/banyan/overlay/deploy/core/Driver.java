@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides from surveys of the members when a rollout starts its next wave, completes or stops. An instance serves one epoch of one
- * rollout. It needs only the ledger to begin, so any deployer can take over.
+ * rollout. It needs only the ledger to begin, so any deployer can take over. "The record" is the signed record in which
+ * a driver publishes the rollout's {@link Progress}.
  *
  * <p>A pure state machine; not thread-safe.
  */
@@ -51,7 +52,7 @@ public final class Driver {
     private final Set<String> deployers;
     private final Map<String, Silence> silences = new TreeMap<>();
 
-    /** The targets of each record that this driver has seen. A deployer that takes over counts those of its latest record. */
+    /** The target set of each record seen so far. A successor may base its quorum on any one of these sets. */
     private final List<Set<String>> targetSets = new ArrayList<>();
 
     private final Set<String> waveMembers = new TreeSet<>();
@@ -129,7 +130,7 @@ public final class Driver {
             }
         }
         Progress.Phase phase = isReachable ? Progress.Phase.RUNNING : Progress.Phase.UNREACHABLE;
-        // While a wave is open, a successor derives its members from the recorded targets.
+        // Keep the recorded targets while a wave is open, because a successor derives the wave's members from them.
         return phase == progress.phase() && failures.equals(progress.failures())
                 ? Optional.empty()
                 : Optional.of(progress.step(
@@ -218,8 +219,9 @@ public final class Driver {
     }
 
     /**
-     * Whether each member whose health was undecided when the next step became due has since recovered or failed. Members that fail a check
-     * or miss a single survey later are not waited for, because a large fleet always has some such members.
+     * Updates {@link #awaitingHealth}, and returns whether all members whose health was undecided when the next step
+     * became due have recovered or failed. Members that later fail a check or miss one survey are not waited for,
+     * because a large fleet always has some such members.
      */
     private boolean isHealthDecided(Survey survey) {
         Set<String> undecided = new TreeSet<>(switched);
@@ -363,7 +365,7 @@ public final class Driver {
                 .toList();
         unfinished.values().removeIf(report -> report.state().hasPassedGate());
         if (unfinished.isEmpty()) {
-            // The canaries may have been all targets.
+            // Even if the canaries were the only targets, a manual rollout waits for its promotion.
             if (!passed.isEmpty()
                     && waveNumber > 0
                     && strategy.manual()

@@ -6,10 +6,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The ledgers of all environments of one deployed name, with a test of which selectors match one member. Immutable.
+ * The ledger (deployment history) of each environment of one deployed name, as seen by one member. Immutable.
  *
  * @param ledgers by environment; the default environment has the empty name
- * @param matches whether a selector matches the member
+ * @param matches whether a selector, the expression that chooses an environment's members, matches this member
  */
 public record Environments(SortedMap<String, Ledger> ledgers, Predicate<String> matches) {
     public static final String DEFAULT_DISPLAY_NAME = "default";

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Follower {
     /** Executes the effects. Must not change the follower; results arrive later as input. */
     public interface Actions {
-        /** Looks for a version, and reads its files if {@code verify} is set. The result arrives as {@link #inspectionEnded}. */
+        /** Looks for a version on disk; {@code verify} also reads its files. Results in {@link #inspectionEnded}. */
         void inspect(long number, Content content, boolean verify);
 
         /** Requests a version that a generation needs. The request may be lost. */
@@ -112,7 +112,7 @@ public final class Follower {
      */
     public record Stored(
             Optional<Installed> installed, Lineage lineage, String environment, List<Migrator.Run> migrations) {
-        /** The member has never followed the name. */
+        /** The state of a member that has never followed the deployment. */
         public static final Stored NONE = new Stored(Optional.empty(), Lineage.NONE, "", List.of());
 
         /**
@@ -217,7 +217,7 @@ public final class Follower {
         staging.inspectionEnded(number, result);
     }
 
-    /** Inspects the member's versions again, to detect drift. A verification also runs the health check. */
+    /** Inspects the member's versions again, to detect drift. {@code verify} also runs the health check. */
     public void inspectAgain(boolean verify) {
         if (!switcher.isSwitching()) {
             staging.inspectAgain(verify);

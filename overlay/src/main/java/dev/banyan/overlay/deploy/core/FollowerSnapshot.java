@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * A snapshot of a member's {@link Follower} for one name, from which any thread can respond to surveys.
+ * A snapshot of a member's {@link Follower} for one deployment name, from which any thread can respond to surveys.
  *
  * @param environment the environment that the member follows or has last followed
  * @param isTarget whether the current generation of that environment applies to the member
@@ -17,7 +17,7 @@ public record FollowerSnapshot(Environments environments, String environment, bo
     }
 
     /**
-     * The response to a survey about an environment.
+     * The response to a survey, a query for the reports of the members that match {@code selector}.
      *
      * @param scope for a survey about an abort or a rollback, the selector of the members that are to revert
      */

@@ -5,7 +5,10 @@ import java.util.Optional;
 
 /** One entry of a {@link Ledger}: an operator's command (a deployment, rollback or removal), and the progress of its rollout. */
 public record Generation(Intent intent, Progress progress) {
-    /** Of two concurrent deployments, the one that got further wins, so a deployer that was cut off cannot displace a finished rollout. */
+    /**
+     * Orders generations; the greatest wins. Of two concurrent deployments, that is the one whose rollout got further,
+     * so that a deployer that was cut off cannot displace a finished rollout.
+     */
     static final Comparator<Generation> ORDER = Comparator.comparingLong((Generation one) -> one.intent.number())
             .thenComparing(one -> one.intent.kind())
             .thenComparing(one -> one.phase() == Progress.Phase.COMPLETE)
@@ -25,7 +28,7 @@ public record Generation(Intent intent, Progress progress) {
         return id() + "." + progress.attempt() + (phase() == Progress.Phase.ABORTED ? "a" : "");
     }
 
-    /** The version that has passed its rollout; empty until a version has passed, and after a removal. */
+    /** The last version whose rollout has completed; empty if there is none, and after a removal. */
     public Optional<Content> lastStable() {
         if (intent.removes()) {
             return Optional.empty();
@@ -68,7 +71,7 @@ public record Generation(Intent intent, Progress progress) {
 
     /** Merges two copies of one generation, keeping the later progress. */
     Generation merge(Generation other) {
-        // An earlier release of Banyan rewrites an intent without the fields that it does not know.
+        // Keep the more complete intent, because earlier Banyan releases drop the fields that they do not know.
         boolean hasAllFields =
                 intent.details().isPresent() && other.intent.attribution().equals(Attribution.NONE);
         return new Generation(
@@ -76,7 +79,7 @@ public record Generation(Intent intent, Progress progress) {
                 Progress.ORDER.compare(progress, other.progress) < 0 ? other.progress : progress);
     }
 
-    /** Whether the driver of {@code started} is still in charge: generation, epoch and driver are unchanged, and a driver is needed. */
+    /** Whether this generation still needs a driver, and has the same ID, epoch and driver as {@code started}. */
     public boolean hasSameDriverAs(Generation started) {
         Progress.Turn turn = started.progress.turn();
         return id().equals(started.id())

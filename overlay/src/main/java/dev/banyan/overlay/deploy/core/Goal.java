@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * @param stable the member's own stable version; empty if none was deployed to it
  * @param target the version that the member should end up running, and that its report describes; empty if an abort or a rollback leaves nothing to return to
  * @param run the version to run now: {@code target}, or another version while the member waits for its wave
- * @param admitted whether a wave tells the member to activate the target
+ * @param admitted whether the member's wave has started, so that it must activate the target
  * @param isRollout whether the target is still being rolled out
  * @param reverts whether a switch to {@code run} undoes a deployment
  * @param token the {@link Generation#token} of the head
@@ -25,7 +25,7 @@ record Goal(
         boolean reverts,
         String token) {
 
-    /** The goal of a member; empty if the deployment does not apply to it. */
+    /** Returns a member's goal; empty if the deployment does not apply. {@code matchesSelector} tests its labels. */
     static Optional<Goal> of(Ledger ledger, String self, Optional<Installed> installed, Predicate<String> matches) {
         Generation head = ledger.liveHead().orElse(null);
         if (head == null) {
@@ -68,7 +68,7 @@ record Goal(
                 .isPresent();
     }
 
-    /** Whether the member is to leave a version that this ledger has deployed to it and then withdrawn. */
+    /** Whether the member must switch away from a version of this ledger, because of an abort or a rollback. */
     boolean undoes(Ledger ledger, Installed last, Predicate<String> matches) {
         return ledger.find(last.generation()).isPresent() && isUndoing(ledger, last, run, matches);
     }
@@ -86,8 +86,8 @@ record Goal(
         boolean isUnstable = own.filter(one -> one.phase() != Progress.Phase.COMPLETE
                         && one.intent().desired().equals(last.content()))
                 .isPresent();
-        // Once a deployment has succeeded without the member, rollbacks of other members no longer report it as
-        // stranded.
+        // A rollback outside the member's scope is ignored if a later deployment has succeeded without the member.
+        // Otherwise, a member with no version to return to would be reported for every such rollback.
         boolean isLeftOut = !matches.test(head.intent().scope())
                 && ledger.generations().stream()
                         .anyMatch(one -> one.intent().number() > number
@@ -115,8 +115,8 @@ record Goal(
     }
 
     /**
-     * Whether a modified copy of the target is downloaded again. An abort uses the modified copy, because it must be fast. A rollback uses it
-     * once a download is no longer expected, because an intact copy may no longer exist.
+     * Whether a stored copy of the target whose files were modified is downloaded again. An abort uses such a copy,
+     * because it must be fast. A rollback uses it once no download is expected, because no intact copy may exist.
      */
     boolean replacesModifiedCopy(boolean isDownloadExpected) {
         return head.progress().repairs() || isRollout || !reverts || (verifiesCopy() && isDownloadExpected);

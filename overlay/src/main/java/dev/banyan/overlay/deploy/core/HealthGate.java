@@ -3,7 +3,7 @@ package dev.banyan.overlay.deploy.core;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Decides from the runs of a health check whether one activation is healthy. Not thread-safe. */
+/** Decides from the runs of a health check whether a newly activated version is healthy. Not thread-safe. */
 final class HealthGate {
     /** The pause between two runs. */
     static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -13,7 +13,7 @@ final class HealthGate {
     private final int threshold;
     private OptionalLong passingSinceNanos = OptionalLong.empty();
 
-    /** Counted consecutively before the deadline and cumulatively after it, so that a flapping service eventually fails. */
+    /** A passing run resets this count only before the deadline, so that a flapping service eventually fails. */
     private int failures;
 
     HealthGate(long nowNanos, Intent intent, int threshold) {
@@ -28,8 +28,8 @@ final class HealthGate {
     }
 
     /**
-     * Records the result of a run. A failure before the deadline only restarts the minimum healthy period, because a service needs time to
-     * start.
+     * Records the result of a run. A failure before the deadline is never fatal; it restarts the minimum healthy
+     * period, because a service needs time to start.
      */
     Installed.Outcome recordResult(long nowNanos, boolean passed) {
         if (!passed) {

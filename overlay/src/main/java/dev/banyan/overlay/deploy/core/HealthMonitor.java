@@ -78,7 +78,7 @@ final class HealthMonitor {
         return true;
     }
 
-    /** The last failure, if the threshold has been reached. */
+    /** The last failed result, if the consecutive failures have reached the threshold. */
     Optional<Follower.Result> outage() {
         return failures >= programs.checkThreshold() ? Optional.of(lastResult) : Optional.empty();
     }

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The pushed images of a group: all that the authorised authors have added and none of them has removed. Concurrent pushes therefore never displace each
- * other. Immutable.
+ * The pushed images of a group: all that the authorised authors have added and none of them has removed. Concurrent
+ * pushes therefore never displace each other. Each {@link PushedImage}, or entry, is one tag of one push. Immutable.
  */
 public final class ImageCatalog {
     /** The number of images to keep for a repository and selector if no push has set a limit: nothing expires. */
@@ -49,7 +49,7 @@ public final class ImageCatalog {
         return repositories.getOrDefault(repository, List.of());
     }
 
-    /** As {@link #of}, with the {@link AuxiliaryImages} in its side repositories. */
+    /** As {@link #of}, plus the repository's {@link AuxiliaryImages}, such as signatures. */
     public List<PushedImage> withAuxiliary(String repository) {
         String prefix = repository + AuxiliaryImages.SIDE_REPOSITORY_SEPARATOR;
         return Stream.concat(
@@ -103,14 +103,14 @@ public final class ImageCatalog {
         return of(repository).stream().filter(image -> image.selector().equals(selector));
     }
 
-    /** The recorded images that a push repeats unchanged. A push of the same index with different platforms does not count. */
+    /** The recorded images that a push repeats unchanged, that is, with the same digest and platforms. */
     public List<PushedImage> repeatedBy(List<PushedImage> added) {
         return added.stream()
                 .flatMap(image -> of(image.repository()).stream().filter(image::repeats))
                 .toList();
     }
 
-    /** For each tag of a push, the newest image with that tag, regardless of its selector. */
+    /** For each tag of a push, the newest earlier image with that tag, regardless of its selector. */
     public List<PushedImage> newestWithTagsOf(List<PushedImage> added) {
         return added.stream()
                 .flatMap(image -> of(image.repository()).stream()
@@ -120,8 +120,8 @@ public final class ImageCatalog {
     }
 
     /**
-     * The images that expire with a push, except those that deployed versions need. If a tag has moved on from a needed image, the current
-     * image of that tag is kept too; otherwise the tag would revert to the needed image.
+     * The images that expire with a push, except those that deployed versions need. If the tag of a needed image has
+     * been pushed again, the tag's current image is kept too; otherwise the tag would revert to the needed image.
      */
     public List<PushedImage> expiredBy(
             List<PushedImage> added, Collection<Application.Image> needed, Retention retention) {
@@ -139,7 +139,7 @@ public final class ImageCatalog {
                         .toList();
     }
 
-    /** The images that expire under the limit. All tags of the newest {@code keep} digests stay, as do those of as many pushes. */
+    /** The images that expire. All tags of the newest {@code keep} digests and {@code keep} pushes stay. */
     private Stream<PushedImage> beyondKeepLimit(PushedImage newest, Retention retention) {
         int keep = retention.keep().orElse(newest.keep());
         List<PushedImage> series = series(newest.repository(), newest.selector())
@@ -151,7 +151,7 @@ public final class ImageCatalog {
         for (int i = 0; i < series.size() && digests.size() < keep; i++) {
             digests.putIfAbsent(series.get(i).digest(), series.get(i));
         }
-        // Of the entries whose tag has moved on, only the newest entry of a digest is kept. An older entry could
+        // A replaced entry is kept only if it is the newest entry of its digest. An older entry could
         // outlive the entry that replaced it, and its tag would then revert.
         return series.stream()
                 .filter(image -> !pushes.contains(image.push()))

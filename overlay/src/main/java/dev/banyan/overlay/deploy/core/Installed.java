@@ -10,8 +10,9 @@ import java.util.Optional;
  *
  * @param token the {@link Generation#token} under which the activation was started or last confirmed
  * @param generation the ID of that generation
- * @param run identifies the run of the hook; empty if no run is needed, because a sent version was adopted
+ * @param run identifies the run of the hook; empty if the hook need not run, as when the member keeps a sent version
  * @param detail the cause of a failure
+ * @param output the last output lines of a failed hook or health check
  * @param sent the version that the member ran before its first deployment
  * @param previous the ID of the version that this one replaces; empty if there is none
  * @param rollback whether the activation undoes a deployment
@@ -37,7 +38,7 @@ public record Installed(
     public Installed {
 
         output = List.copyOf(output);
-        // Absent in the files of earlier releases.
+        // Absent in files that earlier releases of Banyan wrote.
         previous = Objects.requireNonNullElse(previous, "");
     }
 
@@ -79,7 +80,7 @@ public record Installed(
                 content, goal.token(), goal.head().id(), run, outcome, detail, output, sent, previous, rollback);
     }
 
-    /** This activation while its service is drained. If no switch follows, the version must pass the health gate again, but its hook does not run. */
+    /** The copy to store during a drain. If no switch follows, the health gate runs again, but the hook does not. */
     Installed whileDrained(Optional<Content> sentVersion) {
         return new Installed(
                 content, token, generation, "", Outcome.PENDING, "", List.of(), sentVersion, content.version(), false);

@@ -8,7 +8,8 @@ import java.util.Optional;
  * @param number one more than the highest number that the author knew; concurrent intents can share it
  * @param id unique, also among concurrent intents
  * @param createdMillis the author's wall clock, for display only
- * @param stable the main version to return to if this generation is reverted; for a given member, see {@link Ledger#stable}
+ * @param stable the version to return to if this generation is reverted; a member's own can differ ({@link
+ *     Ledger#stable})
  * @param stableSelector the selector of that version; the same as {@code selector} if there is none
  * @param details empty if an earlier release of Banyan executed the command
  */
@@ -44,6 +45,7 @@ public record Intent(
      * @param fingerprint of the desired version, as in {@link Assignment}
      * @param scope the selector of the members that a rollback applies to; for other kinds, the intent's selector
      * @param immediate whether a rollback switches all members at once
+     * @param sharing the shared paths, whose data outlives a version
      * @param attribution the remote client that sent the command; added by format 3
      */
     public record Details(

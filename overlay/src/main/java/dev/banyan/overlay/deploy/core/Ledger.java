@@ -63,7 +63,7 @@ public record Ledger(List<Generation> generations) {
         return head().map(this::stableAfter).orElse(StableVersions.NONE);
     }
 
-    /** The stable versions while a generation is the head. */
+    /** The stable versions that result if this generation is the head. */
     StableVersions stableAfter(Generation generation) {
         Intent intent = generation.intent();
         if (intent.removes()) {
@@ -75,7 +75,7 @@ public record Ledger(List<Generation> generations) {
                 : base;
     }
 
-    /** Reconstructs {@link Intent.Details#stable} from the history, for a command of an earlier release of Banyan. */
+    /** Reconstructs {@link Intent.Details#stable} from the history, for an intent that an older Banyan wrote. */
     private StableVersions inferStableVersions(Intent intent) {
         boolean isRollback = intent.kind() == Intent.Kind.ROLLBACK;
         StableVersions before = generations.stream()
@@ -89,7 +89,7 @@ public record Ledger(List<Generation> generations) {
         if (!isRollback) {
             return before;
         }
-        // In those releases, a rollback switched all its targets, even members that never had the version.
+        // In older Banyan releases, a rollback switched all its targets, even members that never had the version.
         boolean isBackwards =
                 before.first(one -> one.content().equals(intent.desired())).isPresent();
         return before.first(one -> isBackwards
@@ -102,8 +102,8 @@ public record Ledger(List<Generation> generations) {
 
     /** Every assignment that the history shows to have been stable, in the order of their deployments, the newest first. */
     Stream<Assignment> everStable() {
-        // The completed deployments come first, because the stable versions of the head omit withdrawn deployments,
-        // which would then be listed after older ones.
+        // List the completed deployments first. The head's stable versions omit deployments that were rolled back, so
+        // starting with them would list those after older ones.
         Stream<Assignment> deployed = generations.stream()
                 .filter(one -> one.intent().kind() == Intent.Kind.DEPLOY && one.phase() == Progress.Phase.COMPLETE)
                 .map(one -> one.intent().assignment());
@@ -111,13 +111,13 @@ public record Ledger(List<Generation> generations) {
                 .distinct();
     }
 
-    /** Whether the history names the {@link Content#withoutApplication} of a version. */
+    /** Whether the history has content whose version ID, without its hooks and images, is {@code version}. */
     public boolean mentionsVersion(String version) {
         return Stream.concat(generations.stream().map(one -> one.intent().assignment()), everStable())
                 .anyMatch(one -> one.content().withoutApplication().version().equals(version));
     }
 
-    /** The hooks and images that the members within a scope run, which a deployment to them inherits. */
+    /** The hooks and images of the members that the selector {@code scope} matches; a deployment inherits them. */
     public Application applicationInScope(Survey survey, String scope) {
         return liveHead()
                 .map(head -> {

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A member's position in the history of a name. If an author is revoked or no longer listed, its generations vanish and an earlier one becomes the head. The
- * member must not go back to that earlier generation.
+ * A member's position in a deployment's history. If an author is revoked or no longer a deployer, its generations
+ * vanish and an earlier one becomes the head. The member must not go back to that earlier generation.
  *
  * @param generation the ID of the generation that the member last activated, or of the removal that it last obeyed; empty if there is none
  * @param earlier the IDs of the generations that preceded it
@@ -25,7 +25,7 @@ public record Lineage(String generation, List<String> earlier) {
     }
 
     /**
-     * Moves to a generation; does nothing if the ledger lacks it.
+     * Returns the lineage at the given generation, or this lineage if the ledger lacks that generation.
      *
      * @param heads the last generation in each author's own ledger, which may be older than the merged history
      */

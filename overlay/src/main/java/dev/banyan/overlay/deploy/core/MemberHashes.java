@@ -13,7 +13,7 @@ import java.util.List;
  * @param hashes sorted
  */
 public record MemberHashes(List<Integer> hashes) {
-    /** The maximum number of names in the set of a wave, so that the set fits into a record. */
+    /** The maximum size of the set that lists a rollout wave, so that it fits into a replicated record. */
     public static final int SIZE_MAX = 1024;
 
     public static final MemberHashes NONE = new MemberHashes(List.of());
@@ -28,7 +28,7 @@ public record MemberHashes(List<Integer> hashes) {
                 members.stream().map(member -> hash(salt, member)).toList());
     }
 
-    /** Whether the set, which was created with the same salt, contains the member. */
+    /** Whether the set contains the member. The salt must be the one with which the set was created. */
     public boolean contains(String salt, String member) {
         return !hashes.isEmpty() && Collections.binarySearch(hashes, hash(salt, member)) >= 0;
     }

@@ -6,11 +6,11 @@ import java.util.List;
  * The state of a rollout's migration: the hook {@code before-rollout}, which runs on one member before the first wave. That member is chosen
  * when the operator's command is executed, so that all drivers agree on it.
  *
- * @param member empty while no target is known to have the hook
+ * @param member the member that runs the hook; empty while no target is known to have the hook
  * @param run incremented when an operator repeats the migration
  */
 public record Migration(State state, String member, int run) {
-    /** The state of a rollout that an earlier release of Banyan drives. */
+    /** The value for a rollout whose driver runs an earlier release of Banyan, which has no migrations. */
     public static final Migration UNSUPPORTED = new Migration(State.UNSUPPORTED, "", 0);
 
     /** The progress of the migration. The names are part of the stored format. */
@@ -37,8 +37,8 @@ public record Migration(State state, String member, int run) {
     }
 
     /**
-     * Plans a run on a target that has the hook. To keep migrations from overlapping, the previous member is chosen again if it responds, or
-     * if it is offline and no other such target responds.
+     * Plans a run on a target that has the hook. To keep migrations from overlapping, the previous member is chosen
+     * again if it is still such a target. It is also kept if it is offline and no target with the hook responds.
      */
     Migration withPlannedRun(Survey survey, Targets targets, int nextRun) {
         List<String> candidates =

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Runs the migrations that are assigned to one member, each at most once. Part of {@link Follower}. */
+/** Runs the migration hooks assigned to one member, each at most once. Part of {@link Follower}. */
 public final class Migrator {
     /** The number of runs to remember. One is not enough, because concurrent generations can alternate as the head. */
     private static final int RUNS_MAX = 4;
 
     /**
-     * A run of the hook. The components are JSON fields on disk.
+     * A run of the migration hook. The components are JSON fields on disk.
      *
      * @param state {@code UNKNOWN} from just before the hook starts until it is {@code DONE} or {@code FAILED}
      */

@@ -16,7 +16,7 @@ final class PermitClient {
     private Permits.@Nullable Request request;
 
     private long nextRequestNanos;
-    /** See {@link Permits.Reply#blocker}. */
+    /** The failed member because of which the root grants no permits; empty if there is none. */
     private String blocker = "";
 
     PermitClient(Consumer<Permits.Request> sendToRoot) {

@@ -29,7 +29,7 @@ public final class Permits {
     /** The limit on the leases of all queues together. */
     private static final int LEASES_MAX = 50_000;
 
-    /** A member's use of a permit. The names are part of the wire format. */
+    /** A member's state with respect to a permit. The names are part of the wire format. */
     public enum Use {
         WAITING,
         ACTIVE,
@@ -50,7 +50,7 @@ public final class Permits {
      * The response to a request.
      *
      * @param retryNanos the time until a member without a permit asks again
-     * @param blocker a failed member because of which no permits are granted; empty if there is none
+     * @param blocker one of the failed members, if there are too many to grant permits; otherwise empty
      */
     public record Reply(boolean granted, long retryNanos, String blocker) {}
 
@@ -98,7 +98,7 @@ public final class Permits {
             queues.remove(queues.keySet().iterator().next());
         }
         queue.expire(nowNanos);
-        // The response that granted the permit may have been lost.
+        // A member that already has a permit is granted it again, because the first response may have been lost.
         boolean hadPermit = queue.leasesIn(Use.ACTIVE).containsKey(request.member());
         queue.members.values().forEach(leases -> leases.remove(request.member()));
         Set<String> failed = queue.leasesIn(Use.FAILED).keySet();

@@ -5,6 +5,9 @@ import java.util.Optional;
 /**
  * The state of an unfinished rollout as the sender of a survey knows it. Each member compares this position with its own ledger and
  * reports the result, so that the sender can detect that its records are stale before acting on them.
+ *
+ * @param number the number of the generation that has this {@code id}
+ * @param turn the logical timestamp of that generation's progress
  */
 public record Position(long number, String id, Progress.Turn turn) {
     /** Returns the position of a generation; empty if the generation needs no driver. */
@@ -15,7 +18,7 @@ public record Position(long number, String id, Progress.Turn turn) {
                 : Optional.empty();
     }
 
-    /** Adds the result of the comparison with a member's ledger to its report. */
+    /** Flags a member's report if its ledger is ahead of this position, or still has an earlier driver. */
     public Report addComparisonTo(Report report, Ledger ledger) {
         Generation head = ledger.head().orElse(null);
         if (head == null) {

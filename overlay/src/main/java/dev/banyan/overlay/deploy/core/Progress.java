@@ -19,7 +19,7 @@ public record Progress(
         Targets targets,
         List<Failure> failures,
         Migration migration) {
-    /** An abort beats any other progress, and a later epoch fences an earlier one. */
+    /** Orders a rollout's updates. An abort beats any other update, and a later epoch beats an earlier one. */
     static final Comparator<Progress> ORDER = Comparator.comparing(
                     (Progress progress) -> progress.phase == Phase.ABORTED)
             .thenComparing(Progress::turn, Turn.DRIVER_ORDER)
@@ -41,8 +41,8 @@ public record Progress(
                 Comparator.comparingInt(Turn::epoch).thenComparing(Turn::driver);
 
         /**
-         * A command advances the epoch to the next block of this size, but a takeover only by one, so a takeover cannot override a concurrent
-         * pause.
+         * A command raises the epoch to the next multiple of this number, plus one. A takeover raises it by only one,
+         * and so cannot override a concurrent command, such as a pause.
          */
         private static final int EPOCHS_PER_COMMAND = 64;
 
@@ -62,11 +62,11 @@ public record Progress(
         RUNNING,
         /** Too few targets respond. The driver continues when enough do. */
         UNREACHABLE,
-        /** The canaries are healthy, and the rollout waits for a promotion. */
+        /** The canaries are healthy, and the rollout waits for an operator to resume it. */
         HELD,
         /** An operator has paused the rollout, or the outcome of its migration is unknown. */
         PAUSED,
-        /** Too many members have failed, and they stay as they are. */
+        /** The rollout has stopped because too many members have failed. No member is reverted. */
         FAILED,
         /** The desired version is stable. */
         COMPLETE,
@@ -118,7 +118,7 @@ public record Progress(
                 turn.commandedBy(node), next, attempt, repairs, nextWaves, nextTargets, failures, migration);
     }
 
-    /** Starts a new attempt. A finished rollout keeps its failures, which explain its outcome. */
+    /** Starts a new attempt. For a finished rollout it is a repair, and keeps the failures that explain the outcome. */
     Progress nextAttempt() {
         return new Progress(
                 turn,

@@ -22,7 +22,7 @@ public record PushedImage(
             .thenComparing(PushedImage::name);
 
     /**
-     * The command that has pushed some tags.
+     * One push command, which can add several tags.
      *
      * @param id random
      * @param millis the author's wall clock, raised if necessary above the time of every push that the author knew
@@ -34,12 +34,12 @@ public record PushedImage(
         return HexFormat.fromHexDigitsToLong(Sha256.hex(push.id() + " " + name()), 0, 2 * Long.BYTES);
     }
 
-    /** Returns a copy whose push lets no image expire. */
+    /** Returns a copy with no limit on the number of images to keep. */
     public PushedImage withKeepAll() {
         return new PushedImage(push, repository, tag, digest, content, pinned, ImageCatalog.KEEP_ALL);
     }
 
-    /** Returns a copy that has a generated tag instead of its own, and belongs to a new push with the same timestamp. */
+    /** Returns an unpinned copy whose tag is derived from its digest, in a new push with the same timestamp. */
     PushedImage untagged(long pushId, String author) {
         Push next = new Push(pushId, author, push.millis(), selector());
         return new PushedImage(next, repository, AuxiliaryImages.untaggedTag(digest), digest, content, false, keep);
@@ -58,7 +58,7 @@ public record PushedImage(
         return tag.equals(other.tag) && repository.equals(other.repository) && NEWEST_FIRST.compare(this, other) < 0;
     }
 
-    /** Whether this overrides the other image and has the same selector, so that no member uses the other image for the tag. */
+    /** Whether this is a later push of the same tag and selector, so that no member uses the other for the tag. */
     boolean replaces(PushedImage other) {
         return isLaterPushOf(other) && selector().equals(other.selector());
     }

@@ -5,10 +5,10 @@ import java.util.Set;
 /**
  * Decides from the number of targets that a node reaches whether it may drive a rollout or take it over.
  *
- * @param responding the number of targets that respond and follow the node
+ * @param responding the number of targets that respond and follow the node, that is, list it as a deployer
  * @param refusing the recorded targets that respond, but do not follow the node
  * @param known all targets, including the refusing ones
- * @param recorded the targets that the record names, which are the only ones that a node in another partition is sure to count
+ * @param recorded the targets named in the rollout's record; a node in another partition may count only these
  * @param recordedSilent the recorded targets that do not respond
  */
 record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int recorded, int recordedSilent) {

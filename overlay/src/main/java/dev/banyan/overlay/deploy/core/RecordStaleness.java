@@ -3,9 +3,10 @@ package dev.banyan.overlay.deploy.core;
 import java.time.Duration;
 
 /**
- * Tracks whether a node may have missed an image push. Its records may be stale after it starts, pauses, becomes a root or fails to reach
- * its root. They count as current again when other members confirm them; after {@link #CONFIRMATION_TIMEOUT}, the node relies on them even without
- * confirmation. A pure state machine; not thread-safe.
+ * Tracks whether a node may have missed an image push. Its replicated records of image tags may be stale after it
+ * starts, pauses, becomes a root or fails to reach its root. They count as current again when other members confirm
+ * them; after {@link #CONFIRMATION_TIMEOUT}, the node relies on them even without confirmation. A pure state machine;
+ * not thread-safe.
  */
 public final class RecordStaleness {
     /** The time in which a node normally finds its group again. A node that is alone for longer serves the tags that it knows. */
@@ -45,6 +46,7 @@ public final class RecordStaleness {
         return isDisturbed;
     }
 
+    /** Records the result of asking other members whether this node's records are current. */
     public void recordConfirmation(long nowNanos, boolean isConfirmed) {
         staleSinceNanos = mayBeStale ? staleSinceNanos : nowNanos;
         mayBeStale = !isConfirmed;
@@ -54,7 +56,7 @@ public final class RecordStaleness {
         return mayBeStale;
     }
 
-    /** Whether the node may rely on its records although no deployer confirms them. */
+    /** Whether the records are confirmed, or have been unconfirmed for {@link #CONFIRMATION_TIMEOUT}. */
     public boolean mayRelyOnRecords(long nowNanos) {
         return !mayBeStale || nowNanos - staleSinceNanos >= CONFIRMATION_TIMEOUT.toNanos();
     }

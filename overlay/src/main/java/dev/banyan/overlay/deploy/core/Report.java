@@ -18,9 +18,9 @@ public record Report(State state, String token, String version, String detail, L
     public enum State {
         /** The member does not match the selector. */
         OTHER,
-        /** The member matches the selector, but its settings do not let it follow. */
+        /** The member matches the selector, but its settings do not allow this deployment. */
         REFUSED,
-        /** The member has not received the current record. */
+        /** The member has not received the latest state of the deployment. */
         BEHIND,
         /** The member lacks the version, and no holder is sending it. */
         WAITING,
@@ -30,17 +30,20 @@ public record Report(State state, String token, String version, String detail, L
         /** The hook or the health check is running. */
         ACTIVATING,
         CURRENT,
-        /** The member was healthy, but its files or its link have been modified. */
+        /** The member was healthy, but the version's files or the link to them have been modified. */
         DRIFTED,
         FAILED,
-        /** The member has no stable version to return to. It runs what it ran before or, if it is {@link Flag#STRANDED}, the withdrawn version. */
+        /**
+         * A rollback or abort found no stable version for the member. It runs what it ran before the deployment or, if
+         * it is {@link Flag#STRANDED}, the withdrawn version.
+         */
         UNCHANGED;
 
         public boolean isTarget() {
             return this != OTHER && this != REFUSED;
         }
 
-        /** Whether the member has passed its health gate. */
+        /** Whether the member has passed its health gate, the last step of an activation. */
         public boolean hasPassedGate() {
             return this == CURRENT || this == DRIFTED;
         }
@@ -54,13 +57,13 @@ public record Report(State state, String token, String version, String detail, L
         STALLED,
         /** The member is verifying its files or its health. */
         VERIFYING,
-        /** The node is driving the rollout. */
+        /** The member is the driver: the deployer that starts the waves of the rollout. */
         DRIVES,
-        /** The node knows a later state than the {@link Position} of the survey. */
+        /** The member knows a later {@link Position} of the rollout than the sender of the survey. */
         AHEAD,
-        /** The node has not learned of the driver in the {@link Position} of the survey, and would still obey an earlier one. */
+        /** The member does not yet know the driver that the survey names, and would still obey an earlier one. */
         FORMER_DRIVER,
-        /** Always set: without it, a deployer of 0.3.0 refuses deployments that use format 2 of the records. */
+        /** The member reads record format 2. Always set, because deployers of version 0.3.0 check for it. */
         FORMAT_2,
         /** The member has passed its health gate, and its health check has failed since. The state is {@code FAILED}. */
         UNHEALTHY,
@@ -70,9 +73,9 @@ public record Report(State state, String token, String version, String detail, L
         SUSPECT,
         /** The member keeps a withdrawn version, because no other was deployed to it. */
         STRANDED,
-        /** The member matches another environment too. */
+        /** The member matches the selector of another environment too. */
         OVERLAP,
-        /** Always set: without it, a deployer of 0.3.0 refuses deployments with hooks or images. */
+        /** The member supports hooks and images. Always set, because deployers of version 0.3.0 check for it. */
         APPLICATIONS,
         /** The member runs the hooks that the versions of this deployment define. */
         APPLICATION_HOOKS,
@@ -106,7 +109,7 @@ public record Report(State state, String token, String version, String detail, L
         return new Report(state, token, version, detail, output, next);
     }
 
-    /** Adds a warning to the report of a member that runs its version. */
+    /** Sets the detail to {@code note} if the state is {@code CURRENT} and there is no detail yet. */
     public Report withNote(String note) {
         return state == State.CURRENT && detail.isEmpty() ? withState(state, note, output) : this;
     }
@@ -115,7 +118,7 @@ public record Report(State state, String token, String version, String detail, L
         return new Report(other, token, version, cause, outputLines, flags);
     }
 
-    /** Adds the flags that the member has when it runs the hooks of this application. */
+    /** Adds the flags that follow from the application's hooks, if the member runs such hooks. */
     Report withHookFlagsOf(Application application) {
         boolean isChecked = application.definesHook(Follower.Program.HOOK)
                 || application.definesHook(Follower.Program.HEALTH_CHECK);
@@ -125,10 +128,10 @@ public record Report(State state, String token, String version, String detail, L
                 : this;
     }
 
-    /** Returns this report in the state {@code BEHIND} if it refers to another token. */
+    /** Returns this report, changed to {@code BEHIND} if its token is not the expected one. */
     Report relativeTo(String expected) {
-        // A member that is not a target still reports a token if a rollback that it has not yet received could apply to
-        // it.
+        // A non-target reports a token only if a rollback that it has not yet received could apply to it.
+        // Without a token, it cannot be behind.
         if ((!state.isTarget() && token.isEmpty()) || token.equals(expected)) {
             return this;
         }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The order in which remote requests may start a rollout of one deployment. Clients poll, so a cancelled CI job loses its position and
- * never deploys. Not thread-safe.
+ * The order in which remote requests may start a rollout of one deployment. Clients must keep polling, so that a
+ * cancelled CI job loses its position and never deploys. Not thread-safe.
  */
 public final class RequestQueue {
     /** The time for which a request keeps its position without being repeated. */

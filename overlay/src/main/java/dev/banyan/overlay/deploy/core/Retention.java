@@ -4,11 +4,11 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /**
- * The rules for the expiry of older images that one image push applies instead of the recorded rules. Later pushes do not inherit
- * {@code keep}: {@code pins} is not recorded, so those pushes would let the exempt tags expire.
+ * Overrides the recorded expiry rules for one image push. The override is not recorded, because a later push would
+ * inherit {@code keep} without {@code pins}, and would let the exempt tags expire.
  *
  * @param keep the number of images to keep; empty for the recorded number
- * @param pins whether a tag is exempt from expiry, even if it was not pinned when it was pushed
+ * @param pins tests whether a tag is exempt from expiry, even if it was not pinned when it was pushed
  */
 public record Retention(OptionalInt keep, Predicate<String> pins) {
     /** Leaves the recorded rules in force. */

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /**
  * Decides which members a rollback applies to, and to which versions they return.
  *
- * @param survey relative to the head
+ * @param survey the members' reports, as {@link Survey#relativeTo} returns them for the head
  */
 public record Rollback(String name, Ledger ledger, Generation head, Survey survey, Request request) {
     /**
@@ -50,7 +50,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
             throw new CommandRefusedException(name + " is being rolled out to " + Selectors.displayText(head.selector())
                     + "; roll that back first, without --where");
         }
-        // The recorded scope can be narrower than the one that the operator has typed.
+        // A repeated command need not equal the head's scope, which can be narrower than the selector that was typed.
         boolean isRepeated = isAboutHead
                 || request.scope()
                         .filter(scope ->
@@ -118,10 +118,10 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                 });
     }
 
+    /** Chooses the {@link Plan#target} among the eligible stable versions that apply in the scope. */
     private Optional<Assignment> mainTarget(StableVersions stable, String scope, Predicate<Assignment> eligible) {
         Optional<Assignment> newest = stable.first(one -> eligible.test(one) && survey.appliesInScope(one, scope));
-        // Prefer a version that applies to all targets in the scope, because its selector must continue to match all of
-        // them.
+        // Prefer a version that applies to all members in the scope, because the rollback adopts its selector.
         return newest.filter(one -> survey.targets().keySet().stream()
                         .allMatch(member -> !survey.matches().test(member, scope)
                                 || one.appliesTo(selector -> survey.matches().test(member, selector))))

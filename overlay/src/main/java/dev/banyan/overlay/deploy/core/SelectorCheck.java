@@ -8,17 +8,17 @@ import java.util.stream.Stream;
 /**
  * Compares the selector of a new deployment with the current selector, and with the selectors of the other environments.
  *
- * @param survey taken with the new selector
+ * @param survey the members' reports, collected with the new {@code selector}
  */
 public record SelectorCheck(String name, Ledger ledger, Survey survey, String selector) {
     /**
      * Checks that no member would be in two environments.
      *
-     * @param others the ledgers of the name's other environments
+     * @param others the ledgers of the deployment's other environments, by environment
      */
     public void requireNoOverlap(SortedMap<String, Ledger> others) {
-        // With an unchanged selector, an overlap can only come from changed labels. Such members count as refusing, and
-        // do not fail this check.
+        // With an unchanged selector, an overlap can only come from changed labels. A member that then matches two
+        // environments counts as refusing the deployment, and does not fail this check.
         if (ledger.liveHead()
                 .filter(head -> Selectors.areEquivalent(head.selector(), selector))
                 .isPresent()) {

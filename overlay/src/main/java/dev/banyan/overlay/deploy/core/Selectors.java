@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Compares selectors by their conditions, without any labels. A selector is a comma-separated list of {@code k=v} and {@code k!=v}. */
+/**
+ * Compares selectors without consulting members' labels. A selector is a comma-separated list of {@code k=v} and {@code
+ * k!=v}.
+ */
 public final class Selectors {
     private Selectors() {}
 

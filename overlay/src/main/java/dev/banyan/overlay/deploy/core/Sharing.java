@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public record Sharing(List<String> shared, List<String> unshared) {
     public static final Sharing NONE = new Sharing(List.of(), List.of());
 
-    /** The maximum length of either list in a record. */
+    /** The maximum number of shared paths, and of unshared paths, in a deployment's stored record. */
     public static final int PATHS_MAX = 32;
 
     public Sharing {
@@ -21,7 +21,7 @@ public record Sharing(List<String> shared, List<String> unshared) {
         unshared = List.copyOf(unshared);
     }
 
-    /** Shares further paths. Of two that overlap, the outer one remains. */
+    /** Returns a copy that also shares these paths. A path inside another shared path is dropped. */
     public Sharing share(List<String> paths) {
         List<String> all =
                 Stream.concat(shared.stream(), minus(paths, shared).stream()).toList();

@@ -19,14 +19,14 @@ public record StableVersions(List<Assignment> assignments) {
 
     public static final int SIZE_MAX = 32;
 
-    /** The space in a record for hooks and images. The two newest versions of each selector are kept regardless. */
+    /** Limits the record bytes of all versions' hooks and images, but never drops a selector's two newest versions. */
     private static final int APPLICATION_BYTES_MAX = 4096;
 
     public StableVersions {
         assignments = List.copyOf(assignments);
     }
 
-    /** The stable version of a member. */
+    /** The stable version of a member; {@code matches} tests whether the member meets a selector. */
     Optional<Content> versionFor(Predicate<String> matches) {
         return first(one -> one.appliesTo(matches)).map(Assignment::content);
     }
@@ -58,7 +58,7 @@ public record StableVersions(List<Assignment> assignments) {
                 all.stream().map(one -> one.content().application()).toList());
     }
 
-    /** Withdraws a deployment from the members of a scope, together with the directly preceding deployments of the same content. */
+    /** Withdraws a deployment, and directly preceding ones of the same content, from the selector {@code scope}. */
     StableVersions without(Assignment undone, String scope) {
         return withdraw(
                 scope,
@@ -93,7 +93,7 @@ public record StableVersions(List<Assignment> assignments) {
         Map<String, List<Assignment>> bySelector = new TreeMap<>();
         for (Assignment one : assignments) {
             List<Assignment> kept = bySelector.computeIfAbsent(one.selector(), _ -> new ArrayList<>());
-            // A version with exceptions does not count, because the excepted members need the next older version.
+            // A version that was withdrawn from some members does not count, because they need the next older one.
             List<Assignment> whole =
                     kept.stream().filter(other -> other.except().isEmpty()).toList();
             if (whole.size() < count && whole.stream().noneMatch(one::hasSameContentExceptTimes)) {

@@ -15,10 +15,10 @@ public final class Standby {
     /** A rollout is taken over after it has had no driver for this long. Most restarts and repairs of the tree are shorter. */
     public static final Duration TAKEOVER_DELAY = Duration.ofSeconds(15);
 
-    /** The pause between surveys, and the head start of each deployer over the next in alphabetical order. */
+    /** The pause between surveys, and the extra takeover delay per deployer that precedes this one by name. */
     public static final Duration INTERVAL = Duration.ofSeconds(3);
 
-    /** Bounds the delay that head starts add. Deployers that take over at the same time are safe, because one fences the others. */
+    /** The most preceding deployers that add delay. Simultaneous takeovers are safe: one fences the others. */
     private static final int RANK_MAX = 5;
 
     /** The minimum number of surveys before a takeover, so that a stall of this node is not mistaken for the driver's absence. */
@@ -49,10 +49,11 @@ public final class Standby {
     }
 
     /**
-     * Returns the generation to record and drive, which is the head itself if this node resumes its own rollout; empty if it has to wait.
+     * Returns the generation to record and drive (the head, if this node resumes its own rollout); empty to wait.
      *
-     * @param head in a phase that needs a driver
-     * @param rawSurvey taken with this node as the author, and the head's {@link Position}; if the driver is still driving, its report alone suffices
+     * @param head the current generation, whose phase must need a driver
+     * @param rawSurvey the responses to a query that named this node as the author and carried the head's {@link
+     *     Position}; if the driver is still driving, the driver's report alone suffices
      */
     public Optional<Generation> step(long nowNanos, Generation head, Survey rawSurvey) {
         Survey survey = rawSurvey.relativeTo(head);
@@ -69,7 +70,7 @@ public final class Standby {
                 : new PendingStep(step, position, nowNanos, 1);
         pendingStep = updated;
         if (resumesOwnRollout(head)) {
-            // Keep the epoch, so that a successor of which this node has not yet learned stays in charge.
+            // Keep the epoch: if another deployer has taken over unnoticed, its higher epoch must still win.
             return Optional.of(head);
         }
         if (updated.surveys() < SURVEYS_MIN
@@ -105,7 +106,7 @@ public final class Standby {
         if (resumesOwnRollout(head) || quorum.mayTakeOver()) {
             return Step.TAKE_OVER;
         }
-        // The driver may be running in another partition, but it cannot succeed without these members.
+        // The driver may be running in another partition, but its rollout cannot succeed if too many members failed.
         return gate.rollsBack() && failedMembers(head, survey).size() > gate.maxFailures() ? Step.ROLL_BACK : Step.WAIT;
     }
 

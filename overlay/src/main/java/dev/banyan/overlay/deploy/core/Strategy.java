@@ -12,12 +12,14 @@ import java.util.function.ToIntFunction;
  * The options of a rollout.
  *
  * @param canary the number of members that must be healthy before any other is activated
- * @param batch maximum size of a wave, in members or percent; 0 for no limit
+ * @param batch maximum size of a wave (members that are activated together); 0 for no limit
+ * @param percent whether {@code batch} is a percentage of the targets, rather than a number of members
  * @param interval pause between waves
- * @param manual whether the rollout waits for a promotion after the canaries
+ * @param manual whether the rollout waits for an operator's promotion after the canaries
  * @param bySite whether each wave stays within one site
  * @param keepVersions the number of previous versions that members retain besides the desired and the stable one
- * @param extensions the options that format 1 of the ledger lacks, by name; those with the value 0 are omitted
+ * @param extensions further options, which the first stored format has no field for, by name; those with the value 0
+ *     are omitted
  */
 public record Strategy(
         int canary,
@@ -93,7 +95,7 @@ public record Strategy(
      * The conditions under which a rollout continues.
      *
      * @param minHealthy how long a health check must pass without interruption
-     * @param healthTimeout time after the hook within which the {@code minHealthy} period must begin
+     * @param healthTimeout time after the activation hook within which the {@code minHealthy} period must begin
      * @param maxFailures the number of members that may fail without stopping the rollout
      * @param rollsBack whether a rollout that stops is rolled back, rather than paused
      * @param minReachable share of the known targets that must respond, in percent

@@ -17,7 +17,7 @@ public final class SupplyPlan {
     /** A member's need for a version. The names are part of the wire format. */
     public enum Need {
         NONE,
-        /** The member has not yet received the record, or is still inspecting its disk. */
+        /** The member has not yet received the deployment's record, or is still inspecting its disk. */
         UNDECIDED,
         LACKING,
         RECEIVING
@@ -45,8 +45,8 @@ public final class SupplyPlan {
     /**
      * Returns the recipients by holder. A member is omitted if it should wait for a transfer in progress to end; it will repeat its request.
      *
-     * @param sites by member
-     * @param rotation varies the choice among equal holders
+     * @param sites the site of each member, by member name
+     * @param rotation rotates the list of holders, to vary the choice among equally suitable ones
      */
     public static SortedMap<String, List<String>> of(
             SortedMap<String, Holding> members, Map<String, String> sites, int rotation) {
@@ -75,7 +75,7 @@ public final class SupplyPlan {
             holders.stream()
                     .filter(holder ->
                             !Objects.requireNonNull(members.get(holder)).sending())
-                    // A transfer into the site will produce a holder there.
+                    // If a transfer into the site is running, wait for it to produce a local holder.
                     .filter(holder -> isLocal.test(holder) || !receivingSites.contains(site))
                     .min(Comparator.comparing((String holder) -> failed.contains(holder))
                             .thenComparing(holder -> !isLocal.test(holder)))

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * @param reports by member
  * @param silent members whose labels match the selector, but that did not respond
- * @param sites by member; a member without a site may be absent
+ * @param sites the site of each member; a member without a site may be absent
  * @param matches whether the labels of a member, the first argument, meet a selector
  */
 public record Survey(
@@ -21,7 +21,7 @@ public record Survey(
         List<String> silent,
         Map<String, String> sites,
         BiPredicate<String, String> matches) {
-    /** Marks the reports that refer to another generation or attempt as {@code BEHIND}, and adds the flags for the hooks of the head. */
+    /** Marks reports on another generation or attempt as {@code BEHIND}, and applies {@link #withHookFlagsOf}. */
     public Survey relativeTo(Generation head) {
         String token = head.token();
         SortedMap<String, Report> relative = new TreeMap<>(reports);
@@ -31,7 +31,7 @@ public record Survey(
                 .withHookFlagsOf(head.intent().desired());
     }
 
-    /** Adds to each report the flags that the member would have if it ran the hooks of this version. */
+    /** Adds to each report the flags that this version's hooks imply, such as {@code CHECKED} for a health check. */
     public Survey withHookFlagsOf(Content version) {
         SortedMap<String, Report> all = new TreeMap<>(reports);
         all.replaceAll((_, report) -> report.withHookFlagsOf(version.application()));
@@ -83,7 +83,7 @@ public record Survey(
         return membersWhere(report -> report.is(flag));
     }
 
-    /** Whether most targets that follow the same generation know a later state of its rollout. The survey must be {@linkplain #relativeTo relative}. */
+    /** Whether most targets know a later state of the same rollout. Call it on a result of {@link #relativeTo}. */
     public boolean isOutdated() {
         SortedMap<String, Report> targets = targets();
         return 2

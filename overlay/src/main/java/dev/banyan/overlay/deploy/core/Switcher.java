@@ -44,7 +44,7 @@ final class Switcher {
     /** The activation that was abandoned because its drain failed. Cleared when the goal's {@link Generation#token} changes. */
     private Optional<Installed> failedToDrain = Optional.empty();
 
-    /** The last version whose hook drained the member. Cleared when an activation succeeds. */
+    /** The last version whose {@code BEFORE_SWITCH} hook drained the member. Cleared when an activation succeeds. */
     private Optional<Content> drainedBy;
 
     /** The last goal; null before the first. */
@@ -104,6 +104,7 @@ final class Switcher {
         return installed.filter(last -> last.outcome() == outcome).isPresent();
     }
 
+    /** Whether the last activation is pending or has failed, or the service is now in an outage. */
     boolean isDown() {
         return installed.isPresent()
                 && (!hasOutcome(Installed.Outcome.HEALTHY) || health.outage().isPresent());
@@ -228,7 +229,7 @@ final class Switcher {
     /**
      * Replaces {@link #reconcile} when there is no goal. Completes the last activation, even after a restart, so that the member does not stay drained.
      *
-     * @param head of the ledger that the member has last followed
+     * @param head the head of the ledger that the member last followed
      */
     long windDown(long nowNanos, Optional<Generation> head, boolean isDeleted) {
         permit.release();
@@ -289,7 +290,7 @@ final class Switcher {
                 .orElse(null);
         if (hasOutcome(Installed.Outcome.PENDING)
                 && (run == null || last != null || isDrainedButUnready(currentGoal, run))) {
-            // After a restart, or a drain that no switch has followed.
+            // Complete the pending activation, which a restart or a drain without a switch has left behind.
             newActivation(installed.orElseThrow(), currentGoal.head()).switchVersion(nowNanos);
             return TreeProtocol.NEVER;
         }
@@ -322,14 +323,17 @@ final class Switcher {
         return mayRetry && !isRetry ? nextRetryNanos : TreeProtocol.NEVER;
     }
 
-    /** Whether the member has been drained, and cannot switch now. */
+    /** Whether the member has been drained, but the version to run cannot be activated yet. */
     private boolean isDrainedButUnready(Goal currentGoal, Content run) {
         return installed.orElseThrow().run().isEmpty()
                 && staging.inspection(run).isPresent()
                 && !staging.canActivate(currentGoal, run, installed);
     }
 
-    /** Whether the installed version must be activated again, as it failed, is not linked or is unhealthy. False until the token changes. */
+    /**
+     * Whether the installed version must be activated again, because it has failed, is unhealthy, or is not the target
+     * of the symbolic link. False while the goal has the same {@link Generation#token} as the last activation.
+     */
     private boolean needsReactivation(Goal currentGoal, Installed last) {
         boolean restarts =
                 (currentGoal.admitted() || currentGoal.head().progress().repairs()) && isDown() && !health.isSuspect();
@@ -342,6 +346,7 @@ final class Switcher {
         return staging.inspection(last.content()).filter(Inspection::isCurrent).isPresent();
     }
 
+    /** Whether an activation may start now. Requests a permit if one is needed, or releases an obsolete one. */
     private boolean mayStart(long nowNanos, Goal currentGoal, boolean isRetry) {
         Generation head = currentGoal.head();
         int limit = head.progress().waves().limit();
@@ -354,7 +359,7 @@ final class Switcher {
         if (permit.isFailed()) {
             permit.release();
         }
-        // Other members' failures block only a member that runs a version, and never a rollback.
+        // Other members' failures never block a first installation or a rollback.
         boolean isNew = installed.isEmpty()
                 && currentGoal
                         .run()

@@ -12,13 +12,15 @@ import java.util.TreeSet;
 /**
  * The members that a deployment is known to apply to, whether they respond or not.
  *
- * <p>A member that has missed a whole rollout no longer counts towards the reachable share ({@code --min-reachable}), so that
- * decommissioned machines do not block rollouts. It is listed as offline until it has missed {@value #MISSED_MAX} rollouts.
+ * <p>A rollout needs responses from a share of its targets ({@code --min-reachable}). A member that has missed a whole
+ * rollout is no longer counted, so that decommissioned machines do not block rollouts. It is listed as offline until it
+ * has missed {@value #MISSED_MAX} rollouts.
  *
- * @param missed by member name: 0 if the member responded to the last survey; 1 if it did not, but still counts towards the reachable share; and
- * one more for each further rollout that it has missed
- * @param unnamed the number of members that count, but whose names did not fit into the record
- * @param switched the named members that have passed their health gate in this rollout, so that any driver notices their silence
+ * @param missed by member name: 0 if the member responded to the last survey; 1 if it did not, but is still counted;
+ *     plus one for each whole rollout that it has missed
+ * @param unnamed the number of counted members whose names did not fit into the replicated record
+ * @param switched the named members that have passed their health gate in this rollout; recorded so that a driver that
+ *     takes over notices if they stop responding
  */
 public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String> switched) {
     public static final Targets NONE = new Targets(new TreeMap<>(), 0);
@@ -40,7 +42,7 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         return new Targets(missed, unnamed, new TreeSet<>(members));
     }
 
-    /** The number of members against which the reachable share is measured. */
+    /** The number of counted members, which is the denominator for {@code --min-reachable}. */
     public int knownCount() {
         return unnamed
                 + (int) missed.values().stream().filter(count -> count <= 1).count();
@@ -79,7 +81,7 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         return new Targets(next, unnamed);
     }
 
-    /** Retains at most {@code namesMax} names, preferring those of offline members, which no survey can supply. */
+    /** Retains at most {@code namesMax} names, preferring offline members, whose names no survey can recover. */
     public Targets truncated(int namesMax) {
         SortedMap<String, Integer> kept = new TreeMap<>();
         missed.entrySet().stream()

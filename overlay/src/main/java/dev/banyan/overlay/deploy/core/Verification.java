@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * Tracks which targets have accepted a request to verify their files. A member that is starting or activating ignores the request, and a silent one may
- * never have received it, so their later reports say nothing about their files. All surveys must be {@link Survey#relativeTo relative to} the head.
+ * never have received it, so later reports from such members say nothing about their files. All surveys must be {@link
+ * Survey#relativeTo relative to} the head.
  *
  * <p>Not thread-safe.
  */

@@ -30,7 +30,7 @@ public final class WavePlanner {
                 .toList();
     }
 
-    /** The canaries. A member without a hook or health check would pass whatever the version does, so it comes last. */
+    /** Chooses the canaries. Members without a hook or health check come last, as they cannot detect a bad version. */
     static List<String> canaries(List<String> waiting, int count, Strategy strategy, Survey survey) {
         return ordered(waiting, strategy, survey).stream()
                 .sorted(Comparator.comparing(member -> !survey.hasFlag(member, Report.Flag.CHECKED)))
@@ -40,7 +40,7 @@ public final class WavePlanner {
 
     /**
      * Orders the members by site if {@code bySite} is set, and otherwise interleaves the sites, so that no wave takes down a whole site.
-     * Members that are down come first (within their site, if ordered by site).
+     * Members whose service is down cost no capacity, so they come first (within their site, if ordered by site).
      */
     private static List<String> ordered(List<String> members, Strategy strategy, Survey survey) {
         Map<String, Integer> counts = new TreeMap<>();

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The waves of a rollout so far.
+ * The waves of a rollout so far. A wave is a batch of members that may switch to the new version together.
  *
  * @param count the number of waves that have started
  * @param sizes the sizes of the last {@value #SIZES_MAX} waves, oldest first

@@ -75,7 +75,7 @@ final class ArrivingImage implements ContentSink {
         return !hasEnded && nanoClock.getAsLong() - stallDeadlineNanos < 0;
     }
 
-    /** Opens a blob of this image at a position; see {@link MemberImages#openArrivingBlob}. */
+    /** Opens a blob at an offset; empty if it is unavailable. {@code mayWait} allows an incomplete blob. */
     Optional<InputStream> openBlob(String digest, long position, boolean mayWait) {
         VerifiedFile source;
         long available;
@@ -103,7 +103,7 @@ final class ArrivingImage implements ContentSink {
         return Optional.empty();
     }
 
-    /** Returns the length of the readable prefix, once it exceeds the position. */
+    /** Waits until the readable prefix extends beyond the position, and returns its length. */
     private synchronized long awaitReadableBeyond(long position) throws IOException, InterruptedException {
         while (readableBytes <= position) {
             if (!isMakingProgress()) {

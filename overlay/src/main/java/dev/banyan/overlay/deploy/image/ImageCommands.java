@@ -54,7 +54,9 @@ public final class ImageCommands {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int LISTED_REFUSALS_MAX = 5;
 
-    /** The number of surveys after which a command stops waiting for records to be replicated. */
+    /**
+     * The number of surveys (queries to all members) after which a command stops waiting for records to be replicated.
+     */
     private static final int SURVEYS_MAX = 50;
 
     /**
@@ -69,7 +71,7 @@ public final class ImageCommands {
      *
      * @param selector empty for all members
      * @param keep the number of images to keep; empty to inherit it from the last push
-     * @param maxFailures the number of matching members that may refuse
+     * @param maxFailures the number of target members that may refuse the push
      * @param precondition runs before the images are stored, and again atomically with the change; throws to prevent the push
      */
     public record Options(
@@ -114,7 +116,7 @@ public final class ImageCommands {
         this.savings = savings;
     }
 
-    /** The images of this node and of the deployers that it follows. */
+    /** The images pushed by this node and by the deployers that it follows. */
     public ImageCatalog catalog() {
         return context.images().trusted();
     }
@@ -141,7 +143,7 @@ public final class ImageCommands {
      * OverlayException} if the repositories were last pushed with different selectors, or if a tag would reach members that the last push of that
      * tag did not select.
      *
-     * @param limit a selector; only pushes whose selector implies it are considered, and it is the result if there is no such push
+     * @param limit the widest allowed selector; pushes outside it are ignored, and it is the result if none remain
      */
     public CompletableFuture<String> inheritedSelector(List<Source> sources, String limit) {
         // A node that has just started may not know its earlier pushes yet.
@@ -193,7 +195,7 @@ public final class ImageCommands {
 
     private static void requireTargets(SortedMap<String, ImageSurveys.Reply> replies, Options options) {
         List<String> refusing = members(replies, reply -> reply.state().kind() == ImageState.Kind.REFUSED);
-        // Silent members count as targets, because one frozen relay temporarily silences all members behind it.
+        // Unresponsive members count as targets: one frozen relay keeps all members behind it from responding.
         boolean hasTarget = replies.values().stream()
                 .anyMatch(reply -> acceptsPushes(reply) || reply.state().kind() == ImageState.Kind.SILENT);
         if (refusing.size() > (hasTarget ? options.maxFailures() : 0)) {
@@ -258,7 +260,10 @@ public final class ImageCommands {
         return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
     }
 
-    /** Returns {@code removed} plus the auxiliary images that expire with the change, limited to the selectors of the changed images. Blocking. */
+    /**
+     * Returns {@code removed} plus the auxiliary images (such as signatures and platform manifests) that expire with
+     * the change, among those with the selectors of the changed images. Blocking.
+     */
     private List<PushedImage> withExpiredAuxiliary(
             List<PushedImage> removed, List<PushedImage> added, List<Source> sources, OptionalInt keep) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
@@ -328,8 +333,8 @@ public final class ImageCommands {
      * available by digest. Completes when the responding members no longer serve the image.
      *
      * @param reference a tag or a digest; empty for the whole repository
-     * @param limit a selector; only images whose own selector implies it are removed
-     * @param isExact whether only the tag or the manifest is removed, as in a registry
+     * @param limit the widest allowed selector; only images whose own selector implies it are removed
+     * @param isExact whether to remove only the named tag or manifest and nothing else, as a registry does
      * @param precondition runs atomically with the change, and throws to prevent it
      */
     public CompletableFuture<List<PushedImage>> remove(
@@ -445,7 +450,8 @@ public final class ImageCommands {
     }
 
     /**
-     * Completes when every member takes this node's pushes so far into account before it resolves a tag. This takes a few seconds at most.
+     * Completes once no member can resolve a tag without considering this node's earlier pushes. Takes a few seconds at
+     * most.
      *
      * @return the members that run Banyan 0.3.0, which serve the previous image until they have the new one
      */
@@ -488,7 +494,9 @@ public final class ImageCommands {
                         && other.digest().equals(image.digest()));
     }
 
-    /** Waits until this node has received its own earlier records. A node that has lost its state could otherwise overwrite their tags. */
+    /**
+     * Waits until this node has its own earlier records. If it has lost its state, it could otherwise overwrite them.
+     */
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitOwnRecords(String selector) {
         return surveyUntilNonePending(
                 selector,

@@ -53,7 +53,7 @@ final class ImageFollower {
     private final RootRequests root;
     private final String name;
 
-    /** Shared by all repositories. Lock order: {@link #downloads} first, then this queue. */
+    /** Makes repositories that may share layers take turns. Lock order: {@link #downloads}, then this queue. */
     private final DownloadQueue queue;
 
     private final Runnable queueChanged;
@@ -80,7 +80,7 @@ final class ImageFollower {
     /** Set if this member cannot store images. It then reports no demand, so that the root does not wait for it. */
     private volatile boolean cannotReceive;
 
-    /** @param queueChanged runs when another repository may have got a turn in the queue, or its layers must be identified */
+    /** @param queueChanged runs when a queued repository may now have its turn, or may need {@link #lookUpLayers} */
     ImageFollower(DeployContext context, RootRequests root, String name, DownloadQueue queue, Runnable queueChanged) {
         this.queue = queue;
         this.queueChanged = queueChanged;
@@ -100,8 +100,8 @@ final class ImageFollower {
             return;
         }
         for (PushedImage image : selected) {
-            // A repeated push verifies and repairs the copy. An entry that results from removing a tag keeps the time
-            // of its original push, and so does not count as a new push.
+            // A repeated push verifies and repairs the copy. Removing a tag also creates a PushedImage, but with the
+            // time of the original push, so it does not count as a new push.
             if (!knownImages.isEmpty()
                     && !published.inspected().contains(image)
                     && wantedImages.stream()
@@ -248,7 +248,7 @@ final class ImageFollower {
     /** Verifies a version in the background, and downloads it again if it is modified. Any thread. */
     void verify(Content content) {
         if (verifying.add(content)) {
-            // Not on the deploy thread, which all pushes need.
+            // Verification is slow, and would delay all pushes if it ran on the deploy thread.
             Callbacks.POOL.execute(() -> {
                 try {
                     new ImageVersions(context, context.directory().orElseThrow(), name).verify(content);
@@ -300,7 +300,7 @@ final class ImageFollower {
         return postponements::decrementAndGet;
     }
 
-    /** The directory of a version, if the member has it. Any thread. */
+    /** The OCI layout directory of a version, if the member has it. Any thread. */
     Optional<Path> layout(Content content) {
         return Optional.ofNullable(published.held().get(content)).map(StoredVersion::files);
     }
@@ -318,7 +318,7 @@ final class ImageFollower {
                     .or(() -> Optional.of("no member that responds has the image; push it again")
                             .filter(_ -> downloads.isUnavailable(image.content())))
                     .map(cause -> new ImageState(ImageState.Kind.FAILED, cause))
-                    // The update that has inspected the image may have started a verification meanwhile.
+                    // Check again, because update() may have started a verification since the check above.
                     .orElseGet(() -> isComplete && !verifying.contains(image.content())
                             ? ImageState.of(ImageState.Kind.READY)
                             : new ImageState(
@@ -344,7 +344,7 @@ final class ImageFollower {
         }
     }
 
-    /** Accepts an announced transfer if it carries a lacking image, and no pull has postponed the downloads. Any thread. */
+    /** Accepts an announced transfer if it carries a missing image and downloads are not postponed. Any thread. */
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
         synchronized (downloads) {
             return downloads
@@ -371,7 +371,7 @@ final class ImageFollower {
     }
 
     private void transferEnded(Content content, String holder, Optional<String> failure) {
-        // The repository has been removed, and another follower owns it if it has been pushed again.
+        // The repository has been removed. If it was pushed again, a new ImageFollower now owns its files.
         if (knownImages.isEmpty() && wantedImages.isEmpty()) {
             return;
         }

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class ImageFollowers implements MemberImages {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollowers.class);
 
-    /** The interval at which the presence of the versions is checked. */
+    /** The interval between checks that the images are still on disk. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private final DeployContext context;
@@ -53,7 +53,7 @@ public final class ImageFollowers implements MemberImages {
     /** The port of the member's registry mirror; 0 if it has none. */
     private volatile int mirrorPort;
 
-    /** Until the stored records have been restored, a tag could resolve to an earlier image. */
+    /** Updates wait until this is true, because with records missing, a tag could resolve to an earlier image. */
     private volatile boolean areRecordsRestored;
 
     public ImageFollowers(DeployContext context, RootRequests root, TagChecks tagChecks) {
@@ -249,7 +249,7 @@ public final class ImageFollowers implements MemberImages {
         }
         Optional<String> refusal = refusal(probe.author());
         if (refusal.isPresent()) {
-            // A push to all members skips those that are not set up to serve images, instead of failing.
+            // A push to all members skips its author and members not set up for images, instead of failing.
             boolean isExempt = context.storage().directory().isEmpty()
                     || probe.author().equalsIgnoreCase(context.self())
                     || (mirrorPort == 0 && context.settings().follows(context.self()));
@@ -281,6 +281,7 @@ public final class ImageFollowers implements MemberImages {
                 : Optional.of("banyan.deploy.from does not name " + author + " there; add it");
     }
 
+    /** Like {@link #contentState}, but reports a failure if the tag now names another image. */
     private ImageState tagState(PushedImage image) {
         return imagesToServe(image.repository()).stream()
                 .filter(other -> other.tag().equals(image.tag()))
@@ -299,6 +300,7 @@ public final class ImageFollowers implements MemberImages {
                 .orElseGet(() -> ImageState.of(ImageState.Kind.FETCHING));
     }
 
+    /** Whether this member needs the requested image; undecided while the record of its push may be missing. */
     public SupplyPlan.Demand demand(DeployMessages.Want want) {
         ImageRecords.View view = context.images();
         String repository = view.repositories().getOrDefault(want.name(), "");

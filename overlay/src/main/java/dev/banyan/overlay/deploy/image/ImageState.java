@@ -1,16 +1,19 @@
 package dev.banyan.overlay.deploy.image;
 
 /**
- * A member's progress with one image push, as it reports it in a survey.
+ * A member's progress with one image push, as reported in a survey.
  *
  * @param detail the cause of a refusal, a failure or a wait; may be empty
  */
 public record ImageState(Kind kind, String detail) {
     private static final int DETAIL_CHARS_MAX = 300;
 
-    /** The member's state. If a push's tags differ, the last constant applies. The names are part of the wire format and the admin API. */
+    /**
+     * The member's state. If the images of one push are in different states, the state that is declared last here
+     * applies. The names are part of the wire format and the admin API.
+     */
     public enum Kind {
-        /** Is not a target. */
+        /** Is not a target of the push. */
         OTHER,
         /** Serves the image under its tag, or by digest if the query does not require the tag. */
         READY,

@@ -56,13 +56,14 @@ public final class ImageSurveys {
             (out, reply) -> out.text(reply.state().kind().name())
                     .text(reply.state().detail())
                     .number(reply.revision())
-                    // A deployer of 0.3.0 records auxiliary images in side repositories only if all targets send this
-                    // flag.
+                    // Always true: a deployer that runs Banyan 0.3.0 records AuxiliaryImages in separate repositories
+                    // only if all targets send this flag.
                     .flag(true)
                     .flag(reply.needsCopy()),
             in -> new Reply(
                     new ImageState(ImageState.Kind.valueOf(in.text()), in.text()),
                     in.number(),
+                    // needsCopy, which is true if an older member has omitted it
                     !(in.hasMore() && in.flag() && in.hasMore()) || in.flag()));
 
     /** How long a push waits for members that respond but lack its record. They serve no tag meanwhile. */
@@ -80,14 +81,15 @@ public final class ImageSurveys {
     }
 
     /**
-     * Completes when every member takes this node's records so far into account before it resolves a tag; see {@link TagChecks}.
+     * Completes when no member can resolve a tag without knowing this node's pushes so far, or after {@link
+     * #RECORD_TIMEOUT}; see {@link TagChecks}.
      *
-     * @return the members that follow this node and serve an image only once it has arrived
+     * @return the members that follow this node and serve an image only after downloading it completely
      */
     CompletableFuture<List<String>> awaitPushesKnown() {
         long startNanos = System.nanoTime();
         long revision = context.imageRecordRevision(context.self());
-        // Also wait for an empty task, which runs after this node's own follower has found the new versions.
+        // Also wait for a no-op on the deployment thread; by then, this node's own follower has seen the new versions.
         return awaitPushesKnown(revision, startNanos)
                 .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, _) -> outdated);
     }

@@ -57,6 +57,7 @@ final class ImageVersions {
         return found;
     }
 
+    /** Returns whether no file is missing. Otherwise records the version as modified. */
     private boolean isComplete(StoredVersion version) {
         Optional<String> missing = Integrity.findMissingFile(version, versions.opener());
         if (missing.isPresent() && Files.exists(version.directory())) {
@@ -92,8 +93,8 @@ final class ImageVersions {
     }
 
     /**
-     * Pins these versions, so that all others can be pruned. Makes the first held version current, so that it is the base of the next
-     * transfer. Does nothing if {@code held} is empty.
+     * Pins the intact and the damaged versions, so that all others can be pruned. Makes the first intact version
+     * current, so that the next transfer can reuse its data. Does nothing if there is no intact version.
      *
      * @param damaged versions that the member has served, and must remember across a restart until they are repaired
      */
@@ -146,7 +147,7 @@ final class ImageVersions {
         }
     }
 
-    /** Whether {@code other} is a separate file with the name of the blob. Comparing names rules out cache entries, which are not synced. */
+    /** Whether this is a separate file with the blob's name. Cache entries, never fsynced, have other names. */
     private static boolean isLinkable(Path other, Path blob) {
         try {
             return Objects.equals(other.getFileName(), blob.getFileName()) && !Files.isSameFile(other, blob);

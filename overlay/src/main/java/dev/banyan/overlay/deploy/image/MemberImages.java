@@ -12,7 +12,10 @@ public interface MemberImages {
     /** The images of a repository that this member is to serve, the newest first. Does not block. */
     List<ServedImage> servedImages(String repository);
 
-    /** Waits up to a few seconds until {@link #servedImages} includes every acknowledged push. Returns empty if it does, or else the reason. */
+    /**
+     * Waits up to a few seconds until {@link #servedImages} includes every acknowledged push. Returns empty on success,
+     * or else the reason.
+     */
     Optional<String> awaitCurrent() throws InterruptedException;
 
     /**

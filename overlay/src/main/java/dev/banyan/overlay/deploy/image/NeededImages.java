@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Checks that this member has the images that deployed versions need, which {@link ImageFollowers} downloads. Thread-safe. */
 public final class NeededImages {
-    /** The time for which a missing push is awaited, because the push's record can arrive after the deployment's record. */
+    /** How long to wait for an unknown image: the record of its push can arrive after that of the deployment. */
     private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(20);
 
     private static final int UNKNOWN_IMAGES_MAX = 1024;
@@ -77,6 +77,7 @@ public final class NeededImages {
         };
     }
 
+    /** Whether the record of the image's push may still arrive. The first call for an image starts the timeout. */
     private boolean isRecordExpected(Application.Image image) {
         if (unknownSinceNanos.size() > UNKNOWN_IMAGES_MAX) {
             unknownSinceNanos.clear();

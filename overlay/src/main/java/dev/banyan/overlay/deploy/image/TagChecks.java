@@ -28,20 +28,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies that this member has the records of all acknowledged image pushes before its mirror resolves a tag. A member asks the root for
- * the latest revision of each author's records, and the root asks the authors. Thread-safe.
+ * Verifies that this member has the records of all acknowledged image pushes before its registry mirror resolves a tag.
+ * A member asks the root for the latest revision of each author's records, and the root asks the authors. Thread-safe.
  */
 public final class TagChecks {
     /**
-     * How long the root caches the authors' responses. If a member is silent, a push is acknowledged only after this time, when the cache has
-     * expired.
+     * How long the root caches the authors' responses. If some member does not confirm a push, the push is acknowledged
+     * only after this time, so that no response from before the push is still cached.
      */
     static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(TagChecks.class);
     private static final Duration AUTHOR_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How long a pull waits for a confirmation and for the records. */
+    /** How long an image pull waits for the root's response and for the missing records. */
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
@@ -88,7 +88,7 @@ public final class TagChecks {
         memberQuery.answerLater(_ -> CompletableFuture.completedStage(new Revisions(isSettled(), ownRevisions())));
     }
 
-    /** The wall clock minus the node's clock, which stops during pauses. A monotonic clock would miss a suspension of the machine. */
+    /** Wall time minus the node's clock, which stops in pauses. A monotonic clock would miss a machine suspend. */
     private long pausedNanos() {
         return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - host.nowNanos();
     }
@@ -97,6 +97,7 @@ public final class TagChecks {
         return context.records().images().revisions(host.group());
     }
 
+    /** Updates {@link #staleness}, and returns whether this node may rely on its own records. */
     private synchronized boolean isSettled() {
         if (staleness.observe(host.nowNanos(), pausedNanos(), host.rootSinceNanos())) {
             survey = null;
@@ -104,7 +105,7 @@ public final class TagChecks {
         return staleness.mayRelyOnRecords(host.nowNanos());
     }
 
-    /** Checks periodically while the records may be stale, so that their grace period starts when they become stale, not at the next pull. */
+    /** Polls while the records may be stale, so that the confirmation timeout starts then, not at the next pull. */
     synchronized void recheckWhileStale() {
         isSettled();
         if (staleness.mayBeStale() && !isWatching) {
@@ -171,7 +172,7 @@ public final class TagChecks {
                         .thenApply(result -> recordResult(responseOfRoot(result)));
     }
 
-    /** Extracts the root's response. A root that runs Banyan 0.3.0 does not know the query, which counts as a confirmation. */
+    /** A root that runs Banyan 0.3.0 does not know the query; its response then counts as settled. */
     private static Revisions responseOfRoot(QueryResult<Revisions> result) {
         return result.answers().byMember().values().stream()
                 .findAny()

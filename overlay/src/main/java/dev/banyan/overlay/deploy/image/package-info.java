@@ -3,11 +3,12 @@
  *
  * <dl>
  *   <dt>author
- *   <dd>The node that has recorded a push. A member follows the authors in {@code banyan.deploy.from}.
+ *   <dd>The node that has recorded a push. A member accepts the pushes of the authors in {@code banyan.deploy.from}.
  *   <dt>target
- *   <dd>A member that matches the selector of a push. It downloads the image in the background, as a version of the repository.
+ *   <dd>A member that matches the selector of a push. It downloads the image in the background, and stores it as a
+ *   version under the repository's name.
  *   <dt>auxiliary image
- *   <dd>A manifest without a tag of the user's choice, such as one platform of an index or a signature.
+ *   <dd>A manifest that the user has not tagged, such as a signature, or one platform's entry in an image index.
  * </dl>
  */
 @NullMarked

@@ -18,7 +18,7 @@ public final class ApplicationCodec {
 
     private ApplicationCodec() {}
 
-    /** Reads the fields of {@link Application#write}, and applies the limits of {@link DeployOptions}. */
+    /** Reads the fields of {@link Application#write}. Builds {@link DeployOptions} only to check their limits. */
     static Application read(FieldReader in) {
         Map<DeployHook, List<String>> hooks = new EnumMap<>(DeployHook.class);
         in.list(DeployHook.values().length, one -> Map.entry(DeployHook.ofKey(one.text()), command(one)))

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * The settings of deployments on a member.
  *
- * @param from the nodes whose deployments the member follows, in lower case
+ * @param from the lower-case names of the nodes whose deployments the member accepts
  * @param commands the command line of each hook or health check that is configured
  * @param checkInterval the pause between health checks outside a rollout
  * @param checkThreshold the number of consecutive failed checks that make the member unhealthy
@@ -30,7 +30,7 @@ public record DeploySettings(
     /** The full name of the setting, for error messages. */
     public static final String APPLICATION_HOOKS = "banyan.deploy.application-hooks";
 
-    /** Reads the section {@code banyan}. */
+    /** Reads the settings from the configuration section {@code banyan}. */
     public static DeploySettings from(Section banyan) {
         Section deploy = banyan.section("deploy");
         Section receive = banyan.section("receive");

@@ -35,7 +35,7 @@ public record DeploymentKey(String name, String environment) implements Comparab
         return new DeploymentKey(LedgerCodec.requireName(parts[0]), parts.length > 1 ? parts[1] : "");
     }
 
-    /** The form in records and queries. No name contains a slash, so it is unambiguous. */
+    /** The form in stored records and queries. It is unambiguous, because no name contains a slash. */
     public String encoded() {
         return environment.isEmpty() ? name : name + "/" + environment;
     }

@@ -123,7 +123,7 @@ public final class DeploymentRecords {
         }
     }
 
-    /** Adds a listener for the names whose ledgers change in a group. It must not block. */
+    /** Adds a listener that gets a deployment's name when its ledger in the group changes. It must not block. */
     public void listen(String group, Consumer<String> listener) {
         listeners.add(Map.entry(group, listener));
     }
@@ -196,7 +196,7 @@ public final class DeploymentRecords {
 
     /** Signs and stores this node's ledger of a deployment. */
     public void write(String group, DeploymentKey key, Ledger ledger) {
-        // The lock keeps concurrent writes of two groups from choosing the same record.
+        // The lock keeps concurrent writes for two groups from choosing the same record.
         synchronized (ownKeys) {
             LedgerIndex.Slot slot = slot(group, key);
             byte[] body = LedgerCodec.encode(new LedgerCodec.Entry(group, key, ledger, slot.tombstones()));
@@ -249,7 +249,7 @@ public final class DeploymentRecords {
         }
     }
 
-    /** On a deployer, signs a ledger again if the CA of its head's signer is no longer trusted, as new members would reject it. */
+    /** On a deployer, re-signs a ledger whose head new members would reject, as its signer's CA is now untrusted. */
     public void renewSignatures(String group, DeploymentKey key) {
         if (settings.follows(self)
                 || !index.heads(group, key, id -> id.author().equals(self)).isEmpty()) {

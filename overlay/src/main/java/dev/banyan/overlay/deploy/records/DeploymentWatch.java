@@ -38,8 +38,8 @@ public final class DeploymentWatch {
 
     private void onRecordChanged(RecordId id, Optional<DurableRecord> record) {
         if (id.key().startsWith(LedgerIndex.PREFIX) || id.key().startsWith(ImageRecords.PREFIX)) {
-            // Start the deployments before applying the record, because followers treat the records that they find at
-            // their start as possibly stale.
+            // Start the deployments before applying the record, because they treat any record that already exists
+            // at their start as possibly stale.
             markSeenAndTakeWaiting().forEach(Lazy::start);
         }
         apply(id, record);
@@ -78,7 +78,7 @@ public final class DeploymentWatch {
         waiting.remove(deployments);
     }
 
-    /** Returns the node's ledgers and pushed images. The first call decodes the buffered records. */
+    /** Returns the node's deployment histories and pushed images. The first call decodes the buffered records. */
     public synchronized DeploymentRecords records() {
         if (records == null) {
             records = new DeploymentRecords(self, settings, service, List.copyOf(buffered.values()));

@@ -8,10 +8,10 @@ import java.util.List;
 
 /** Bounds the output that is reported with a failure: the failed program's output, followed by the output of the {@code failure-output} hook. */
 public final class FailureOutput {
-    /** The maximum number of lines that nodes of 0.3.0 accept in a report. */
+    /** The maximum number of lines that nodes running Banyan 0.3.0 accept in a report. */
     static final int LINES_MAX = 16;
 
-    /** Counted in UTF-8, so that a response with 8 reports fits into {@code banyan.state.value-limit}. */
+    /** In UTF-8. Lets a response with 8 failure reports fit into {@code banyan.state.value-limit}. */
     static final int BYTES_MAX = 1280;
 
     private static final int LINE_CHARS_MAX = 200;

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * The body of one durable record: some of the container images that the record's author has pushed.
  *
- * <p>The body ends with one bit for each image, which is set if a user has chosen the image's {@link PushedImage#keep}. Release 0.3.0 neither
+ * <p>The body ends with one bit for each image, which is set if the image can expire. Release 0.3.0 neither
  * reads nor writes these bits. It accepts no {@code keep} above {@link ImageCatalog#KEEP_MAX}, so {@link ImageCatalog#KEEP_ALL} is written as
  * that maximum with a clear bit.
  *
@@ -28,15 +28,15 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
 
     private static final String FORMAT = "banyan-images 1";
 
-    /** Leaves room for the signature and its certificates. */
+    /** The maximum size of the body. Leaves room in the record for the signature and its certificates. */
     private static final int BYTES_MAX = 11 * 1024;
 
     /** The end of the year 9999. */
     private static final long MILLIS_MAX = 253_402_300_799_000L;
 
     /**
-     * The values of {@code keep} that 0.3.0 recorded without {@code --keep}: its default, and the maximum that later releases write for "keep
-     * all".
+     * The values of {@code keep} that mean "keep all" in a body from release 0.3.0, which lacks the bits: that
+     * release's default, and the maximum that later releases write for "keep all".
      */
     private static final Set<Integer> DEFAULT_KEEP_VALUES = Set.of(10, ImageCatalog.KEEP_MAX);
 

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The image records of one group. Merges them into a catalog, and packs an author's changes into that author's records. Immutable. */
+/**
+ * The replicated records that list a group's pushed images. Each record holds one page, and is written by one node, its
+ * author. Merges the pages into a catalog, and packs an author's changes into that author's pages. Immutable.
+ */
 public record ImagePages(Map<RecordId, ImagePage> pages) {
     /** The maximum number of records that one author uses for the images of a group. */
     static final int PAGES_MAX = RecordTable.NODE_QUOTA / 2;
@@ -34,9 +37,10 @@ public record ImagePages(Map<RecordId, ImagePage> pages) {
     }
 
     /**
-     * Returns the pages that the author must write to add and remove images, by record key. An entry never moves between records, so a
-     * member that has received only some of the changed records loses no unrelated tag. The pages also omit the author's images that other
-     * authors have removed, and the author's removals of images that are no longer in any record.
+     * Returns the pages that the author must write to add and remove images, by record key. An image never moves
+     * between records, so a member that has received only some of the changed records loses no unrelated tag. The pages
+     * also omit the author's images that other authors have removed, and the author's removals of images that are no
+     * longer in any record.
      *
      * @param freeKeys keys for further records, as many as the author's quota allows
      */

@@ -27,8 +27,9 @@ public final class ImageRecords {
     /**
      * The images of a group.
      *
-     * @param followed the images of the authors in {@code banyan.deploy.from}, which this member serves
-     * @param trusted the followed images and this node's own, on which this node's commands build
+     * @param pages the decoded image records, each of which is called a page
+     * @param followed the images of the authors (pushing nodes) in {@code banyan.deploy.from}, which this member serves
+     * @param trusted the followed images and this node's own; this node's image commands start from these
      * @param repositories the name of each repository, by the {@link StoredImages#name} under which members store it
      */
     public record View(
@@ -47,7 +48,7 @@ public final class ImageRecords {
     /**
      * Applies the change or deletion of a record.
      *
-     * @param isTrusted whether its author is this node or one that it follows; other records count only towards revisions
+     * @param isTrusted whether the author is this node or a followed one; other records affect only {@link #revision}
      */
     void onRecordChanged(RecordId id, Optional<DurableRecord> record, boolean isTrusted) {
         synchronized (this) {

@@ -41,15 +41,16 @@ import java.util.zip.DeflaterInputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Encodes and decodes a ledger as the body of a durable record: a format tag, then the deflated fields. Decoding throws
- * {@link IllegalArgumentException} for malformed input.
+ * Encodes and decodes a ledger (a deployment's history of generations) as the body of a durable record: a format tag,
+ * then the deflated fields. Decoding throws {@link IllegalArgumentException} for malformed input.
  */
 public final class LedgerCodec {
     private static final String FORMAT = "banyan-deployment 1";
 
     /**
-     * The format tag of a record in which versions have hooks or images. Earlier releases of Banyan ignore such a record. They therefore
-     * cannot activate a version without its hooks, or drop the hooks when they copy the ledger.
+     * The format tag of a record in which versions have hooks or images, or a failure has long output. Earlier releases
+     * of Banyan ignore such a record. They therefore cannot activate a version without its hooks, or drop the hooks
+     * when they copy the ledger.
      */
     private static final String APPLICATION_FORMAT = "banyan-deployment 3";
 

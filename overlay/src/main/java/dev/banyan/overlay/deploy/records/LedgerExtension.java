@@ -103,7 +103,7 @@ final class LedgerExtension {
                         .text(one.selector()));
     }
 
-    /** Reads the appended fields, and adds them to the generations, which must be in their recorded order. Fields of later formats are ignored. */
+    /** Adds the sections' fields to the generations, which must be in recorded order. Ignores later formats. */
     static LedgerCodec.Entry read(FieldReader in, String group, DeploymentKey key, List<Generation> generations) {
         if (!in.hasMore()) {
             return new LedgerCodec.Entry(group, key, new Ledger(generations), List.of());

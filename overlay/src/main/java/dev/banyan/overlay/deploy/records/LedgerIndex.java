@@ -25,7 +25,7 @@ final class LedgerIndex {
 
     record GroupAndName(String group, String name) {}
 
-    /** The record in which an author stores a ledger, and the tombstones to be stored with that ledger. */
+    /** The record for an author's ledger, with tombstones for the removed deployments that used it before. */
     record Slot(String key, List<Tombstone> tombstones) {}
 
     /** One ledger that a record contains: either the record's own ledger, or that of one of its tombstones. */
@@ -34,7 +34,7 @@ final class LedgerIndex {
     private final Map<RecordId, LedgerCodec.Entry> entries = new TreeMap<>();
     private final Map<GroupAndName, List<RecordedLedger>> ledgersByName = new HashMap<>();
 
-    /** A deployment's record key, unless it reuses the record of a removed deployment. Earlier Banyan releases look up only this key. */
+    /** The record key that a deployment gets unless it reuses a record. Older releases look up only this key. */
     static String preferredKey(String group, DeploymentKey key) {
         return PREFIX + group + "/" + Sha256.hex(key.encoded());
     }

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Preserves the removal of a deployment whose record has been reused for another deployment. A tombstone overrides the older records of
- * other authors, and tells members that were offline about the removal.
+ * Remembers that a deployment was removed, after its replicated record has been reused for another deployment. A
+ * tombstone overrides other deployers' older records of the deployment, and tells members that were offline about the
+ * removal.
  */
 public record Tombstone(
         String group,
@@ -47,7 +48,7 @@ public record Tombstone(
                 removal.selector());
     }
 
-    /** A history that consists of the removal. */
+    /** Returns a ledger whose only generation is the removal. */
     Ledger ledger() {
         return Ledger.EMPTY.with(new Generation(
                 new Intent(

@@ -1,4 +1,4 @@
-/** The formats of the durable records that hold ledgers and pushed images, and the indexes over them. */
+/** The formats of the durable records for ledgers (deployment histories) and pushed images, and their indexes. */
 @NullMarked
 package dev.banyan.overlay.deploy.records;
 

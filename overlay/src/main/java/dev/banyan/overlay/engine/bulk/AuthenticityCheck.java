@@ -23,11 +23,11 @@ public interface AuthenticityCheck {
     }
 
     /**
-     * Runs {@code step} if the transfer is authentic, and otherwise throws an exception that states the reason. This method
-     * blocks.
+     * Runs {@code commit} if the transfer is authentic, and otherwise throws an exception that states the reason. This
+     * method blocks.
      *
      * @param exactHeader the transfer's header, with the exact length of the content instead of an upper bound
-     * @param digest the digest of all chunk digests, as computed on this node; empty if there is no content
+     * @param digest the digest over the digests of all chunks, as computed on this node; empty if there is no content
      */
     void commitIfAuthentic(TransferHeader exactHeader, byte[] digest, CommitAction step) throws StoreException;
 }

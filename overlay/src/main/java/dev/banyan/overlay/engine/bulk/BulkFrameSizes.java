@@ -27,7 +27,7 @@ public final class BulkFrameSizes {
         return BulkCodec.INDEX_BYTES + contentBytes + BulkCodec.PAGE_CHECKSUM_BYTES;
     }
 
-    /** The payload size of a chunk with {@code fileBytes} of content. */
+    /** The payload size of a chunk with {@code chunkBytes} of content. */
     public static int chunkFrameBytes(int fileBytes) {
         return BulkCodec.INDEX_BYTES + fileBytes;
     }

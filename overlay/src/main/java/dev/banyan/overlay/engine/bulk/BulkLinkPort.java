@@ -60,6 +60,7 @@ final class BulkLinkPort implements LinkListener {
     private final CompressionHandshake compression;
     private final List<Pacer> pacers;
     private boolean acceptsFragments;
+    /** The bytes of received frames that the transfer's loop has yet to process. */
     private final AtomicLong inboxBytes = new AtomicLong();
 
     /** The load of the link's event loop; null if the link runs on the transfer's loop. */
@@ -236,7 +237,7 @@ final class BulkLinkPort implements LinkListener {
         return compression;
     }
 
-    /** The lowest limit of {@link #pacers}; {@link Long#MAX_VALUE} for none. */
+    /** The lowest rate limit of the {@link #pacers}; {@link Long#MAX_VALUE} if there is none. */
     long limitBitsPerSecond() {
         long lowest = Long.MAX_VALUE;
         for (Pacer pacer : pacers) {

@@ -64,7 +64,7 @@ final class BulkLinkPorts {
         return ports.size();
     }
 
-    /** Returns the link with this number, or null if it has closed. */
+    /** Returns the port of the link with this number, or null if the link has closed. */
     @Nullable
     BulkLinkPort get(int number) {
         return ports.get(number);

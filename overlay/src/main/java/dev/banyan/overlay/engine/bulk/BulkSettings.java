@@ -34,7 +34,7 @@ public record BulkSettings(
         Duration writeWithin,
         boolean receiveOwners,
         PatchMode patch) {
-    /** A file counts as small if its size is less than {@link #checkAtOnceBytes} times this number, which comes to 80 MiB. */
+    /** A file is small if it is below this multiple of {@link #checkAtOnceBytes}, that is, below 80 MiB. */
     private static final long SMALL_FILE_SIZE_FACTOR = 1280;
 
     private static final int SMALL_FILE_CHUNK_LIMIT_FACTOR = 4;

@@ -44,7 +44,7 @@ final class ChangeTrackingReader implements ChunkFile {
         content.read(position, length, into);
     }
 
-    /** The number of leading bytes that must be read again to be sure that they are unchanged. */
+    /** Returns how many bytes, from the start of the content, must be read again to rule out a change. */
     long bytesToRecheck() {
         if (!content.mayChangeUndetected()) {
             return 0;

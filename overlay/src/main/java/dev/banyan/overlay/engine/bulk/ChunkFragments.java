@@ -34,8 +34,8 @@ final class ChunkFragments {
     }
 
     /**
-     * Consumes a frame that {@link #hasRoomFor}. Returns the whole chunk frame, which the caller releases, or null if more is
-     * to come.
+     * Consumes a frame for which {@link #hasRoomFor} is true. Returns the whole chunk frame, which the caller releases,
+     * or null if more is to come.
      */
     @Nullable
     Frame add(Frame frame) {

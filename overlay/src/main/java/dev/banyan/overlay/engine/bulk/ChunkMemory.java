@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The in-memory chunks of one transfer, as encoded frames. Chunks that are being verified or written are always held;
- * the window bounds their number. Recently verified chunks are cached in {@link HotChunks}, so that relaying them needs
- * no disk read. Used on the transfer's event loop only.
+ * the flow-control window bounds their number. Recently verified chunks are cached in {@link HotChunks}, so that
+ * relaying them needs no disk read. Used on the transfer's event loop only.
  */
 final class ChunkMemory {
     private final Map<Integer, ByteBuf> held = new HashMap<>();

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkSender {
     /**
-     * A link counts as slow if its previous chunk took longer than this, or if it has sent no chunk yet. A slow link may carry {@link
-     * ChunkFragments}.
+     * A link counts as slow if its previous chunk took longer than this, or if it has sent no chunk yet. On a slow
+     * link, a chunk may be split into {@link ChunkFragments}.
      */
     private static final long SLOW_CHUNK_NANOS = 200_000_000;
 
@@ -44,7 +44,7 @@ final class ChunkSender {
         this.coreInputs = parts.driver()::handleInBatch;
     }
 
-    /** The state of the chunk that a link is currently sending. */
+    /** The state of the chunk that a link is currently sending. Reused for all chunks of the link. */
     static final class CurrentSend {
         /** The bytes of the chunk that have not yet been passed to the link. */
         private @Nullable ByteBuf unsent;

@@ -23,6 +23,7 @@ interface ChunkSource {
      */
     boolean begin(IncomingFile copy);
 
+    /** Called when digests in this digest page have become known. */
     void pageArrived(int page);
 
     /** Called when the sender has reached the end of its piped input. {@link LocalRecovery#header} then has the final length. */

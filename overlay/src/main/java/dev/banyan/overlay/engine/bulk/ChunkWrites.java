@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
  * are unwritten when the process dies are received again after the restart. Used on the transfer's event loop.
  */
 final class ChunkWrites {
-    /** A larger batch would withhold too much of the window's credit until it is written. */
+    /** A batch occupies the receive window until it is written, so a larger one would stall the senders. */
     private static final long BATCH_BYTES_MAX = 4 << 20;
 
     /** Chunks of at least this size are written one by one, because joining them for direct I/O would cost a copy. */
@@ -209,7 +209,7 @@ final class ChunkWrites {
         whenWritten(written);
     }
 
-    /** Marks the file as abandoned. Written chunks then stay in memory until the core releases them. */
+    /** Marks the file as no longer usable. Written chunks then stay in memory until the core releases them. */
     void abandon() {
         abandoned = true;
     }

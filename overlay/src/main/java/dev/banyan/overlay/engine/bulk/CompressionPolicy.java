@@ -20,8 +20,8 @@ final class CompressionPolicy {
     private static final long SAMPLE_BYTES = SLOW_BITS_PER_SECOND / Byte.SIZE * SAMPLE_NANOS / 1_000_000_000;
 
     /**
-     * The number of chunks skipped between two attempts is the number of bytes that have failed to shrink since the last success, divided by
-     * this value. It is at most {@link #SKIPS_MAX}.
+     * Backoff for incompressible content: each time this many bytes fail to shrink, one more chunk is skipped between
+     * attempts, up to {@link #SKIPS_MAX}. A successful attempt resets the backoff.
      */
     private static final long FAILED_BYTES_PER_SKIP = 256 * 1024;
 
@@ -85,7 +85,7 @@ final class CompressionPolicy {
         sentBytes = 0;
     }
 
-    /** Returns whether to try to compress the next chunk, or else counts it as skipped. After failed attempts, most chunks are skipped. */
+    /** Returns true to try compressing the next chunk, or counts it as skipped. Backs off after failed attempts. */
     boolean tryAcquireAttempt() {
         boolean attempts = skippedChunks >= incompressibleBytes / FAILED_BYTES_PER_SKIP;
         skippedChunks = attempts ? 0 : skippedChunks + 1;

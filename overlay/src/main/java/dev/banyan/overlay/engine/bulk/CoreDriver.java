@@ -55,6 +55,7 @@ final class CoreDriver {
         return core.header();
     }
 
+    /** Whether the source declines pulls because it has reached {@code max-source-copies}. */
     boolean isAtCopiesCap() {
         return core.isAtCopiesLimit();
     }

@@ -16,12 +16,12 @@ sealed interface DecodedFrame {
         }
     }
 
-    /** A digest page with a valid length, which starts at offset {@link BulkCodec#INDEX_BYTES} of the payload. */
+    /** A digest page with a valid length. Its digests start at offset {@link BulkCodec#INDEX_BYTES} of the payload. */
     record Page(int page, int bytes) implements DecodedFrame {}
 
     /**
      * A chunk with a valid length. Its data starts at offset {@link BulkCodec#INDEX_BYTES} of the payload, and {@code
-     * bytes} is its uncompressed length.
+     * bytes} is its uncompressed length. Compressed data begins with that length, as a 32-bit number.
      */
     record Chunk(int index, int bytes, boolean compressed) implements DecodedFrame {}
 

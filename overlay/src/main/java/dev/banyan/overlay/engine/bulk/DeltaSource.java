@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The search needs all digest pages first. For a large file, this node first searches for a <em>sample</em>, the
  * first chunks of the new version. If the search finds none of them, it gives up instead of waiting for the sender to hash the
- * whole file. Chunks that consist of one repeated byte do not count as found in that test.
+ * whole file. Chunks that consist of one repeated byte do not count as matches, because any file may contain them.
  *
  * <p>Used only on the transfer's event loop.
  */

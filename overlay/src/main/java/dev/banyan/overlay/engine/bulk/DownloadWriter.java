@@ -182,6 +182,7 @@ public final class DownloadWriter {
             digests = Arrays.copyOf(digest, 2 * digest.length);
             System.arraycopy(digestOfChunkDigests.digest(), 0, digests, digest.length, digest.length);
         }
+        // In a download, each chunk has a digest page of its own.
         byte[] page = digests;
         file.open().claim(index, () -> page);
         listener.chunkWritten(index, page);

@@ -57,9 +57,8 @@ final class DryRunComparison {
     }
 
     /**
-     * Performs the next bounded step of the comparison, and returns whether more steps remain. If no chunk has matched
-     * at all, the search at any offset gives up once it has covered the number of bytes that {@link
-     * PreviousVersionSearch#shouldGiveUp} specifies.
+     * Performs the next bounded step of the comparison, and returns whether more steps remain. The search at any offset
+     * ends early if no chunk has matched by the time {@link PreviousVersionSearch#shouldGiveUp} holds.
      */
     boolean compareNext() throws StoreException {
         SourceContent content = previous;

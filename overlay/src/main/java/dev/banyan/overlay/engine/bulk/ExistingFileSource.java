@@ -42,7 +42,7 @@ final class ExistingFileSource extends InPlaceSource {
     }
 
     /**
-     * Compares the length of piped input, once it has ended, with that of the existing file. Matching chunks alone do
+     * Passes on the length of piped input, once it has ended, for comparison with the file's. Matching chunks alone do
      * not prove that the content and the file are identical, because one may be a prefix of the other.
      */
     private void compareLength() {

@@ -8,9 +8,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the most recently verified chunks of one transfer that a neighbour still needs. They are kept as encoded
- * frames, so relaying them costs neither a copy nor a read. Other chunks are read from the file. Used on the transfer's
- * event loop only.
+ * Caches the most recently verified chunks of one transfer as long as a neighbour still needs them. They are kept as
+ * encoded frames, so relaying them costs neither a copy nor a read. Other chunks are read from the file. Used on the
+ * transfer's event loop only.
  *
  * <p>The oldest chunk is evicted if no neighbour needs it, even if the cache has room. Its buffer can then be reused
  * for another chunk while that memory is still in the CPU caches.
@@ -79,7 +79,7 @@ final class HotChunks {
         return compressed.get(index);
     }
 
-    /** Evicts the oldest chunks that no neighbour needs, and any that exceed this transfer's share. */
+    /** Evicts the oldest chunks that no neighbour needs, and any that exceed this transfer's share of the budget. */
     void trim() {
         evictUnneeded();
         evictDownTo(budget.shareBytes());

@@ -34,7 +34,7 @@ abstract class InPlaceSource implements ChunkSource {
     /** Called when a disk task has read {@code count} candidates, of which {@code valid} match their digests. */
     abstract void onCandidatesChecked(int count, BitSet valid);
 
-    /** Called when every candidate whose page is available has been checked. */
+    /** Called when every candidate whose digest page is available has been checked. */
     abstract void onCheckQueueEmpty();
 
     @Override

@@ -21,7 +21,7 @@ final class LocalRecovery {
     private final TransferParts parts;
     private final IntPredicate coreLacks;
     private final PartialCopySource partialCopy;
-    /** The sources, in the order in which they are tried. */
+    /** The local sources of chunks (not the transfer's sender), in the order in which they are tried. */
     private final List<ChunkSource> sources;
 
     private TransferHeader header;

@@ -7,8 +7,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
 /**
- * Computes the chunk digests and checksums of one digest page, at the sender. Several disk threads hash a large page at once, but
- * they read its chunks in order, to avoid disk seeks.
+ * Computes the chunk digests and checksums of one digest page, at the source. Several disk threads hash a large page at
+ * once, but they read its chunks in order, to avoid disk seeks.
  *
  * <p>The chunks are not kept in memory, because the source hashes up to 256 chunks ahead of sending them. To send a chunk, the source reads it
  * again, normally from the operating system's page cache.

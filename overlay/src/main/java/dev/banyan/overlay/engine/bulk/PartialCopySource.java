@@ -25,13 +25,14 @@ final class PartialCopySource extends InPlaceSource {
     private @Nullable Runnable afterResume;
 
     private int checkedChunks;
+    /** The size of the candidates (chunks that may be valid) that were unchecked at {@link #begin}. */
     private long candidateBytes;
 
     PartialCopySource(TransferParts parts, LocalRecovery recovery) {
         super(parts, recovery);
     }
 
-    /** Verifies the chunks whose pages are in the state file, and then runs the action unless cancelled. */
+    /** Verifies the chunks whose pages are in the state file. Then runs the action, unless this source is cancelled. */
     void resume(IncomingFile copy, Runnable action) {
         afterResume = action;
         copy.earlier().ifPresent(this::addRecordedChunksAndPages);

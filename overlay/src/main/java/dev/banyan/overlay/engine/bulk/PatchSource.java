@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores the chunks of a transfer by applying a patch to an older version, the patch's base. Meanwhile, peers are kept from sending them.
+ * Restores the chunks of a transfer by applying a patch to an older version, the patch's base. Meanwhile, a hold-back
+ * keeps peers from sending those chunks.
  *
  * <p>Each restored chunk is verified against its digest, so a wrong base or patch only leaves chunks missing. Used on
  * the transfer's event loop, except where noted.
@@ -31,7 +32,7 @@ final class PatchSource implements ChunkSource {
     /** The bytes that one disk task verifies and writes, unless a single chunk is larger. */
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** The interval at which the hold-back is renewed; well below the default of {@code compare-patience}. */
+    /** The interval at which the hold-back is renewed; well below its default timeout ({@code compare-patience}). */
     private static final long RENEWAL_NANOS = 500_000_000;
 
     /**
@@ -84,8 +85,8 @@ final class PatchSource implements ChunkSource {
 
     /**
      * Holds chunks back, and renews the hold-back periodically while the patch is awaited or applied. The {@link
-     * PatchSupplier} bounds the wait for the patch. The hold-back is not renewed while pages are awaited, so {@code
-     * compare-patience} bounds that wait.
+     * PatchSupplier} bounds the wait for the patch. The hold-back is not renewed while digest pages are awaited, so its
+     * timeout bounds that wait.
      */
     private void holdBack() {
         if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {

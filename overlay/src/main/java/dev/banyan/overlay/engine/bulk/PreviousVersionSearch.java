@@ -40,12 +40,12 @@ final class PreviousVersionSearch {
     private static final int READ_FAILURES_MAX = 64;
 
     /**
-     * A missing chunk ({@code other}) that has the same checksums as a chunk that was found ({@code found}), and so is
-     * probably its duplicate.
+     * A missing chunk that has the same checksums as a found chunk, and so is probably its duplicate.
      */
     private record Duplicate(int found, int other) {}
 
     private final TransferHeader header;
+    /** The previous version. */
     private final SourceContent file;
     private final TransferFile copy;
     private final Pages pages;

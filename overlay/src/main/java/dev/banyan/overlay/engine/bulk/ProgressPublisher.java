@@ -62,8 +62,8 @@ final class ProgressPublisher {
     }
 
     /**
-     * Reports this node's state. An update from one {@code Receiving} state to the next is delayed until the next snapshot, because each
-     * report makes the group's transfer coordinator run.
+     * Reports this node's state. Progress within the {@code Receiving} state is delayed until the next snapshot,
+     * because each report costs a run of the group's transfer coordinator.
      */
     void stateChanged(MemberState state) {
         boolean wasReceiving = receiving;

@@ -26,7 +26,7 @@ final class SameFileSource implements ChunkSource {
     private final LocalRecovery recovery;
     private final TransferHeader header;
 
-    /** The stored files to compare; non-empty only while the first page is awaited. */
+    /** The stored files to compare; non-empty only while the first digest page is awaited. */
     private List<Path> candidates = List.of();
 
     private boolean stopped;

@@ -135,8 +135,8 @@ final class TransferEffectRunner {
             driver.handleInput((core, now) -> core.pageReady(now, page));
             return;
         }
-        // Check that the original is unchanged before releasing the last page, without which no recipient commits. A
-        // later change is harmless, because changed chunks fail verification against the digests.
+        // Check that the source's file is unchanged before sending the last page, without which no recipient commits.
+        // A later change is harmless, because changed chunks fail verification against the digests.
         disk.runAction(
                 () -> file.requireOriginalUnchanged(pages),
                 () -> {

@@ -183,6 +183,7 @@ final class TransferFile {
         return checksums;
     }
 
+    /** Whether this node is the transfer's source. That includes a download, which is also written to a copy. */
     boolean isOriginal() {
         return source != null || isGrowingSource;
     }
@@ -230,9 +231,9 @@ final class TransferFile {
     }
 
     /**
-     * Whether the copy is checked for other programs' changes before its commit. Content from an origin and copies that
-     * are only relayed are verified later: by this node when a client reads them, and by each peer that receives them.
-     * A dry run, which sends only digests, has no chunks.
+     * Whether the copy is read back before its commit, to detect changes by other programs. Content from an origin and
+     * copies that are only relayed are verified later: by this node when a client reads them, and by each peer that
+     * receives them. A dry run, which sends only digests, has no chunks.
      */
     private boolean needsReadBack() {
         return !relayOnly

@@ -22,7 +22,7 @@ public interface TransferListener {
     /** Reports this node's download and upload rates over the last measurement window, which lasts at least a second. */
     void accessRateMeasured(AccessRate rate);
 
-    /** Requests a slot, a period in which the transfer may use the cross-site bandwidth. {@link TransferRunner#slotGranted} responds. */
+    /** Requests a slot (a period of cross-site bandwidth), to be granted by {@link TransferRunner#slotGranted}. */
     void slotWanted(SiteSlot.Request request);
 
     /**

@@ -50,7 +50,7 @@ final class TransferMeter {
         addVerified(bytes, chunks);
     }
 
-    /** Counts chunks that did not arrive on the transfer's links, such as those of an inline file. */
+    /** Counts valid chunks that did not arrive on the transfer's links, such as those of an inline file. */
     synchronized void addVerified(long bytes, int chunks) {
         verifiedBytes += bytes;
         verifiedChunks += chunks;
@@ -89,6 +89,7 @@ final class TransferMeter {
         malformedFrames++;
     }
 
+    /** Returns the statistics. Also samples the rates, which are updated only here. */
     synchronized TransferSnapshot snapshot(
             long nowNanos,
             MemberState state,

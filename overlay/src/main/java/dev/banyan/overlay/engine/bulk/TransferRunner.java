@@ -54,6 +54,7 @@ public final class TransferRunner {
      * The dependencies of a runner.
      *
      * @param loop an event loop of the link service, on which the transfer runs
+     * @param hot the memory budget for caching recently verified chunks
      * @param nanoClock monotonic time
      * @param limit limits this node's send rate for this transfer; changed by {@link TransferRunner#limit}
      * @param sourceLimit limits the combined send rate of all transfers whose source is this node
@@ -77,7 +78,7 @@ public final class TransferRunner {
             DirectoryStore directories,
             TransferListener listener) {}
 
-    /** A batch of disk writes is at most the window divided by this number, so that it cannot stall a sending peer. */
+    /** A batch of disk writes may fill at most 1/n of the window, so that collecting it cannot stall a sender. */
     private static final int WRITE_BATCHES_PER_WINDOW = 16;
 
     private final Wiring wiring;
@@ -332,7 +333,7 @@ public final class TransferRunner {
         driver.execute(() -> sampler.sample(service).thenAccept(done));
     }
 
-    /** Returns the last reported statistics with current byte counts, which on a source include every chunk that a peer can have received. */
+    /** Returns the last statistics with current byte counts. A source counts every chunk that may have arrived. */
     public TransferSnapshot snapshotWithCurrentCounts() {
         return progress.snapshotWithCurrentCounts();
     }

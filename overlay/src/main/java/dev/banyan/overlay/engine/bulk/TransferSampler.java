@@ -58,7 +58,7 @@ final class TransferSampler {
         this.snapshots = snapshots;
     }
 
-    /** Records when a granted slot ends. Until then, the transfer counts as throttled in the slot's direction. */
+    /** Records when a cross-site slot ends. Until then, the transfer counts as throttled in the slot's direction. */
     void slotGranted(boolean inbound, SiteSlot slot) {
         long endNanos = nowNanos() + slot.delayNanos() + slot.durationNanos();
         if (inbound) {

@@ -15,7 +15,7 @@
  *       shell executes the effects, and performs all I/O. A method {@code nextWakeNanos} returns when the next update
  *       is due, or {@code TreeProtocol.NEVER}.
  *   <dt>Source<dd>The member that sends a transfer. The members flood the transfer's header along the group's tree in
- *       an announcement, which contains the whole content of a small, inline file.
+ *       an announcement, which also carries the content if the file is small (inline).
  *   <dt>Result<dd>A member's progress or final state. It is settled once it is final and the member's hook, the program
  *       that it runs for a received file, has ended. All results together form the outcome.
  *   <dt>Offer<dd>A transfer that members can still join, especially a finished one. To withdraw it is to end it early.
@@ -46,9 +46,9 @@
  *   <dt>Slot<dd>A period in which one transfer on one node may use the whole cross-site limit of its site, in one
  *       direction.
  *   <dt>Partial copy<dd>The temporary file of an unfinished transfer, with a state file that lists its chunks. The
- *       commit gives a complete copy its final path, the target.
+ *   commit renames a complete copy to its final path, the target.
  *   <dt>Hold-back<dd>Keeping peers from sending chunks that local data may supply. It expires after
- *       {@code compare-patience} without progress.
+ *       {@code banyan.bulk.compare-patience} without progress.
  *   <dt>Delta, patch<dd>A delta transfer searches a previous version for whole chunks. A patch encodes the differences
  *       from a previous version, its base.
  * </dl>

@@ -65,6 +65,7 @@ final class FrameIn {
         return value;
     }
 
+    /** Reads a variable-length integer, whose two highest bits encode its length (RFC 9000, section 16). */
     private long number(String fieldName) throws LiveFormatException {
         requireBytes(1, fieldName);
         int bytes = 1 << (in.getUnsignedByte(in.readerIndex()) >> 6);

@@ -16,13 +16,13 @@ interface FrameOut {
      */
     void number(long value);
 
-    /** Writes the text's length in UTF-8 bytes, followed by those bytes. */
+    /** Writes the text's length in UTF-8 bytes as a {@link #number}, followed by those bytes. */
     void text(String text);
 
-    /** Largest number that can be written. */
+    /** The largest value that {@link #number} can write. */
     long NUMBER_MAX = (1L << 62) - 1;
 
-    /** Returns the encoded length of a number, in bytes. */
+    /** Returns how many bytes {@link #number} writes for a value. */
     static int varintLength(long value) {
         if (value < 0 || value > NUMBER_MAX) {
             throw new IllegalArgumentException("the number must be 0 to " + NUMBER_MAX + ", was " + value);

@@ -28,8 +28,8 @@ final class LinkPorts {
         final Link link;
         final LiveDecoder decoder = new LiveDecoder();
         /**
-         * The core's estimate of the unsent bytes: the last result of {@link #measureUnsentBytes}, plus the stream bytes sent
-         * since.
+         * Mirrors the core's estimate of the unsent bytes: the last result of {@link #measureUnsentBytes}, plus the
+         * stream bytes sent since.
          */
         private long estimatedUnsentBytes;
 

@@ -13,7 +13,7 @@ import java.util.List;
  * and a child in the tree.
  *
  * <p>A frame of type {@link #LIVE_CONTROL} is {@code u8 kind}, followed by the fields of that {@link LiveFrame}. A
- * numeric field is a QUIC variable-length integer of 1 to 8 bytes (RFC 9000, section 16). A text is its length in
+ * numeric field is a QUIC variable-length integer of 1 to 8 bytes (RFC 9000, section 16). A string is its length in
  * bytes, followed by UTF-8. A list is its length, followed by its entries. A node is its name, its incarnation (an i64
  * that changes with every restart) and its address.
  *
@@ -44,7 +44,7 @@ public final class LiveCodec {
     /** The maximum length of a node's name and of its address, in characters. The link handshake has the same limit. */
     static final int NODE_CHARS_MAX = 200;
 
-    /** The maximum total size of a split frame: enough for a report of 100,000 members with long names. */
+    /** The maximum size of a frame before it is split: enough for a report of 100,000 members with long names. */
     static final int REPORT_BYTES_MAX = 32 << 20;
 
     /** The lowest allowed payload limit, which fits a frame with the longest possible list entry. */

@@ -109,6 +109,7 @@ final class LiveLogs {
         cachedLog = null;
     }
 
+    /** Frees the copy buffer of a log that will rarely be read again. The log keeps its bytes. */
     void retire(StreamId stream) {
         log(stream).bytes.retire();
     }

@@ -66,9 +66,7 @@ public final class LiveShell implements LiveStreams {
             StreamsOwner owner) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
-    /**
-     * The maximum rounds of sending and flushing in one {@link #runCore}, before the event loop polls its sockets again.
-     */
+    /** The maximum send-and-flush rounds in one {@link #runCore}, so that the event loop can poll its sockets. */
     private static final int ROUNDS_MAX = 8;
 
     /**
@@ -204,7 +202,7 @@ public final class LiveShell implements LiveStreams {
 
     // ---- links
 
-    /** Registers an open tree link under the number by which the core addresses it. */
+    /** Registers an open tree link under the core's number for it. Also checks whether the machine was suspended. */
     public void linkOpened(int number, Link link) {
         ports.open(number, link);
         long before = clockOffsetMillis;
@@ -231,7 +229,7 @@ public final class LiveShell implements LiveStreams {
     public void linkDrained(int number) {
         LinkPorts.Port drained = ports.of(number);
         if (isRunning && (drained == null || !drained.hasBacklog())) {
-            // This call comes from flushFullLinks(), which checks the link's unsent bytes itself afterwards.
+            // A flush in flushFullLinks() caused this call. That method reports the drained link to the core itself.
             return;
         }
         // Resume in a separate task. Otherwise each flush at the end of an event-loop iteration would trigger the next
@@ -331,18 +329,14 @@ public final class LiveShell implements LiveStreams {
         }
     }
 
-    /**
-     * Fails the publishers whose messages are not yet in the logs, once {@code banyan.live.leave-timeout} has expired.
-     */
+    /** Fails publishers whose messages are not yet in the logs. Called after {@code banyan.live.leave-timeout}. */
     public void failWaitingPublishers() {
         endpoints.publishers().stream()
                 .filter(LocalPublisher::hasPendingWork)
                 .forEach(publisher -> publisher.fail("this node has left the group"));
     }
 
-    /**
-     * Closes the shell, and notifies all publishers and subscribers; {@code failure} is true if an internal error is the cause.
-     */
+    /** Closes the shell, and notifies publishers and subscribers. {@code failure} indicates an internal error. */
     public void close(String reason, boolean failure) {
         if (closed) {
             return;

@@ -133,7 +133,7 @@ final class LocalPublisher implements OutgoingStream {
         return !unwritten.isEmpty() || !commands.isEmpty();
     }
 
-    /** Lets the listener submit its buffered messages, and accepts no more. Submitted messages are still written. */
+    /** Lets the listener submit its buffered messages, then closes the stream. Submitted messages are still written. */
     void closeOnLeave(String reason) {
         if (!failed) {
             listener.leaving(reason);

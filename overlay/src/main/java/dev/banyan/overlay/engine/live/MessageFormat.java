@@ -6,7 +6,7 @@ package dev.banyan.overlay.engine.live;
  * 1970 by the publisher's clock; and the body. All numbers are big-endian.
  */
 public final class MessageFormat {
-    /** The combined length of the two fields that precede the body. */
+    /** The combined length of the two fields that precede the body; unrelated to the message's named headers. */
     public static final int HEADER_BYTES = 12;
     /**
      * The maximum length of a message body, 256 MiB. A message may fill at most a quarter of a stream's buffer ({@code

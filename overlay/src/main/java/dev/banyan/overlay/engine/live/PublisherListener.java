@@ -7,7 +7,7 @@ public interface PublisherListener {
     /** Called when the stream's bytes below {@code offset} are in the log and ready to be sent. The offset never decreases. */
     void written(long offset);
 
-    /** Called with each requested acknowledgement. */
+    /** Called with each receipt (acknowledgement) that the publisher has requested. */
     void receipt(LiveEffect.ReceiptReady receipt);
 
     /** Called when the root's count of the members that subscribe to the topic changes. */

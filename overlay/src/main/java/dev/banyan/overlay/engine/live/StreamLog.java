@@ -85,7 +85,7 @@ final class StreamLog {
     /** The latest segment that is stored in a slab. That slab may have room for more bytes. */
     private @Nullable Segment slab;
 
-    /** The segment from which the last message length was read. The next length is usually in the same segment. */
+    /** The segment that {@link #intAt} last read. The next read is usually in the same segment. */
     private @Nullable Segment scanned;
 
     private int slabBytes = SLAB_BYTES_MIN;

@@ -38,7 +38,7 @@ public interface SubscriberListener {
     /** Reports that messages may have been missed, without knowing which. The subscription continues. */
     default void interrupted() {}
 
-    /** Like {@link #interrupted}, but on a durable topic: only messages that no storing member has acknowledged can be missing. */
+    /** Like {@link #interrupted}, on a durable topic. Messages acknowledged by a storing member are not affected. */
     default void storesInterrupted() {
         interrupted();
     }
@@ -50,8 +50,8 @@ public interface SubscriberListener {
 
     /**
      * For a signed topic, returns the earliest publication time that the listener accepts in this stream. A listener
-     * sets this limit if it cannot tell whether an older message is new to it or is a copy that a malicious member has
-     * sent again. Older messages are dropped, and reported through {@link #dropped}.
+     * sets this limit if it cannot tell an older message from a replay by a malicious member. Older messages are
+     * dropped, and reported through {@link #dropped}.
      *
      * <p>If the listener sets no limit, a subscription that asked only for new messages drops the messages that were
      * published before the subscription began, allowing for clock skew.

@@ -18,8 +18,8 @@
  *   <dt>Report <dd>A child's atomic update of its subtree's members, subscriber counts and offsets. A positive count
  *       requests a topic or pattern, and 0 withdraws the request. The parent confirms a request once it has announced
  *       all matching streams.
- *   <dt>Low watermark, floor <dd>The offset up to which all subscribing members that have not departed have a stream.
- *       The root computes this offset, which is frozen while the root waits for members to attach.
+ *   <dt>Low watermark, floor <dd>The offset up to which every subscribing member, unless departed, has received a
+ *       stream. The root computes this offset, and freezes it while waiting for members to attach.
  *   <dt>Acknowledgement, receipt <dd>The notice to a publisher that the low watermark has passed a message. The notice counts
  *       the subscribers and lists the departed members.
  *   <dt>Departed, evicted, demoted, excluded <dd>A member has departed if it is no longer waited for: it has left, was
@@ -31,8 +31,9 @@
  *       may have missed messages that cannot be identified.
  *   <dt>Closed, lost <dd>A stream is closed if its publisher ended it, and lost if the root ended it because the
  *       publisher is missing. A lost stream resumes if its publisher returns.
- *   <dt>Stream table, archive, offer <dd>On the root's {@code Forget}, an ended stream moves from the table of active
- *       streams to the archive. For {@code banyan.live.retain}, it is offered to neighbours, which can fetch it.
+ *   <dt>Stream table, archive, offer <dd>When the root sends {@code Forget}, an ended stream moves from the table of
+ *       active streams to the archive. There, it is offered to neighbours, which can fetch it, until
+ *       {@code banyan.live.retain} has elapsed.
  *   <dt>Touch, settle <dd>An input touches the streams and topics that it changes. The core then settles them: it
  *       updates their credit, deliveries and reports.
  * </dl>

@@ -12,7 +12,8 @@ import java.util.List;
 
 /**
  * Proves who sent a query: the asker's signature of the query and of the responders' challenges (see {@link PermittedAskers}).
- * The proof is sent as a second query, the carrier. The responders send their actual responses as responses to the carrier.
+ * The proof is sent as a second query, the carrier. Responders send their responses to the original query as responses
+ * to the carrier.
  *
  * @param queryId the ID of the original query
  * @param tokens the hash of each challenge; see {@link #token}
@@ -31,7 +32,7 @@ record AskerProof(long queryId, String asker, List<Value> tokens, Value proof) {
         return new Value(Arrays.copyOf(Sha256.create().digest(both), TOKEN_BYTES));
     }
 
-    /** @param carrierId the ID of the query that carries the proof */
+    /** Signs a query and its tokens, for sending in the carrier with the given ID. */
     static AskerProof sign(QuerySignatures signatures, StateMessage.Asked query, long carrierId, List<Value> tokens) {
         byte[] proof = signatures.sign(Kind.QUERY, statement(query, carrierId, tokens));
         return new AskerProof(query.id(), signatures.self(), tokens, new Value(proof));

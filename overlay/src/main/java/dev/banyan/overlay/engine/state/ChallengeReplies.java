@@ -14,8 +14,8 @@ import java.util.function.Function;
 
 /**
  * Sends {@link AskerProof}s to the responders that challenge this node to prove that it sent a query. One instance serves one query.
- * Each proof travels over the whole tree, so challenges are batched, with a doubling delay. Waiting for the end of the query instead
- * would let one silent member delay all replies. Thread-safe.
+ * Each proof travels over the whole tree, so challenges are batched, with a doubling delay. A single batch at the end
+ * of the query would let one silent member delay all proofs. Thread-safe.
  */
 final class ChallengeReplies {
     private static final long FIRST_PAUSE_MILLIS = 10;
@@ -30,7 +30,7 @@ final class ChallengeReplies {
     private CompletableFuture<Boolean> batchDue = new CompletableFuture<>();
     private long pauseMillis = FIRST_PAUSE_MILLIS;
 
-    /** @param send sends a query, and completes when the query has ended */
+    /** @param send sends the second query that carries a proof, and completes when that query has ended */
     ChallengeReplies(
             QuerySignatures signatures,
             StateMessage.Asked query,
@@ -56,7 +56,7 @@ final class ChallengeReplies {
         }
     }
 
-    /** Replies to the remaining challenges, because no more will arrive. Completes when all replies have ended. */
+    /** Sends the last batch now, as no more challenges will arrive. Completes when all proof queries have ended. */
     synchronized CompletableFuture<Void> finish() {
         batchDue.complete(true);
         return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));

@@ -19,7 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Signs and verifies one group's state entries. The signature in a {@link Seal} covers their digests and the certificates. Thread-safe. */
+/** Signs and verifies a group's state entries. A signature covers entry digests and certificates. Thread-safe. */
 public final class EntrySeals {
     private static final int DIGEST_BYTES = 32;
 
@@ -45,7 +45,7 @@ public final class EntrySeals {
                 .toBytes());
         Proof proof =
                 signatures.sign(Kind.STATE, group, entries.getFirst().owner(), signedContent(certificates, digests));
-        // The certificate may have been renewed in between.
+        // Sign again if the certificate was renewed after its chain was read above.
         return proof.chain().equals(chain)
                 ? new Seal(certificates, digests, new Value(proof.signature()))
                 : sign(entries);

@@ -7,14 +7,14 @@ import dev.banyan.overlay.engine.state.core.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** A member's response to a query. The member signs all of it, so a relay cannot turn one type into another. */
+/** A member's response to a query. The member's signature covers the type, so a relay cannot change it. */
 record Outcome(Type type, Value content) {
     /** The names are part of the wire format. */
     enum Type {
         /** The member has no responder. */
         NONE,
         VALUE,
-        /** The content is the reason. */
+        /** The responder has failed; the content is the reason. */
         FAILURE,
         /** The content is a challenge, which the asker must sign before the responder runs; see {@link PermittedAskers}. */
         CHALLENGE

@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Challenge-response authentication for responders that permit only certain askers. A query is held until a permitted asker has signed
- * it together with a challenge. A challenge is random and valid once, so rejecting replays needs no synchronized clock or file. Thread-safe.
+ * it together with a challenge. A challenge is random and valid once, so rejecting replays needs neither synchronized
+ * clocks nor persistent state. Thread-safe.
  */
 final class PermittedAskers {
     /** Bounds how long a relay can delay an authentic query. */
@@ -31,7 +32,7 @@ final class PermittedAskers {
         }
     }
 
-    /** A query that waits for its asker's signature. */
+    /** A query that waits for one of the permitted {@code askers} to sign {@code token}, its challenge's hash. */
     record HeldQuery(StateMessage.Asked query, NodeNames askers, Value token, long sinceNanos) {}
 
     private final QuerySignatures signatures;
@@ -59,7 +60,10 @@ final class PermittedAskers {
         return new Outcome(Outcome.Type.CHALLENGE, challenge);
     }
 
-    /** Verifies the {@link AskerProof} in {@code carrier}, and returns the held query. An invalid proof does not use up the challenge. */
+    /**
+     * Verifies the {@link AskerProof} in a second query, and returns the held query. An invalid proof does not use up
+     * the challenge.
+     */
     synchronized HeldQuery verifyAndRelease(StateMessage.Asked carrier) throws RefusedException {
         AskerProof proof;
         try {

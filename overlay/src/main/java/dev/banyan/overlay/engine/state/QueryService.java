@@ -55,7 +55,7 @@ public final class QueryService {
         /** Reports to the asker that this node's responder has failed. */
         void failed(long id, String reason);
 
-        /** Delivers the authentic responses among those that were passed to {@link QueryService#verifyResponses}. */
+        /** Delivers the responses that proved authentic. {@code waveOver} marks the last ones of a wave. */
         default void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
 
         /** Names of all members that are known now. */
@@ -401,7 +401,7 @@ public final class QueryService {
 
     // ---- input from the group, on its event loop
 
-    /** Runs the responder for a query that has arrived, or challenges its asker. */
+    /** Runs the responder for a query or, if it is restricted, challenges the asker to prove its identity. */
     public void queryReceived(StateMessage.Asked query) {
         try {
             if (query.topic().equals(AskerProof.TOPIC) && signatures.node().canSign()) {
@@ -427,7 +427,7 @@ public final class QueryService {
         }
     }
 
-    /** Runs the responder of a query, and responds to {@code carrier}: the query itself, or the query with its {@link AskerProof}. */
+    /** Runs the responder. The reply goes to {@code carrier}: the query, or a later one with the asker's proof. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private void runResponder(
             StateMessage.Asked carrier, StateMessage.Asked query, Supplier<@Nullable Responder> lookUp) {

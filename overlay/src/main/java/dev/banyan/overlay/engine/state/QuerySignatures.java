@@ -22,7 +22,7 @@ public record QuerySignatures(MessageSignatures node, String group, String self)
     private static final byte[] ENVELOPE_PREFIX =
             new FieldWriter().text(ENVELOPE_TAG).toBytes();
 
-    /** Initialized on first use, which a node without certificates never reaches. */
+    /** A lazy holder, so that a node without certificates never creates the generator. */
     private static final class Nonces {
         static final SecureRandom RANDOM = new SecureRandom();
     }

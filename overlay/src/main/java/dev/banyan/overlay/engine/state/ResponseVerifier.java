@@ -49,7 +49,7 @@ final class ResponseVerifier {
         this.recipients = Set.copyOf(query.to());
     }
 
-    /** Passes the authentic responses to {@code then}, on the executor, even if there are none. */
+    /** On the executor, passes the authentic responses, possibly none, to {@code then}. Skipped if overloaded. */
     synchronized void submit(
             List<StateMessage.Answer> responses, Executor executor, Consumer<List<StateMessage.Answer>> then) {
         long bytes =
@@ -108,7 +108,7 @@ final class ResponseVerifier {
             return reject(member, Verdict.FORGED.reason());
         }
         Outcome outcome = envelope.outcome();
-        // The router accepts no response in this node's name from a link.
+        // This node's own response needs no check: the router drops any in its name that arrives over a link.
         Verdict verdict = member.equals(signatures.self())
                 ? Verdict.VALID
                 : signatures.verify(kind, member, QuerySignatures.statement(digest, outcome), envelope.proof());

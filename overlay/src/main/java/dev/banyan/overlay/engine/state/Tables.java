@@ -105,7 +105,7 @@ public final class Tables {
         return revisions.computeIfAbsent(table, _ -> new AtomicLong())::get;
     }
 
-    /** Visits the entries of a table in the order of their owners. The flag tells whether the owner is still a member. */
+    /** Visits a table's entries in the order of their owners, each with whether its owner is still a member. */
     public void forEach(String table, BiConsumer<Entry, Boolean> visitor) {
         rowsOf(table).values().forEach(row -> visitor.accept(row.entry(), row.alive()));
     }
@@ -155,7 +155,7 @@ public final class Tables {
         watches.remove(watch);
     }
 
-    /** Starts a feature when any member has a value in {@code table}. Call it before the group starts. */
+    /** Starts a lazy component once any member has a value in {@code table}. Call before the group starts. */
     public void startOnValue(String table, Lazy<?> feature) {
         featuresByTable.put(table, feature);
     }
@@ -199,7 +199,7 @@ public final class Tables {
         }
     }
 
-    /** Warns that the memory limit has excluded an entry of another member. */
+    /** Warns, at a limited rate, that an entry of another member was dropped for lack of room. */
     public void warnRefused(Entry entry) {
         if (!refusalWarnings.shouldLog(System.nanoTime())) {
             return;

@@ -14,7 +14,7 @@ final class ValueCodec<T> {
         this.codec = codec;
     }
 
-    /** Returns a new array. */
+    /** Returns the encoded value in a new array. */
     byte[] encode(T value, String subject) {
         try {
             ByteBuffer encoded = codec.encode(value);
@@ -28,7 +28,7 @@ final class ValueCodec<T> {
 
     T decode(Value value, String subject) {
         try {
-            // A codec may keep what it reads, or change it.
+            // Copy the bytes, because a codec may keep or modify them.
             return codec.decode(ByteBuffer.wrap(value.bytes().clone()));
         } catch (IOException | RuntimeException e) {
             throw new OverlayException(

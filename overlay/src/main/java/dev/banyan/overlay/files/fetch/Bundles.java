@@ -27,14 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches several small blobs, such as image layers, as one bundle: performs the I/O of this node's {@link BundleJob}s. A job only
- * caches the blobs; each client must still be authorized by the origin. Thread-safe, except where noted.
+ * Fetches several small blobs, such as image layers, as one bundle: performs the I/O of this node's {@link BundleJob}s.
+ * The blobs are the bundle's parts. A job only caches them; each client must still be authorized by the origin.
+ * Thread-safe, except where noted.
  */
 public final class Bundles {
     private static final Logger LOG = LoggerFactory.getLogger(Bundles.class);
     private static final int JOBS_MAX = 32;
 
-    /** Fewer parts would not repay the additional lookup. */
+    /** With fewer parts, a bundle would save less than its own lookup in the group costs. */
     private static final int PARTS_MIN = 3;
 
     /** A received bundle occupies the cache beside its parts, so it may take at most the cache's limit divided by this. */
@@ -248,6 +249,7 @@ public final class Bundles {
             this.state = new BundleJob(parts, wiring.nowNanos());
         }
 
+        /** Applies the input and returns its result. If the job thereby ends, unregisters it and wakes its waiters. */
         synchronized boolean applyInput(Predicate<BundleJob> input) {
             boolean wasOver = state.isOver();
             boolean answer = input.test(state);
@@ -285,6 +287,7 @@ public final class Bundles {
             }
         }
 
+        /** Requests the bundle from the group, which may grant this node the lease to download it. */
         void claim() {
             wiring.tellCoordinator((coordinator, _) -> {
                 key = new Bundle(coordinator.bundleScope(), parts).key();

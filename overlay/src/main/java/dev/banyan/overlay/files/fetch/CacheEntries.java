@@ -9,7 +9,10 @@ import java.util.Optional;
 
 /** Gives the HTTP and registry mirrors direct access to this node's cache. Never contacts an origin or a member. Blocking; thread-safe. */
 public record CacheEntries(FetchRequests requests) {
-    /** Returns whether the content is cached or arriving, or is a blob that the node stores outside the cache. */
+    /**
+     * Returns whether the content is cached or being downloaded, or is a blob, such as a layer, stored outside the
+     * cache.
+     */
     public boolean holds(String key) {
         return requests.isInUse(key) || requests.store().has(key) || requests.hasStoredBlob(key);
     }
@@ -27,9 +30,9 @@ public record CacheEntries(FetchRequests requests) {
     }
 
     /**
-     * Stores short content under the key, replacing any entry, if the cache has room.
+     * Stores small content under the key, replacing any entry, and labels the entry with {@code name}.
      *
-     * @throws IOException if that fails; the former content is then removed
+     * @throws IOException if the cache has no room or the write fails; the old entry is then evicted
      */
     public void replace(String key, String name, byte[] content) throws IOException {
         try {
@@ -46,7 +49,7 @@ public record CacheEntries(FetchRequests requests) {
         }
     }
 
-    /** Evicts the least recently used entries whose keys have this prefix, until {@code countMax} remain. */
+    /** Evicts the least recently used complete entries with this key prefix, until {@code countMax} remain. */
     public void trim(String prefix, int countMax) {
         List<String> keys = requests.store().items().stream()
                 .filter(item -> item.whole() && item.key().startsWith(prefix))

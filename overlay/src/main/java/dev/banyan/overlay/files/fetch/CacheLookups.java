@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * into the cache in between, the lookup must be repeated instead of starting a download. Thread-safe.
  */
 final class CacheLookups {
-    /** At most one for each client thread, and one for each query of the group that this node has yet to answer. */
+    /** Bounded: one for each client thread, and one for each cache query from the group that is still unanswered. */
     private final Set<Lookup> openLookups = ConcurrentHashMap.newKeySet();
 
     /** One attempt to find content in the cache or else in the group. */

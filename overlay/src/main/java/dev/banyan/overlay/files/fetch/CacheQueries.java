@@ -67,11 +67,11 @@ final class CacheQueries {
         }
         openQueries.put(key, answer);
         if (download == null) {
-            // If no member has it cached, the root grants this node a lease, which expires unused.
+            // If no member has the content, the root only grants this node a lease, which it cannot use, so time out.
             wiring.group().runOnLoop(TIMEOUT, () -> giveUp(key, answer));
         } else {
             downloads.put(key, download);
-            // Queries complete on the event loop.
+            // Queries complete on the event loop, so this callback may access the map.
             var _ = answer.whenComplete((_, _) -> {
                 downloads.remove(key, download);
                 download.cancel();
@@ -144,7 +144,7 @@ final class CacheQueries {
         Optional.ofNullable(openQueries.get(key))
                 .ifPresent(answer -> wiring.group().runOnLoop(() -> {
                     giveUp(key, answer);
-                    // Otherwise the next query would not learn of the transfer, and would start a competing download.
+                    // Leave the transfer, or the next query would not learn of it and would start a competing download.
                     wiring.tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, key));
                 }));
     }

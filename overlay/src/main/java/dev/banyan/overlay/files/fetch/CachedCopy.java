@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link SharedCopy} that is complete, either in the cache or in a {@link StoredBlob}.
  *
- * @param verifiedBytes see {@link #available}
+ * @param verifiedBytes the number of leading bytes that are readable now
+ * @param source supplies the value of {@link #from}
  * @param lost runs when the content turns out to be damaged or missing
  */
 record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplier<From> source, Runnable lost)
@@ -32,7 +33,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
         this(() -> store.open(key, () -> {}), bytes, () -> bytes, () -> From.STORE, lost);
     }
 
-    /** Returns a copy whose {@link #from} calls {@code takeSource} once, on first use, so that read-ahead does not consume the value. */
+    /** {@code takeSource} consumes its value, so only the first {@link #from} calls it; read-ahead does not. */
     CachedCopy withSource(Supplier<From> takeSource) {
         return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), lost);
     }
@@ -55,7 +56,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
         try (CachedFile file = store.open(key, lost)) {
             return Optional.of(new CachedCopy(store, key, file.sizeBytes(), lost));
         } catch (StoreException e) {
-            // The store has evicted it, and logged why.
+            // The cache has evicted the entry, and logged why.
             return Optional.empty();
         }
     }

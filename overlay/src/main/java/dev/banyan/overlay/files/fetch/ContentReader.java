@@ -17,7 +17,7 @@ final class ContentReader extends BlockInputStream {
     private volatile BlockSource source;
     private volatile boolean closed;
     private long position;
-    /** 0 until the first read. */
+    /** The block size, which all readers of the result share; 0 until the first read. */
     private int blockBytes;
     /** The file or response that is known to match every block delivered before {@link #position}; see {@link DeliveredBlocks}. */
     private @Nullable Object comparedCopy;

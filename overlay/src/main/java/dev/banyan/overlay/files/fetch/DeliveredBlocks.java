@@ -34,6 +34,7 @@ final class DeliveredBlocks {
         return known == null || Arrays.equals(known, block.digest());
     }
 
+    /** Whether all blocks so far came from {@code copy}, a file or response. */
     synchronized boolean areAllFrom(Object copy) {
         return digests.isEmpty() || copy.equals(onlyCopy);
     }

@@ -54,7 +54,7 @@ final class Download {
         return header;
     }
 
-    /** Starts downloading into {@code copy}. Does not block. */
+    /** Starts the download and the heartbeats. Does not block. */
     void begin(DownloadWriter copy) {
         try {
             resources.downloadPool().execute(() -> run(copy));
@@ -92,7 +92,7 @@ final class Download {
 
     private void fail(DownloadWriter copy, DownloadFailure failure, IOException cause) {
         if (!abandoned) {
-            // Report the failure first, because failing the copy ends the transfer.
+            // Report the failure first, because failing the writer ends the transfer.
             onFailure.accept(failure, cause);
             copy.fail(String.valueOf(cause.getMessage()));
         }

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bounded thread pool for tasks that can block for as long as a download lasts. It has no queue, because the running tasks could be
- * waiting for a queued task. Idle threads exit. Thread-safe.
+ * A bounded thread pool for tasks that can block for as long as a download lasts. It has no queue, because running
+ * tasks that wait for a queued task could deadlock. Idle threads exit. Thread-safe.
  */
 final class FetchPool implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(FetchPool.class);
@@ -34,7 +34,7 @@ final class FetchPool implements Executor {
 
     private final ThreadPoolExecutor threads;
 
-    /** @param work a plural noun for the tasks, for the message of a rejection */
+    /** @param work what the rejection message calls the tasks, such as "downloads" */
     FetchPool(String threadName, int threadsMax, String work) {
         this.threads = new ThreadPoolExecutor(
                 0,
@@ -68,7 +68,7 @@ final class FetchPool implements Executor {
         }
     }
 
-    /** Runs the next step of work that has already begun. While the pool is full, retries without occupying a thread. */
+    /** Runs the next step of ongoing work. While the pool is full, retries for a minute without occupying a thread. */
     static <T> CompletableFuture<T> supplyWhenFree(Supplier<T> step, Executor pool) {
         CompletableFuture<T> result = new CompletableFuture<>();
         attempt(result, step, pool, RETRIES_MAX);
@@ -89,7 +89,7 @@ final class FetchPool implements Executor {
         }
     }
 
-    /** Interrupts the running tasks. */
+    /** Interrupts the running tasks, and rejects new ones. */
     void close() {
         threads.shutdownNow();
     }

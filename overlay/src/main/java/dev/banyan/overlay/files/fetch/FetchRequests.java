@@ -169,6 +169,7 @@ public final class FetchRequests {
         try {
             SharedCopy copy = findCachedOrElse(
                     key, lookup -> callOnEventLoop(answer -> fetches.queryGroup(lookup, download, answer)));
+            // An empty entry records a failed download. Evict it after a while, so that the download is retried.
             if (copy.bytes() == 0) {
                 Runnable expire = () -> {
                     if (UnsizedDownload.hasFailed(store(), key)) {
@@ -405,7 +406,7 @@ public final class FetchRequests {
         return fetches.isInUse(store().path(key));
     }
 
-    /** Reserves room in the cache and labels the entry. Returns the reason if there is no room. Blocks. */
+    /** Reserves room in the cache and records the entry's name. Returns the reason if there is no room. Blocks. */
     Optional<String> reserve(String key, String name, long bytes) {
         Optional<String> noRoom = store().space().reserve(key, name, bytes);
         if (noRoom.isEmpty()) {

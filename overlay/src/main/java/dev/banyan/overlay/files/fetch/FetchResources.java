@@ -99,7 +99,7 @@ public final class FetchResources implements AutoCloseable {
         isTrustedRegistry = urls;
     }
 
-    /** Returns whether the request names a blob by its digest at a trusted registry. Any other server could claim to have any digest. */
+    /** Whether the request names a blob by digest at a trusted registry. Other servers could claim any digest. */
     boolean isAuthorizedByRegistry(OriginContent content) {
         HttpUrl url = content.request().url();
         return url.path().endsWith("/blobs/" + content.cacheKey().orElseThrow())
@@ -144,7 +144,7 @@ public final class FetchResources implements AutoCloseable {
         return wiring;
     }
 
-    /** Reads a copy for the node itself, so that its bytes do not count as served. */
+    /** Opens a copy for the node's own use, without counting its bytes as served. */
     InputStream openUncounted(String key, SharedCopy copy) throws IOException {
         FetchWiring own =
                 new FetchWiring(this::origin, clientPool, new ServedBytes(), System::nanoTime, Retries::pause);

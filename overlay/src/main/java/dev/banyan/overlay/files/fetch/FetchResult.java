@@ -40,7 +40,7 @@ public final class FetchResult implements FetchedContent {
     /** How long the response that {@link OriginClient#check} opened waits for a reader. */
     private static final Duration UNREAD_RESPONSE_TIMEOUT = Duration.ofMinutes(1);
 
-    /** How often a new shared copy is requested after one has failed. */
+    /** How many times a new shared copy may be requested after one has failed. */
     private static final int REJOINS_MAX = 2;
 
     /** Finds the content in the cache, or requests it from the group. Blocking. */
@@ -78,7 +78,7 @@ public final class FetchResult implements FetchedContent {
     private volatile @Nullable Segments segments;
     /** Overrides the result of {@link #from()}. If null, that result is the source of {@link #copy}, or the origin if there is no copy. */
     private volatile @Nullable From from;
-    /** Null if the origin must not be contacted. */
+    /** The content as the origin offered it; null if the origin must not be contacted. */
     private volatile @Nullable OriginContent content;
 
     private volatile Optional<String> bypassReason = Optional.empty();
@@ -150,7 +150,7 @@ public final class FetchResult implements FetchedContent {
         return result;
     }
 
-    /** Returns whether the content is provably the described version. From then on, no other version replaces it. */
+    /** Returns whether the content is provably the described version. Also freezes the content's version. */
     public static boolean matches(FetchedContent content, Representation described) {
         return described.contentId().map(Sha256::hex).equals(Optional.of(content.version()));
     }
@@ -292,7 +292,7 @@ public final class FetchResult implements FetchedContent {
         return body;
     }
 
-    /** Accepts a response without proof that it equals earlier ones. {@link DeliveredBlocks} compares the bytes. */
+    /** Accepts a response that no validator ties to earlier ones; {@link DeliveredBlocks} compares the bytes. */
     private synchronized InputStream acceptUnvalidated(OriginClient.ContentAndBody now) throws IOException {
         InputStream body = now.body().orElseThrow();
         boolean wasIdentified = originContent().representation().identity().isPresent();

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 /**
  * The dependencies of {@link OriginDownload} and {@link FetchResult}, which tests can replace.
  *
- * @param origin may create the HTTP client, so it must not be called on an event loop
- * @param blocking runs reads for streams, and range requests
+ * @param origin returns the HTTP client; it may create the client, so it must not be called on an event loop
+ * @param blocking runs blocking work: the reads that feed streams, and range requests
  * @param served counts the bytes that clients receive
  */
 public record FetchWiring(

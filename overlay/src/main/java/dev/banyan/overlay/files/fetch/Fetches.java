@@ -56,7 +56,10 @@ import org.slf4j.LoggerFactory;
 public final class Fetches implements FetchHandler, CacheSpace.User {
     private static final Logger LOG = LoggerFactory.getLogger(Fetches.class);
 
-    /** Gives a bundle about one chunk per part. Smaller chunks cost more CPU time than they save in latency within a site. */
+    /**
+     * A bundle gets the chunk size of a file this many times larger: about one chunk per bundled blob. Smaller chunks
+     * cost more CPU time than they save in latency within a site.
+     */
     private static final int BUNDLE_CHUNK_FACTOR = 64;
 
     private final TransferWiring wiring;
@@ -70,7 +73,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     private final Bundles bundles;
     private final PatchHandler.Offers patches;
     private final OutputFiles outputs = new OutputFiles(this::outputSegmentDropped);
-    /** By the name of the cache entry; any thread may read it. */
+    /** Keyed by the {@link StoredName} of the cache key. Any thread may read it. */
     private final Map<String, PendingFetch> pendingByName = new ConcurrentHashMap<>();
     /** Cached content that is announced and whose transfer has not started. */
     private final Map<TransferId, SourceContent> announcedContent = new HashMap<>();
@@ -118,7 +121,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     /**
      * Joins the transfer of content that was not in the cache. The caller has reserved room for it.
      *
-     * @param isAuthorized see {@link TransferCoordinator#authorize}
+     * @param isAuthorized whether the client has proved its right to read the content
      * @param limit each member's upload limit for the transfer, in bits per second
      * @return empty if the content has entered the cache meanwhile
      */
@@ -188,13 +191,13 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         return pending != null && pending.copy.isInUse();
     }
 
-    /** Complete content has left the cache. Any thread. */
+    /** Called when complete content has left the cache. Any thread. */
     @Override
     public void evicted(String key) {
         later(() -> core.onEvicted(key));
     }
 
-    /** See {@link FetchCore#onWrongSegments}. Any thread. */
+    /** Rejects requests for a file's first segment for a while, after the file failed its digest check. Any thread. */
     void receivedWrongSegments(String firstKey) {
         later(() -> core.onWrongSegments(wiring.nowNanos(), firstKey));
     }
@@ -328,7 +331,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             return Optional.of("banyan.origin.directory is not set");
         }
         String key = FetchCore.keyOf(header);
-        // Requested content has its room already.
+        // Room for requested content is already reserved.
         return (findPending(key) != null
                         ? store().space().fitsLimit(header.fileBytes())
                         : store().space().fitsLimit(key, header.fileBytes()))
@@ -362,16 +365,17 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     /** Creates the header of a new transfer from this node. Any thread. */
     TransferHeader header(String name, long bytes, RecipientSet recipients, OriginFetch fetch) {
-        // Several segments are transferred at once, so even larger chunks keep the links busy.
+        // Several segments are transferred at once, so they can have larger chunks and still keep the links busy.
         int overlap = CacheKeys.isSegment(fetch.key()) ? Segments.WINDOW : 1;
         return wiring.downloadHeader(
                 name, bytes, Bundle.isBundleKey(fetch.key()) ? BUNDLE_CHUNK_FACTOR : overlap, recipients, fetch);
     }
 
+    /** Returns the keys of the download's earlier versions. Blocks until complete manifests are in the cache. */
     List<String> earlierVersionsOf(TransferHeader header) {
         DownloadHistory history = store().history();
         for (PendingFetch pending : pendingByName.values()) {
-            // A client reads a manifest, and requests its layers, while the manifest is still being synced.
+            // The history needs the manifest, which may still be syncing when a client requests its layers.
             if (pending.copy.isComplete() && pending.copy.isInUse() && history.isManifest(pending.copy.key())) {
                 try {
                     pending.copy.awaitCommit();
@@ -456,7 +460,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         group.runOnLoop(() -> apply(input.get()));
     }
 
-    /** Applies the input on the event loop, unless the core has forgotten the copy, whose key may belong to a new request by then. */
+    /** Applies the input on the event loop, unless the copy is no longer tracked: its key may have been reused. */
     private void applyLaterIfTracked(IncomingCopy copy, IncomingCopy.CoreInput input) {
         later(() -> {
             PendingFetch pending = findPending(copy.key());

@@ -126,7 +126,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         return readers > 0 || (!isWriteFinished && failure == null);
     }
 
-    /** Waits until the content has been renamed into the cache. Its file is synced first, which takes long on a slow disk. */
+    /** Waits until the content has been renamed into the cache. The file is synced first, which can be slow. */
     void awaitCommit() throws IOException {
         try (Cursor cursor = open()) {
             cursor.await(bytes);
@@ -151,7 +151,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         submitInput.accept(this, (core, _) -> core.onDamaged(key));
     }
 
-    /** Call with this object's lock. */
+    /** The caller must hold this object's lock. */
     @SuppressWarnings("WaitNotInLoop") // Each caller loops over its own condition.
     private void awaitChange() throws InterruptedIOException {
         try {
@@ -242,7 +242,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
                 reportDamage();
                 throw new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
             } else {
-                // If complete content is damaged, reading the committed file finds that and evicts it.
+                // If complete content is damaged, reading the committed file detects the damage and evicts the file.
                 unreadable = source;
             }
         }

@@ -15,8 +15,9 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link BlockSource} that reads one sequential stream: the origin's response, or {@link Segments}. The stream starts at an offset only
- * if a strong validator, or a digest that the client verifies, shows that the range belongs to the same content.
+ * A {@link BlockSource} that reads one sequential stream: the origin's response, or {@link Segments}. It requests a
+ * range only if a strong validator, or a digest that the client verifies, would reveal changed content. Otherwise it
+ * reads from the start and skips bytes.
  */
 final class OriginBlocks implements BlockSource {
     private static final int BLOCK_BYTES_MIN = 64 * 1024;

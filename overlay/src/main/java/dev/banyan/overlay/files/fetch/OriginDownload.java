@@ -19,7 +19,7 @@ public final class OriginDownload {
 
     private static final int BUFFER_BYTES = 256 * 1024;
 
-    /** A failure after this many bytes is taken as sporadic, and does not end the use of parallel ranges. */
+    /** Parallel ranges stay in use after a failure only if they delivered this many bytes before it. */
     private static final long SPORADIC_AFTER_BYTES = 1L << 30;
 
     /** Lets an origin that limits connections per client notice that the ranges have been closed. */
@@ -87,7 +87,7 @@ public final class OriginDownload {
         }
     }
 
-    /** Reads parallel range requests. Origins reject these with all kinds of errors, so every error is retried, after any Retry-After. */
+    /** Origins refuse ranges with all kinds of errors, so any error leads to a retry, after any Retry-After. */
     private void copyRanges(InputStream ranges, Sink sink) throws IOException {
         long start = position;
         try {
@@ -109,7 +109,7 @@ public final class OriginDownload {
         }
     }
 
-    /** @param expectsPauses whether silence is normal, as it is before each range */
+    /** @param expectsPauses true for parallel ranges, where data pauses before each range */
     private void drain(InputStream body, Sink sink, boolean expectsPauses) throws IOException {
         try (body) {
             byte[] part = new byte[(int) Math.min(BUFFER_BYTES, content.bytes())];
@@ -124,7 +124,7 @@ public final class OriginDownload {
                 }
                 long end = position + length;
                 position = end;
-                // The last append syncs the file.
+                // The last append syncs the file, which can take long.
                 expectsSilence = expectsPauses || end == content.bytes();
                 lastDataNanos = wiring.nanoClock().getAsLong();
                 sink.append(part, length);

@@ -18,13 +18,13 @@ final class OriginProbe {
 
     private OriginProbe() {}
 
-    /** Starts the probe, and accepts the lease if it succeeds. On the group's event loop; does not block. */
+    /** Starts the probe, and on success accepts the offered lease. Call on the group's event loop; does not block. */
     static void start(
             CoordinatorEffect.FetchOrigin offer,
             OriginContent content,
             FetchResources resources,
             TransferWiring wiring) {
-        // This node's down-limit applies only to links, so a download from the origin would evade it.
+        // The download rate limit applies only to links between members, so a download from the origin would evade it.
         if (wiring.group().host().links().downLimitBitsPerSecond() > 0) {
             return;
         }

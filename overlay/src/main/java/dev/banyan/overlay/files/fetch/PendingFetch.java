@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The objects that {@link Fetches} keeps for one cache key whose content is requested or arriving. On the group's event loop. */
 final class PendingFetch {
     final String name;
-    /** Any thread. */
+    /** May be used from any thread. */
     final IncomingCopy copy;
     /** The request that a download uses, with its client's credentials; null if no client allows a download. */
     @Nullable

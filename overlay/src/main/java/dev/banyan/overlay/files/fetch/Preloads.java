@@ -57,7 +57,7 @@ public final class Preloads {
     /**
      * The cache entries of files that are preloaded together.
      *
-     * @param lengths in bytes, by the name of the entry
+     * @param lengths in bytes, by the file name of the cache entry
      * @param skipped the number of files that their origin refuses, or that cannot be shared
      */
     public record Entries(Map<String, Long> lengths, int skipped) {}
@@ -67,7 +67,7 @@ public final class Preloads {
     private final GroupContext group;
     private final Announcer announcer;
     private final FetchResources resources;
-    /** This node's running preloads, by cache key; any thread. */
+    /** This node's running preloads, by cache key. Accessed by any thread. */
     private final Map<String, Transfer> running = new ConcurrentHashMap<>();
 
     Preloads(Fetches fetches, TransferWiring wiring, Announcer announcer, FetchResources resources) {
@@ -79,7 +79,7 @@ public final class Preloads {
     }
 
     /**
-     * Sends content to members: during the download if this node downloads it, otherwise once it is in the cache. Any thread.
+     * Sends content to members, while this node downloads it or else once it is in the cache. Any thread.
      *
      * @param limit the rate at which each member may send it, in bits per second; 0 for no limit
      * @return completes when the transfer has started
@@ -98,7 +98,7 @@ public final class Preloads {
     /**
      * Determines files' cache entries without downloading them. Contacts an origin only if a digest or length is unknown. Any thread.
      *
-     * @return fails with an {@link OverlayException} if a file could not pass through this node's cache
+     * @return fails with an {@link OverlayException} if a file is too large for this node's cache
      */
     public CompletionStage<Entries> identify(List<Item> items) {
         Queue<Item> remaining = new ConcurrentLinkedQueue<>(items);
@@ -109,7 +109,7 @@ public final class Preloads {
                 try {
                     identify(item, lengths);
                 } catch (IOException e) {
-                    // The preload of the file reports the cause.
+                    // The later preload of this file will report the cause.
                     skipped.incrementAndGet();
                 }
             }
@@ -207,7 +207,7 @@ public final class Preloads {
         }
     }
 
-    /** @param draft the header, apart from its lease epoch */
+    /** @param draft the header with a placeholder for the lease epoch, which this method fills in */
     private void send(String key, TransferHeader draft, CachedFile file, PendingFetch.Preload preload) {
         boolean accepted = group.runOnLoop(() -> {
             OriginFetch fetch = new OriginFetch(key, group.core().nextGrant(key), true);

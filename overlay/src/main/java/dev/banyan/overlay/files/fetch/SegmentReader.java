@@ -25,11 +25,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@link Segments} in order. One thread reads; any thread may close it to abort a blocked read. */
+/** Reads a file too large for the cache, segment by segment. One thread reads; any may close it to abort a read. */
 final class SegmentReader extends BlockInputStream {
+    /** How many times a failed segment is requested from the group again before the origin is used instead. */
     private static final int REJOINS_MAX = 2;
 
-    /** How long a member that may be behind the others waits for one of them to offer a segment, before it uses the origin. */
+    /** How long to wait for another member to offer a segment before using the origin, in case this one lags. */
     private static final Duration PEER_WAIT = Duration.ofMillis(750);
 
     /** No segment is requested this close to the expiry of the credentials, to allow for the wait for a segment and for clock skew. */
@@ -45,7 +46,7 @@ final class SegmentReader extends BlockInputStream {
     private final SegmentPacer pace;
     private final Optional<OutputFiles.Output> output;
 
-    /** By offset; at most {@link Segments#WINDOW}. */
+    /** The current and the prefetched segments, by offset; at most {@link Segments#WINDOW}. */
     private final Map<Long, RequestedSegment> window = new ConcurrentHashMap<>();
 
     private final Retries retries = Retries.forNode();
@@ -159,6 +160,7 @@ final class SegmentReader extends BlockInputStream {
         }
     }
 
+    /** Evicts the segment half a cache size before {@code start}, after waiting for slower members to get it. */
     private void evictBehind(long start) throws IOException {
         Optional<String> key = segments.keyToEvictBehind(start);
         if (key.isEmpty()) {

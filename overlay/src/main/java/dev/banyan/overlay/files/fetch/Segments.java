@@ -40,7 +40,7 @@ record Segments(
         return old < 0 ? Optional.empty() : Optional.of(keyAt(old));
     }
 
-    /** Evicts all segments after the file has failed its digest check, which cannot tell which of them is wrong. Blocking. */
+    /** After a digest mismatch, evicts all segments, as any may be wrong; later requests use the origin. Blocking. */
     void reject() {
         requests.rejectSegments(this);
         for (long offset = 0; offset < whole.bytes(); offset += segmentBytes) {

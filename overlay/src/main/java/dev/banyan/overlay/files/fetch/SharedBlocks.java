@@ -15,8 +15,9 @@ final class SharedBlocks implements BlockSource {
     private final boolean hasValidator;
 
     /**
-     * @param hasValidator whether the cache key has an HTTP validator. If not, {@link #read} returns each block's identity, because a
-     *     digest of the whole content proves nothing until the last byte has arrived
+     * @param hasValidator whether the cache key has an HTTP validator. If not, {@link #read} returns each block's
+     *     digest, so that a source that differs is detected at once; a digest of the whole content would reveal it only
+     *     at the end
      */
     SharedBlocks(SharedCopy copy, boolean hasValidator) {
         this.copy = copy;

@@ -15,9 +15,10 @@ public interface SharedCopy {
     /** The number of leading bytes that are readable now. The last chunk is withheld until the content is verified. */
     long available();
 
+    /** Where this node gets the content. */
     FetchedContent.From from();
 
-    /** Starts reading; the copy is not evicted meanwhile. */
+    /** Starts reading; the copy is not evicted until the cursor is closed. */
     Cursor open();
 
     /** One reader's handle on the copy. One thread reads; any thread may close it to abort {@link #await}. */

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads content of unknown length into the cache, from which the group then receives it like any cached file. If the download fails, the
- * entry is stored empty. That sends all waiting members to the origin at once; otherwise each would repeat the attempt in turn.
+ * Downloads content of unknown length into the cache, from which the group then receives it like any cached file. If
+ * the download fails, an empty cache entry is stored to mark the failure. That sends all waiting members to the origin
+ * at once; otherwise each would repeat the attempt in turn.
  */
 final class UnsizedDownload {
     static final Duration FAILURE_RETENTION = Duration.ofSeconds(30);

@@ -28,7 +28,7 @@ final class HookLauncher {
     /**
      * Runs a program and waits for it.
      *
-     * @param run a unique ID, by which the next start of the node finds leftover processes
+     * @param run a unique ID, by which the node finds this run's leftover processes after a restart
      * @return empty if the node stops first
      * @throws IOException if the received file cannot be read to compute its digest
      */

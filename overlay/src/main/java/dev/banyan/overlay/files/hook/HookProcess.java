@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 final class HookProcess {
     private static final long POLL_MILLIS = 20;
     private static final int READ_BYTES_MAX = 16 * 1024;
-    /** Bounds the output that is read after the exit, because a child process may keep writing. */
+    /** Bounds the reads after the program has exited, because one of its children may keep writing. */
     private static final int READS_AFTER_EXIT_MAX = 64;
 
-    /** The kinds of program, as messages name them. */
+    /** The kind of program, for error messages. {@code FAILURE_OUTPUT} prints diagnostics for a failure report. */
     enum Role {
         HOOK("the hook", " (banyan.receive.hook-timeout)"),
         HEALTH_CHECK("the health check", ""),
@@ -44,7 +44,7 @@ final class HookProcess {
     private volatile boolean stopped;
     private volatile boolean abandoned;
 
-    /** @param environment added to the node's; contains {@link HookTerminator#RUN_ID_VARIABLE} */
+    /** @param environment added to the node's environment; contains {@link HookTerminator#RUN_ID_VARIABLE} */
     HookProcess(
             Role role,
             Invocation.Program program,

@@ -23,7 +23,7 @@ public final class HookProgramValidator {
     /**
      * Throws a configuration error if one of the configured programs cannot be started.
      *
-     * @param receive the section {@code banyan.receive}, whose key the error names
+     * @param receive the section {@code banyan.receive}; the error names the offending key in it
      */
     public static void requireExecutable(Section receive) {
         Stream.concat(Stream.of("hook", "health-check"), HookSettings.LIFECYCLE_HOOK_KEYS.stream())

@@ -27,7 +27,7 @@ final class HookQueue {
     private static final Logger LOG = LoggerFactory.getLogger(HookQueue.class);
     /** The maximum number of names with a running or waiting job. */
     private static final int NAMES_MAX = 1000;
-    /** The number of runs between sweeps of the records of deleted files. */
+    /** The number of hook runs between two sweeps, which remove the records of deleted files. */
     static final int RUNS_PER_SWEEP = 64;
 
     private final HookSettings settings;
@@ -80,7 +80,7 @@ final class HookQueue {
                 if (!Files.exists(record.path(), LinkOption.NOFOLLOW_LINKS)) {
                     records.remove(record);
                 }
-                // Earlier Banyan versions kept a success only in this record, so report it again.
+                // Earlier Banyan versions kept a success only in this record, so tell the success listener again.
                 notifyIfSucceeded(record, record.result().get());
                 continue;
             }
@@ -88,7 +88,7 @@ final class HookQueue {
                 HookTerminator.terminate(record.run(), Stream.empty());
             }
             if (record.transfer().startsWith(HookRecord.DEPLOYMENT_PREFIX)) {
-                // The deployment runs it again, unless it has been aborted meanwhile.
+                // The deployment runs the hook again, unless the deployment has been aborted meanwhile.
                 records.remove(record);
             } else if (record.targetHasSameInode() && settings.isEnabledFor(record.source())) {
                 submit(new Job(record, _ -> {}));
@@ -105,7 +105,7 @@ final class HookQueue {
         }
     }
 
-    /** See {@link Hooks#reportEarlierRun}. */
+    /** Reports the run for an earlier transfer, without starting another. {@code last} is used if it has no record. */
     void reportEarlierRun(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
         Optional<HookRecord> record = records.find(target, transfer);
         Slot slot = slots.get(target);

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param transfer ID of the transfer that delivered it
  * @param source name of the node that sent it
  * @param version the ID of a directory's version; empty for a file
- * @param inode shows whether the target has since been replaced; 0 if the file system has no inodes
+ * @param inode the content's inode, to detect that the target was replaced; 0 if the file system has no inodes
  * @param wasThere whether the target already had this content
  * @param run identifies the processes of the last run that started; empty before the first
  * @param result the result of the hook; empty while it is pending
@@ -31,7 +31,10 @@ record HookRecord(
         Optional<HookRun> result) {
     static final int FORMAT = 1;
 
-    /** Precedes the ID of a deployment's run in {@link #transfer}. No node name contains a colon. */
+    /**
+     * For a deployment's hook, {@link #transfer} holds this prefix and the run's ID. Transfer IDs cannot clash with it,
+     * because they start with a node name, which has no colon.
+     */
     static final String DEPLOYMENT_PREFIX = "deployment:";
 
     /** @param staged the current location of the content */

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores each {@link HookRecord} in the file {@code NAME-TRANSFER.json}, where both parts are digests. For each name it keeps the pending
- * records and at most one finished one. Blocking; any thread.
+ * Stores each {@link HookRecord} in the file {@code TARGET-TRANSFER.json}, named by digests of its target path and
+ * transfer ID. A target has any number of pending records and at most one finished one. Blocking; any thread.
  */
 final class HookRecords {
     private static final Logger LOG = LoggerFactory.getLogger(HookRecords.class);
@@ -43,7 +43,10 @@ final class HookRecords {
         JsonFile.write(fileOf(record.target(), record.transfer()), record);
     }
 
-    /** Like {@link #write}, but only logs a failure. A deployment repeats an unfinished run on its own, and its rollback must work on a full disk. */
+    /**
+     * Like {@link #write}, but only logs a failure. For deployments, which repeat an unfinished hook even without the
+     * record, and must be able to roll back on a full disk.
+     */
     void writeIfPossible(HookRecord record) {
         try {
             write(record);

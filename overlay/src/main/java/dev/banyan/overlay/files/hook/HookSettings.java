@@ -13,7 +13,7 @@ import java.util.List;
  * @param timeout the time limit of one run
  */
 public record HookSettings(List<String> command, List<String> from, Duration timeout) {
-    /** The keys of the hooks that only deployments run. */
+    /** The configuration keys of the hooks that only deployments run. They may be absent. */
     static final List<String> LIFECYCLE_HOOK_KEYS = List.of("before-rollout", "before-switch", "after-healthy");
 
     public HookSettings {

@@ -103,7 +103,7 @@ final class HookTerminator {
                 .collect(Collectors.toSet());
     }
 
-    /** In a container without an init process, nobody reaps an orphan. */
+    /** Zombies must count as dead, because in a container without an init process nobody reaps them. */
     private static boolean isZombie(ProcessHandle process) {
         return ProcFiles.read(process.pid() + "/stat")
                 .filter(status -> status.startsWith(") Z", status.lastIndexOf(')')))

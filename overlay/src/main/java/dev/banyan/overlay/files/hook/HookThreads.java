@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 /** The threads that schedule and run a node's hooks. They start on demand and end when idle. Thread-safe. */
 final class HookThreads {
     private static final Logger LOG = LoggerFactory.getLogger(HookThreads.class);
-    /** Concurrent hooks of transfers, each for a different name. */
+    /** The maximum number of concurrent hooks of transfers, each for a different file or directory name. */
     private static final int TRANSFER_RUNS_MAX = 4;
-    /** Concurrent programs of deployments. */
+    /** The maximum number of concurrent hooks and health checks of deployments. */
     private static final int DEPLOYMENT_RUNS_MAX = 1024;
 
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
@@ -48,7 +48,7 @@ final class HookThreads {
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 task -> LibraryThreads.daemon(name, task),
-                // Discarded work resumes at the next start.
+                // Tasks are discarded only after shutdown; their work resumes when the node restarts.
                 new ThreadPoolExecutor.DiscardPolicy());
         threads.allowCoreThreadTimeOut(true);
         return threads;

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * several versions arrive during a run, the hook runs once more, for the newest. If the node stops before a run has finished, and the
  * content was committed (renamed to its target), the hook runs again at the next start.
  *
- * <p>Any thread, unless a method states otherwise.
+ * <p>Methods may be called from any thread, unless they state otherwise.
  */
 public final class Hooks implements AutoCloseable {
     private final HookSettings settings;
@@ -32,7 +32,7 @@ public final class Hooks implements AutoCloseable {
     /** A pending run for content that is about to be committed; see {@link Hooks#prepare}. */
     public static final class PendingRun {
         private final HookRecord record;
-        /** Whether a later transfer of the same name was queued first. Confined to the scheduler thread. */
+        /** Whether a later run for the same target was queued first. Confined to the scheduler thread. */
         private boolean overtaken;
 
         private PendingRun(HookRecord record) {
@@ -45,7 +45,7 @@ public final class Hooks implements AutoCloseable {
      *
      * @param directory stores the records of runs; created on demand
      * @param node the node's name, for thread names
-     * @param successListener receives the name and version of a directory for which the hook has succeeded, perhaps repeatedly; may block
+     * @param successListener gets a directory's path and version if its hook succeeds, maybe repeatedly; may block
      */
     public Hooks(HookSettings settings, Path directory, String node, BiConsumer<Path, String> successListener) {
         this.settings = settings;
@@ -62,8 +62,8 @@ public final class Hooks implements AutoCloseable {
 
     /** Resumes the runs that were pending when the node last stopped. Blocking. Call once, before any content arrives. */
     public void resume() {
-        // List now: a listing on the scheduler thread could include the record of content that is being committed, and
-        // run or drop its hook.
+        // Read the records now. By the time the scheduler thread runs, they could include new content that is still
+        // being committed, whose hook would then be run or dropped too early.
         List<HookRecord> stored = records.all();
         threads.runOnScheduler(() -> queue.resume(stored));
     }
@@ -72,7 +72,7 @@ public final class Hooks implements AutoCloseable {
         return header.kind().runsHooks() && isEnabledFor(header.source().name());
     }
 
-    /** Whether this node has a hook, but the source of the transfer may not start it. */
+    /** Whether this node has a hook, but the transfer's source is not permitted to trigger it. */
     public boolean isSkippedFor(TransferHeader header) {
         return header.kind().runsHooks() && !settings.command().isEmpty() && !isEnabledFor(header);
     }
@@ -115,10 +115,10 @@ public final class Hooks implements AutoCloseable {
     }
 
     /**
-     * Runs the hook for a deployed version that is current, unless that run has a recorded result. Blocks briefly.
+     * Runs the hook for a deployment's current version, unless that run has a recorded result. Blocks briefly.
      *
      * @param run identifies the run across restarts
-     * @param content the directory or file to which the name points
+     * @param content the directory or file to which the target path points
      * @param listener as for {@link #run}
      */
     public void runDeployed(String run, Invocation invocation, Path content, Consumer<HookRun> listener)
@@ -164,7 +164,10 @@ public final class Hooks implements AutoCloseable {
         });
     }
 
-    /** Queues a run, unless a later transfer has overtaken it. Inodes cannot show that: equal content keeps its inode, and inodes are reused. */
+    /**
+     * Queues a run, unless a later run for the same target was queued first. Comparing inodes would not detect that,
+     * because equal content keeps its inode, and inodes are reused.
+     */
     private void enqueue(PendingRun pending, Consumer<HookRun> listener) {
         preparedRuns.subList(0, Math.max(0, preparedRuns.indexOf(pending))).stream()
                 .filter(earlier -> earlier.record.target().equals(pending.record.target()))

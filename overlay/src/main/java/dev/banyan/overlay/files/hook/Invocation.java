@@ -23,7 +23,7 @@ public final class Invocation {
 
     final String version;
 
-    /** Added to the variables of every hook, and may replace them. */
+    /** Environment variables that are added to those that every hook gets, and may override them. */
     final Map<String, String> variables;
 
     final Program program;

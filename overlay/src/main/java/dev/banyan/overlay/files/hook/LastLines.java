@@ -30,7 +30,7 @@ final class LastLines {
                 .replaceAll("");
         List<String> lines =
                 text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-        // The first line is truncated; it is kept only if there is no other.
+        // After truncation, the first line may be incomplete; keep it only if there is no other.
         return isTruncated && lines.size() > 1 ? lines.subList(1, lines.size()) : lines;
     }
 }

@@ -27,7 +27,7 @@ record Base(String id, boolean isNamesake, Opener opener) {
         SourceContent open() throws IOException;
     }
 
-    /** Reads a file without verifying it; what a patch restores is verified instead. */
+    /** Returns an opener that does not verify the file; the content that a patch restores is verified instead. */
     static Opener fileOpener(Path path) {
         return () -> SourceFile.open(path, FileOpener.SYSTEM);
     }

@@ -23,7 +23,7 @@ record BaseFinder(Patches.Wiring wiring) {
     private static final Logger LOG = LoggerFactory.getLogger(BaseFinder.class);
     private static final int VERSIONS_MAX = 6;
 
-    /** The versions of a name in the receive directory, followed by those of the names that differ only in a version. */
+    /** The versions of a name in the receive directory, then those of names with another version number. */
     List<Base> findReceived(String name) {
         return wiring.receiveDirectory()
                 .get()
@@ -40,6 +40,7 @@ record BaseFinder(Patches.Wiring wiring) {
         return found;
     }
 
+    /** Adds a file, or a directory's newest versions. A namesake has exactly the name of the new version. */
     private static void collect(Path path, boolean isNamesake, List<Base> found) {
         if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
             identify(Base.fileOpener(path), isNamesake).ifPresent(found::add);
@@ -72,7 +73,7 @@ record BaseFinder(Patches.Wiring wiring) {
         return wiring.cache().get().flatMap(store -> store.find(key)).map(_ -> forCacheKey(key));
     }
 
-    /** The cache entry that a key has or will have. Does not block. */
+    /** The base for a key's cache entry, which need not exist yet. Does not block. */
     Base forCacheKey(String key) {
         return new Base(
                 key, false, Base.fileOpener(wiring.cache().get().orElseThrow().path(key)));

@@ -16,8 +16,8 @@ import java.util.Optional;
  * chosen base (earlier version), or with an empty response if it wants no patch.
  *
  * @param name the name in the receive directory; empty for downloaded content
- * @param target the new version, identified like a {@link Base}
- * @param choices best first
+ * @param target the cache key or fingerprint of the new version
+ * @param choices the possible patches, best first
  */
 record Offer(TransferId transfer, String name, String target, PatchPolicy.Source source, List<Choice> choices) {
     static final int BASES_MAX = 4;

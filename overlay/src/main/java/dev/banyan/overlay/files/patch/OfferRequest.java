@@ -12,23 +12,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Asks the source of a transfer for an {@link Offer} of patches, if this member has a base (an earlier version).
- * The member may have joined after the offer was sent, or the source
- * of a download may have no base of its own. On the group's event loop.
+ * Asks the source of a transfer for an {@link Offer} of patches, if this member has a base (an earlier version). A
+ * request is needed if the member joined after the offer was sent, or if the source of a download has no base of its
+ * own and so sent none. Runs on the group's event loop.
  *
  * @param decline receives the reason why no offer will come
  */
 record OfferRequest(Patches.Wiring wiring, ReceivedOffers offers, TransferHeader header, Consumer<String> decline) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** A query passes through the whole tree, so members ask at random times, and the first request makes the source send its offer to all. */
+    /** Each query reaches the whole tree. Members delay theirs randomly, as the first makes the source offer to all. */
     private static final int JITTER_MILLIS_PER_MEMBER = 10;
 
     private static final int JITTER_MILLIS_MAX = 5000;
 
     void start(BaseFinder baseFinder) {
-        // The source's conditions are unknown, so this node's own link conditions decide whether it should obtain a
-        // base.
+        // The source's link conditions are unknown, so assume this node's own when deciding whether a patch is
+        // worthwhile.
         PatchPolicy.Source assumed = new PatchPolicy.Source(
                 false, group().host().isOnLoopback(), group().host().links().upLimitBitsPerSecond());
         Optional<String> objection = header.isOpen() ? offers.reasonToDecline(header.id(), assumed) : Optional.empty();

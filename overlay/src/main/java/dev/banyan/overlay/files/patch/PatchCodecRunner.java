@@ -64,6 +64,7 @@ record PatchCodecRunner(PatchResources resources, BooleanSupplier cancelled) {
         }
     }
 
+    /** An input whose reads fail once the runner is cancelled or the scratch disk is too full. */
     private record Input(SourceContent content, PatchCodecRunner job, AtomicLong uncheckedBytes) implements PatchInput {
         @Override
         public long sizeBytes() {

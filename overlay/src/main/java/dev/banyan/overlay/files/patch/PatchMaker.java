@@ -38,7 +38,7 @@ final class PatchMaker {
     private static final int DISPLAY_NAME_CHARS_MAX = 50;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The delay before an offer is repeated, so that members that join together share one repetition. */
+    /** The delay before an offer is repeated, so that one repetition serves members that join at the same time. */
     private static final Duration REPEAT_DELAY = Duration.ofMillis(200);
 
     /** The offer and the patches for one transfer that this node sends. */
@@ -86,7 +86,7 @@ final class PatchMaker {
     /** This node's transfers of patches, by key. The coordinator bounds their number. */
     private final Map<String, TransferId> patchTransfers = new ConcurrentHashMap<>();
 
-    /** The keys of the bases that patches wait for, once for each patch. */
+    /** The cache keys of the bases being fetched. A key occurs once for each patch that waits for it. */
     private final Queue<String> awaitedBases = new ConcurrentLinkedQueue<>();
 
     PatchMaker(Patches.Wiring wiring, BaseFinder baseFinder) {

@@ -23,7 +23,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds earlier versions of content that this node is about to send, and has {@link PatchMaker} offer patches from them. Any thread. */
+/**
+ * Finds bases (earlier versions) of content that this node is about to send, and has {@link PatchMaker} offer patches
+ * from them. Any thread.
+ */
 record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) implements PatchHandler.Offers {
     private static final Logger LOG = LoggerFactory.getLogger(PatchOffers.class);
 
@@ -59,7 +62,10 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) i
         });
     }
 
-    /** Keeps a copy as a future base if the transfer is slow. Copies during the transfer, because the file may be overwritten afterwards. */
+    /**
+     * Keeps a copy as a future base if the transfer is slow or crosses sites. Copies during the transfer, because the
+     * file may be overwritten afterwards.
+     */
     private void retainIfSlow(OutgoingTransfer transfer, PatchPolicy.Source self) {
         TransferHeader header = transfer.header();
         Duration delay = PatchPolicy.retentionDelay(self, header.fileBytes());
@@ -132,15 +138,15 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) i
         }
     }
 
-    /** The new version, with the fields of its {@link Offer}. */
+    /** The content to be sent. {@code target} identifies it: its fingerprint, or the cache key of a download. */
     private record NewVersion(TransferHeader header, String name, String target, Optional<SourceContent> content) {}
 
     private Optional<PatchMaker.Job> offer(NewVersion subject, Stream<Base> candidates, long limitBitsPerSecond) {
         Map<String, Base> distinct = new LinkedHashMap<>();
         candidates.forEach(base -> distinct.putIfAbsent(base.id(), base));
         List<Base> bases = distinct.values().stream().limit(Offer.BASES_MAX).toList();
-        // A download gets a job even without bases: members may later propose bases, which this node can obtain from
-        // them.
+        // A download gets a job even without bases: members may later propose bases, and this node can then fetch
+        // those from the members.
         if (bases.isEmpty() && !subject.header().isOpen()) {
             return Optional.empty();
         }

@@ -16,14 +16,14 @@ final class PatchPolicy {
     private static final long RATE_VALID_NANOS = Duration.ofDays(1).toNanos();
 
     /**
-     * The source's mode and link conditions.
+     * The patch mode and link conditions of the member that sends the content.
      *
      * @param always whether its {@code banyan.bulk.patch} is {@code always}
      * @param onLoopback whether it is reachable only from its own machine
      * @param limitBitsPerSecond the lowest limit on its sending; 0 if there is none
      */
     record Source(boolean always, boolean onLoopback, long limitBitsPerSecond) {
-        /** Whether members use its patches, however fast their links are. */
+        /** Whether members accept this source's patches no matter how fast their own links are. */
         boolean ignoresRates() {
             return always || isSlow(limitBitsPerSecond);
         }
@@ -44,9 +44,9 @@ final class PatchPolicy {
     }
 
     /**
-     * Returns why this member declines patches from the source.
+     * Returns why this member declines patches from the source; empty if it accepts them.
      *
-     * @param downLimit this node's limit in bits per second; 0 if there is none
+     * @param downLimit this member's download limit in bits per second; 0 if there is none
      */
     Optional<String> reasonToDecline(long nowNanos, Source source, boolean crossesSites, long downLimit) {
         if (mode == PatchMode.NEVER) {
@@ -63,8 +63,8 @@ final class PatchPolicy {
 
     /**
      * Returns how long a transfer must have run before its content is worth retaining as a base. That is the time to make and apply
-     * a patch, which cannot speed up a quicker transfer. The delay is zero for content that is too small for members to measure
-     * whether their links are fast.
+     * a patch, which cannot speed up a quicker transfer. The delay is zero if the source {@link Source#ignoresRates},
+     * or if the content is too small for members to measure whether their links are fast.
      */
     static Duration retentionDelay(Source source, long bytes) {
         long patchNanos = (long) (bytes * 8e9 / FAST_BITS_PER_SECOND);

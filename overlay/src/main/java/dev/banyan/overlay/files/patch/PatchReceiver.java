@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Waits for the patches that this member has chosen from {@linkplain Offer offers}, and receives each into an unnamed file.
- * On the group's event loop, except where noted.
+ * Runs on the group's event loop, except where noted.
  */
 final class PatchReceiver {
     static final String NO_OFFER_REASON = "the source offered no previous version";
@@ -61,7 +61,7 @@ final class PatchReceiver {
     private final BaseFinder baseFinder;
     private final PatchMaker maker;
 
-    /** By key. Like {@link #requests}, at most one for each running transfer. */
+    /** By cache key. Bounded, like {@link #requests}, by the number of running transfers. */
     private final Map<String, IncomingPatch> arrivals = new HashMap<>();
 
     private final Set<Request> requests = new LinkedHashSet<>();
@@ -84,7 +84,7 @@ final class PatchReceiver {
         return header.kind().cacheKey().filter(maker::awaitsBase).isPresent();
     }
 
-    /** Whether a patch may take disk space. A stripe plan can also make this node relay a patch that it has not requested. */
+    /** Whether a patch may use disk space. Small unrequested patches may, as this node may have to relay them. */
     boolean mayStore(TransferHeader patch) {
         return patch.fileBytes() <= UNREQUESTED_BYTES_MAX
                 || requests.stream()
@@ -119,7 +119,7 @@ final class PatchReceiver {
         private final TransferHeader header;
         /** Null once the listener has received the outcome. */
         private @Nullable Listener waitingListener;
-        /** The patch that this request has asked the coordinator for. */
+        /** The cache key of the patch that this request has asked the coordinator for; null until then. */
         private @Nullable String key;
 
         private long startNanos;
@@ -145,7 +145,7 @@ final class PatchReceiver {
 
         private void tick() {
             if (!released && !group.isOver()) {
-                // Otherwise this node would mistake the wait for a stalled download, and take the download over.
+                // Report progress while waiting, or this node would deem the download stalled and take it over.
                 header.kind()
                         .cacheKey()
                         .ifPresent(target -> transfers.tellCoordinator(
@@ -235,7 +235,7 @@ final class PatchReceiver {
             waitingListener = null;
         }
 
-        /** A complete patch stays until its transfer ends, because other members may receive it from here. */
+        /** A complete patch stays until its transfer ends, because other members may fetch it from this node. */
         @Override
         public void release() {
             released = true;

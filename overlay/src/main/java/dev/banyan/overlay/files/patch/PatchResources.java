@@ -35,15 +35,15 @@ public final class PatchResources {
     final Optional<SentVersions> sentVersions;
     final DiskBudget budget;
     /**
-     * Returns the executor for a content size. Having one thread for small and one for large content bounds the heap. Neither is
-     * interrupted, because that would close the files of a transfer.
+     * Maps a content size to an executor. There is only one thread for small and one for large content, which bounds
+     * heap use. They are never interrupted, because that would close a transfer's files.
      */
     final LongFunction<Executor> encoderForSize;
 
     final LongFunction<Executor> decoderForSize;
     final Executor baseSearchExecutor;
 
-    /** Schedules the pruning of the retained versions. */
+    /** Creates the resources, and starts to prune the {@link SentVersions} in the background. */
     public PatchResources(
             String node, PatchMode mode, SendSettings settings, Optional<Path> stateDirectory, DiskBudget budget) {
         this.mode = mode;
@@ -79,7 +79,7 @@ public final class PatchResources {
                 LibraryThreads.factory("banyan-" + node + "-patch-" + role, true)));
     }
 
-    /** Runs blocking work. The result also fails if too many tasks are waiting. */
+    /** Runs blocking work. The result fails if the work throws or the executor's queue is full. */
     static <T> CompletableFuture<T> callAsync(Executor executor, Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {

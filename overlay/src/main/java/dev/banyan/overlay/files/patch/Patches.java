@@ -30,7 +30,7 @@ public final class Patches implements PatchHandler {
     /** The query that carries an {@link Offer}. */
     public static final String OFFER_TOPIC = QueryService.RESERVED_PREFIX + "patch-offer";
 
-    /** The query that asks a source to repeat its offer. It has the transfer's ID and, for a download, the keys of the member's bases. */
+    /** Asks a source to repeat its offer. Holds the transfer's ID and, for a download, the cache keys of bases. */
     public static final String REPEAT_OFFER_TOPIC = QueryService.RESERVED_PREFIX + "patch-repeat";
 
     private static final int MISSED_OFFERS_MAX = 512;
@@ -50,7 +50,7 @@ public final class Patches implements PatchHandler {
             Supplier<Optional<Path>> receiveDirectory,
             Supplier<Optional<ContentCache>> cache) {}
 
-    /** The parts that make and apply patches. They are created only when this node first offers a patch, or may receive one. */
+    /** The components that make and apply patches; created when this node first offers one, or may receive one. */
     private static final class Workers {
         final PatchResources resources;
         final PatchMaker maker;
@@ -72,6 +72,7 @@ public final class Patches implements PatchHandler {
     private final PatchMode mode;
     private final PatchPolicy policy;
     private final Lazy<Workers> workers;
+    /** The transfers whose patches were offered before this node joined the tree. */
     private final Set<TransferId> missedOffers = BoundedMap.newSet(MISSED_OFFERS_MAX);
 
     /** Calls {@code wiring} when this node first offers a patch, or may receive one. */
@@ -87,7 +88,7 @@ public final class Patches implements PatchHandler {
         return workers.get().offers;
     }
 
-    /** Responds to {@link #OFFER_TOPIC}. Throws {@link IllegalArgumentException} if the query is malformed. */
+    /** Answers an offer with the chosen base's index, if any. Throws {@link IllegalArgumentException} if malformed. */
     public CompletableFuture<byte[]> answerOffer(byte[] query) {
         Offer offer = Offer.decode(query);
         if (offer.transfer().source().equals(transfers.self().name())
@@ -100,7 +101,7 @@ public final class Patches implements PatchHandler {
         });
     }
 
-    /** Responds to {@link #REPEAT_OFFER_TOPIC}: with one byte if there is an offer. Throws {@link IllegalArgumentException} if the query is malformed. */
+    /** Repeats an offer, and answers one byte if there is one. Throws {@link IllegalArgumentException} if malformed. */
     public CompletableFuture<byte[]> answerRepeatRequest(byte[] query) {
         FieldReader in = new FieldReader(query);
         boolean exists = workers.get().maker.repeatOffer(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));

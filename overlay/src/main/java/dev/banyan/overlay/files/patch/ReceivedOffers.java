@@ -49,7 +49,7 @@ final class ReceivedOffers {
         return decision;
     }
 
-    /** Returns why this member declines the patches of a transfer. */
+    /** Returns why this member declines the patches of a transfer; empty if it does not. */
     Optional<String> reasonToDecline(TransferId id, PatchPolicy.Source source) {
         TransferWiring transfers = wiring.transfers();
         Map<String, String> sites = wiring.sites().get();

@@ -69,7 +69,7 @@ final class SentVersions implements StorageArea {
         return "1." + Sha256.hex(VersionedName.family(name)) + ".";
     }
 
-    /** The versions of a name and of the names that differ only in a version, newest first. */
+    /** The copies in the name's family, newest first. Waits briefly for a copy that is being written. */
     List<Base> findBases(String name) {
         String prefix = familyPrefix(name);
         Optional.ofNullable(unfinishedCopies.get(prefix))
@@ -82,7 +82,7 @@ final class SentVersions implements StorageArea {
                 .toList();
     }
 
-    /** Copies content in the background, if there is room for it and its predecessor. */
+    /** Copies content in the background, unless it exceeds half the size limit: two versions must fit. */
     void retain(String name, String fingerprint, SourceContent content) {
         if (content.sizeBytes() > bytesMax / 2) {
             return;
@@ -126,11 +126,11 @@ final class SentVersions implements StorageArea {
         return directory.resolve(AtomicFile.TEMPORARY_SUFFIX);
     }
 
-    /** Removes the temporary file that a crash may have left, and applies the limits. On the writer's thread. */
+    /** Removes any temporary file left by a crash, and applies the limits. Call on the writer's thread. */
     void sweep() {
         try {
             Files.deleteIfExists(temporaryFile());
-            prune(bytesMax, "/");
+            prune(bytesMax, "/"); // No family is being sent, and "/" matches none.
         } catch (IOException e) {
             LOG.warn("cannot prune {}: {}", directory, e.toString());
         }

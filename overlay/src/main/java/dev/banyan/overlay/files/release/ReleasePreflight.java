@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
- * Compares a new release of a directory with the members' earlier releases before it is sent. An option that the user omits thus neither
- * lowers the number of retained versions nor spreads the directory to more members. Any thread.
+ * Compares a new release of a directory with the members' earlier releases before it is sent. This keeps an omitted
+ * option from lowering the number of retained versions or spreading the directory to more members. Thread-safe.
  */
 public final class ReleasePreflight {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 
 /**
- * Issues the {@link ReleaseClock} readings that order the releases, rollbacks and single files of a name. For a directory it first queries the
- * recipients' clocks, so that a new reading exceeds all earlier ones even if this node has just started or its wall clock is behind. Any thread.
+ * Issues the {@link ReleaseClock} readings that order the releases, rollbacks and single files sent under one name. For
+ * a directory it first queries the recipients' clocks, so that a new reading exceeds all earlier ones even if this node
+ * has just started or its wall clock is behind. Any thread.
  */
 public final class ReleaseStamps {
     private static final String TOPIC = Tables.RESERVED_PREFIX + "release-clock";
@@ -29,7 +30,7 @@ public final class ReleaseStamps {
     private final StoredClock storedClock;
     private final ReleaseClock clock = new ReleaseClock();
 
-    /** Completes when a tree neighbour has announced the transfers that are on offer, or a send has timed out waiting for that. */
+    /** Completes when a tree neighbour has announced the available transfers, or the wait for that has timed out. */
     private final AtomicReference<CompletableFuture<Boolean>> offersKnown =
             new AtomicReference<>(new CompletableFuture<>());
 
@@ -53,7 +54,7 @@ public final class ReleaseStamps {
         storedClock.raiseInBackground(millis);
     }
 
-    /** Records whether a tree neighbour is connected and has announced the transfers that are on offer. */
+    /** Records whether a tree neighbour is connected and has announced the available transfers. */
     public void setOffersKnown(boolean knows) {
         if (knows) {
             offersKnown.get().complete(true);
@@ -63,9 +64,9 @@ public final class ReleaseStamps {
     }
 
     /**
-     * Returns the clock reading for a file that is sent now. It exceeds those of all offered transfers, the only ones it is
-     * compared with. A node that is attaching to the tree blocks until it knows these transfers, for a few seconds at most. After
-     * that timeout, its wall clock orders the file.
+     * Returns the clock reading for a file that is sent now. It exceeds the readings of all available transfers,
+     * and is compared with no others. A node that is attaching to the tree blocks until it knows these transfers, for a
+     * few seconds at most. After that timeout, the file's order depends on the wall clock.
      *
      * @param isAlone whether the group has no other member to wait for
      */

@@ -42,14 +42,14 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lists the versions of directories that the members have, and starts rollbacks. Any thread. */
+/** Lists the versions of directories that the members have, and starts rollbacks. Thread-safe. */
 public final class Releases {
     private static final Logger LOG = LoggerFactory.getLogger(Releases.class);
     private static final String TOPIC = Tables.RESERVED_PREFIX + "releases";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    /** Length of a version in an answer, without the names of its directory, transfer and source. */
+    /** The bytes that one version takes in a response, excluding the names of its directory, transfer and source. */
     private static final int VERSION_OVERHEAD_BYTES = 456;
-    /** The maximum number of members that one note lists. */
+    /** The maximum number of members that one note or error message lists. */
     private static final int LISTED_MEMBERS_MAX = 20;
 
     private final Questions<String, List<HeldVersion>> questions;
@@ -237,7 +237,7 @@ public final class Releases {
     }
 
     /**
-     * Applies locally a rollback that this node has sent, because a node does not receive its own transfers. Does not block.
+     * Applies this node's own rollback locally, because a node does not receive its own transfers. Does not block.
      *
      * @param result receives this node's state after the rollback, and again when the hook has ended; must not block
      */

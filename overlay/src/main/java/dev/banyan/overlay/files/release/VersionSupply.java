@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Obtains the version of a rollback for a member that lacks it, by requesting a supply: a transfer that only stores the version. The
- * rollback itself activates the version, so the rollback's stamp and its sender's right to start hooks apply. Any thread.
+ * Obtains the target version of a rollback if this member lacks it, by requesting a supply: a transfer that only stores
+ * the version. The rollback itself activates the version, so the rollback's stamp and its sender's right to start hooks
+ * apply. Any thread.
  */
 public final class VersionSupply {
     private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
@@ -42,7 +43,7 @@ public final class VersionSupply {
     /** The wait for the response of a holder (a member that has the version), and then for the announcement of its transfer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** A member that has just joined may not know the holder yet, or be known to it. */
+    /** Requests are retried, because a member that has just joined and the holder may not know each other yet. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private static final int ATTEMPTS_MAX = 10;
@@ -63,7 +64,7 @@ public final class VersionSupply {
     /**
      * The arrival of a version that this member has requested.
      *
-     * @param contentId the expected content ID, which authorises the version; empty if the version's signature must authorise it
+     * @param contentId the content ID that the version must have; empty if its signature is verified instead
      * @param sink receives the stream of the version as it arrives
      * @param ended receives the cause of a failure, or nothing after a success; must not block
      */
@@ -73,7 +74,7 @@ public final class VersionSupply {
     private final String self;
     private final ReceiveStorage storage;
     private final Supplier<? extends ReleaseSender> sender;
-    /** By file name; at most one for each rollback that this node takes part in, and each command in progress. */
+    /** The awaited supplies by file name; at most one per rollback that involves this node, or running command. */
     private final Map<String, AwaitedSupply> awaited = new ConcurrentHashMap<>();
 
     private volatile Function<TransferHeader, Optional<Arrival>> deploymentAcceptor = _ -> Optional.empty();

@@ -1,6 +1,7 @@
 /**
- * Directories as versions of a name. This package has the operations that involve several members: listing versions,
- * ordering releases, and rollbacks. Its subpackages scan, receive and store directories.
+ * Versioned directories: each directory that is sent under a name becomes a new version of that name. This package has
+ * the operations that involve several members: listing versions, ordering releases, and rollbacks. Its subpackages
+ * scan, receive and store directories.
  *
  * <p>All subpackages use the terms of {@link dev.banyan.overlay.engine.bulk}, and these:
  *

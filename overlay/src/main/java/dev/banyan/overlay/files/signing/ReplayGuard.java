@@ -54,8 +54,9 @@ final class ReplayGuard {
     /**
      * The position of one transfer in the order of its source's transfers of a name.
      *
-     * @param done whether it has taken effect
+     * @param done whether the transfer has taken effect
      * @param until when its signature and those of all earlier transfers have expired
+     * @param keyId the ID of the signer's public key
      * @param certified when the validity of the signer's certificate starts
      */
     private record Position(
@@ -88,7 +89,7 @@ final class ReplayGuard {
             return new Position(id, sentMillis, true, until, keyId, certified);
         }
 
-        /** Prefers clock readings to transfer numbers, because a source numbers the transfer of a directory only after scanning it. */
+        /** Prefers send times to transfer numbers, because a directory's transfer is numbered only after its scan. */
         boolean isBefore(Position other) {
             if (id.incarnation() != other.id.incarnation()) {
                 return id.incarnation() < other.id.incarnation();
@@ -137,8 +138,8 @@ final class ReplayGuard {
                 new FieldWriter().text(signed.group()).text(signed.name()).toBytes());
         synchronized (lockOf(key)) {
             List<Position> positions = new ArrayList<>(read(key));
-            // Drop expired and revoked positions. A stolen key may have signed a position that the source's new key
-            // could never exceed.
+            // Drop expired and revoked positions. A stolen key may have signed a position so far ahead that it would
+            // block all later transfers of the source.
             positions.removeIf(one -> one.until().isBefore(clock.instant())
                     || trust.revocationsOf(one.id().source()).stream()
                             .anyMatch(revocation -> revocation.covers(one.keyId(), one.certified())));

@@ -17,8 +17,8 @@ final class SignatureRenewal implements Runnable {
     private TransferSignature last;
 
     /**
-     * @param statement is signed again with its original expiry, so that no signature outlives the entry in {@link ReplayGuard}
-     * that prevents its replay
+     * @param statement the bytes to sign. They keep their original expiry, because {@link ReplayGuard} prevents a
+     *     replay only until then
      */
     SignatureRenewal(NodeTls tls, byte[] statement, TransferSignature first, Consumer<TransferSignature> publish) {
         this.tls = tls;
@@ -42,7 +42,7 @@ final class SignatureRenewal implements Runnable {
         try {
             former = Proof.decode(last.proof()).chain();
         } catch (IllegalArgumentException e) {
-            return true; // The stored signature of a release is damaged.
+            return true; // Replace a damaged signature, which can come from a stored release.
         }
         return !former.equals(own)
                 && tls.trust().trusted().stream()

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Signs a node's transfers, and decides which transfers of others may take effect on it. Thread-safe. */
+/** Signs this node's transfers, and decides which transfers from other nodes it accepts. Thread-safe. */
 public final class SourcePolicy {
 
     private static final Logger LOG = LoggerFactory.getLogger(SourcePolicy.class);
@@ -88,7 +88,7 @@ public final class SourcePolicy {
     /**
      * The parts of an outgoing transfer that {@link #keepSigned} needs.
      *
-     * @param presigned the stored signature of a version that this node only supplies
+     * @param presigned the original signature, if this node is passing on a stored version
      * @param publish sends a signature to the recipients; called on any thread
      * @param ended completes when the transfer needs no further signature
      */
@@ -170,7 +170,7 @@ public final class SourcePolicy {
             }
         }
 
-        /** A signature from an untrusted CA does not reject the transfer yet, because a renewed signature may be on its way. */
+        /** Such a signature does not end the wait in {@link #whenReady}, because a renewed one may still arrive. */
         private boolean isFromUntrustedCa(TransferSignature signature) {
             try {
                 return !tls.orElseThrow()
@@ -272,7 +272,7 @@ public final class SourcePolicy {
             TransferStatement actual = TransferStatement.of(cluster, group, finalHeader, digest, expiry);
             Instant until = expiry.plus(EXPIRY_GRACE);
             boolean isSupply = header.kind().isRequestedCopy();
-            // A stored version comes with the signature of its release, however old that is.
+            // A supplied copy of a stored version may carry its original release's signature, even an expired one.
             if (!isSupply || !signed.isReleaseOf(actual)) {
                 Optional<String> difference = signed.firstDifference(actual);
                 if (difference.isPresent()) {

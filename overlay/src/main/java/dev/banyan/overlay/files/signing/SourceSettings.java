@@ -44,7 +44,8 @@ public record SourceSettings(NodeNames from, List<String> hookFrom, Duration sig
     }
 
     /**
-     * Whether a version that the source has sent or signed may be stored for a rollback, which then starts the hook.
+     * Whether a version that the source has sent or signed may be stored for a rollback. A rollback starts the hook,
+     * so if {@code from} allows every node, {@code hookFrom} decides.
      */
     boolean allowsVersionsOf(String source) {
         return from.matchesEveryNode() ? hookFrom.isEmpty() || hookFrom.contains(source) : from.contains(source);

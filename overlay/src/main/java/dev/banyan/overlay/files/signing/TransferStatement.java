@@ -25,12 +25,12 @@ import java.util.Set;
 /**
  * The signed description of a transfer: everything that decides the effect of a transfer on a recipient.
  *
- * @param kind a tag for the kind, followed by the fields that are specific to that kind
+ * @param kind a tag for the {@link TransferKind}, followed by the fields that are specific to that kind
  * @param digest the digest of all chunk digests, in hexadecimal digits; empty if there is no content
  * @param recipients the recipient names in the announcement
- * @param selected if the recipients are too many for the announcement, a hash of each recipient's name, in Base64; otherwise empty
- * @param sentMillis the clock reading that orders the transfers of this name
- * @param validUntilMillis when the signer's certificate expires; signed, because a relay could attach a later certificate for the same key
+ * @param selected for a selection (too many recipients to announce), their name hashes in Base64; otherwise empty
+ * @param sentMillis the sender's clock reading, which orders the transfers that have the same {@code name}
+ * @param validUntilMillis when the signer's certificate expires; signed, or a relay could attach a renewed one
  */
 record TransferStatement(
         String cluster,
@@ -152,7 +152,7 @@ record TransferStatement(
         return bytes == received.bytes && chunkBytes == received.chunkBytes && digest.equals(received.digest);
     }
 
-    /** Whether the received recipients are a subset of the signed ones. A recipient of a selection knows only its own name. */
+    /** Whether the signed hashes include the received ones. A recipient of a selection knows only its own name. */
     private boolean selectsAllOf(TransferStatement received) {
         Set<Integer> wanted = hashes(received.selected);
         return selected.isEmpty() == wanted.isEmpty() && hashes(selected).containsAll(wanted);
@@ -171,14 +171,14 @@ record TransferStatement(
         return kind.indexOf(RELEASE) == 0;
     }
 
-    /** Whether this statement describes a release with the same directory name and content as the given supply. */
+    /** Whether this is the release (first transfer) of the directory version that {@code supply} sends again. */
     boolean isReleaseOf(TransferStatement supply) {
         return isRelease()
                 && cluster.equals(supply.cluster)
                 && supply.name.lastIndexOf('@') == name.length()
                 && supply.name.startsWith(name)
                 && contentFields().equals(supply.contentFields())
-                // A holder may have stored the version without its owners, but must not add them.
+                // The supplying member may have stored the version without file ownership, but must not add it.
                 && (kind.contains(KindFields.OWNERS) || !supply.kind.contains(KindFields.OWNERS))
                 && hasContentOf(supply);
     }

@@ -1,7 +1,7 @@
 /**
  * Signed transfers: what a source signs, and how a recipient verifies it and rejects replays.
  *
- * <p>In: headers, digests and signatures. Out: signatures, and verdicts for the commit of a transfer. Not here: how signatures travel.
+ * <p>It turns headers, digests and signatures into signatures and commit decisions; other packages transmit them.
  */
 @NullMarked
 package dev.banyan.overlay.files.signing;

@@ -7,10 +7,10 @@ import java.util.Optional;
 @FunctionalInterface
 public interface Announcer {
     /**
-     * Announces a transfer, or fails it if the session is over.
+     * Announces a transfer, or fails it if this node's session (its current membership in the group) has ended.
      *
      * @param content the whole file, if it is small enough to be part of the announcement
-     * @param limitBitsPerSecond the rate at which each member may send it; 0 for no limit
+     * @param limitBitsPerSecond the rate at which each member may send the file; 0 for no limit
      */
     void send(GroupTransfers.Sending send, Optional<InlineContent> content, long limitBitsPerSecond);
 }

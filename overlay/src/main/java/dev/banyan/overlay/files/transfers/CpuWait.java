@@ -26,7 +26,7 @@ final class CpuWait {
         this.waitedNanos = waitedNanos;
     }
 
-    /** Whether the thread was short of CPU time since the previous call. False for the first call, and on other systems. */
+    /** Whether the thread was starved since the previous call. False for the first call and on non-Linux systems. */
     boolean wasStarved() {
         long now = nanoClock.getAsLong();
         long waited = waitedNanos.getAsLong();

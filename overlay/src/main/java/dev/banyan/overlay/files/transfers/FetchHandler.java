@@ -14,7 +14,7 @@ public interface FetchHandler {
     /** Called when the coordinator has chosen this node to supply content, from the origin or from its cache. */
     void onChosenAsSource(CoordinatorEffect.FetchOrigin grant);
 
-    /** Looks for content that another member is about to download: in the cache or, if its client is authorized, in all local storage. */
+    /** Looks for content that another member wants: in the cache and, if its client is authorized, in all storage. */
     void lookUp(String key, boolean isAuthorized);
 
     /**
@@ -27,7 +27,7 @@ public interface FetchHandler {
 
     TransferRunner createRunner(TransferRunner.Wiring runner, TransferCore transfer);
 
-    /** The coordinator has refused a transfer of this node, which may or may not carry downloaded content. */
+    /** Called when the coordinator refuses any transfer from this node, even one that is not a download. */
     void refused(TransferId id, String reason);
 
     void stateChanged(TransferHeader header, MemberState state);

@@ -80,7 +80,7 @@ public final class FileSender implements ReleaseSender {
 
         List<String> resolve(List<String> recipients);
 
-        /** The sorted names of the members that failed in the last 24 hours, and that the recipients would select. */
+        /** The sorted names of the members that failed in the last 24 hours and match these names or labels. */
         List<String> unreachable(List<String> recipients);
     }
 
@@ -189,7 +189,7 @@ public final class FileSender implements ReleaseSender {
 
         OutgoingTransfer transfer = begin(fileName, content, content.metadata(), kind, recipients, options);
         transfer.addNotes(notes);
-        // A retained copy shortens the next upload on any network, and no application can overwrite an upload.
+        // Always keep a copy as a patch base: it shortens the next upload, and an upload cannot be overwritten.
         transfer.retain();
         return transfer;
     }
@@ -206,7 +206,7 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    /** The stamp of a new single file. An edge node never counts as alone in the group, because it may not know the members yet. */
+    /** The clock stamp that orders a new file. An edge node may not know the members yet, so never counts as alone. */
     private long fileStamp() {
         return stamps.nextForFile(members.count() <= 1 && !wiring.self().isEdge());
     }
@@ -340,6 +340,7 @@ public final class FileSender implements ReleaseSender {
         };
     }
 
+    /** Closes the content and throws if the group's session has ended. */
     private void requireInGroup(String fileName, ChunkFile content) {
         if (ended.isDone()) {
             wiring.factory().closeUnsent(content);
@@ -408,7 +409,7 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    /** Gives mode 0600 to a secret without a mode, as from a pipe or a browser. The default mode would let all users read it. */
+    /** Gives mode 0600 to secret content that has no mode (from a pipe or browser); the default is world-readable. */
     private FileMetadata withSecretMode(SourceContent source, FileMetadata metadata) {
         try {
             return !metadata.hasMode() && SecretCheck.isSecret(source)
@@ -452,7 +453,7 @@ public final class FileSender implements ReleaseSender {
                 traces.refused(transfer.header(), String.valueOf(failure.getMessage()));
             }
         });
-        // A session that has ended, or whose node crashes, never runs the command.
+        // Fail the transfer when the session ends, because the task that is enqueued below may then never run.
         var unusedEnd = CompletableFuture.anyOf(ended, transfer.completion().toCompletableFuture())
                 .thenRun(() -> {
                     if (!transfer.isDone()) {
@@ -569,6 +570,7 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
+    /** Builds the header, and records the name as sent. Closes the content if the header is invalid. */
     private TransferHeader header(
             String fileName,
             SourceContent source,

@@ -102,7 +102,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
     private String endReason = "";
 
-    /** The handlers are not called during construction, because they send through this object. */
+    /** Must not call {@code fetches} or {@code patches}, which depend on this object to send. */
     public GroupTransfers(
             TransferWiring wiring,
             ReceiveStorage storage,
@@ -150,7 +150,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                 run.runner().sample(group.host().links(), sample::complete);
             }
         });
-        // Encoding the response must not delay the transfer.
+        // Complete on another thread, so that a caller that encodes the sample does not delay the transfer.
         return Callbacks.onCallbackThread(sample);
     }
 
@@ -352,7 +352,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         Optional<TransferOutcome> outcome = group.core().outcome(effect.id());
         // The last results may have arrived with the message that ends the transfer.
         resultsChanged(effect.id(), outcome);
-        // Before the sender is notified, because it may query the status immediately.
+        // Update the history before notifying the sender, which may query the status immediately.
         history.ended(effect.id(), effect.reason());
         patches.ended(effect.id());
         Sending send = sending.get(effect.id());
@@ -374,8 +374,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     private void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
         Run run = running.get(id);
         if (run != null && outcome.isPresent()) {
-            // Recount now: results can arrive before the next periodic snapshot, and the reported counters are final
-            // after them.
+            // Take a snapshot now: the last results can arrive before the next periodic one, and the byte counters are
+            // then reported as final.
             record(id, run.runner().snapshotWithCurrentCounts());
         }
         Sending send = sending.get(id);
@@ -528,7 +528,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             }
             completion.stateChanged(state, this::reportState);
             if (state instanceof MemberState.Failed && completion.isRepeat()) {
-                // The transfer counts as received, but this node cannot serve its content.
+                // This node received the transfer earlier, but now lacks the chunks that it must forward.
                 supplierLinksWanted();
             }
             if (state.isFinal()) {

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 /** The steps of one transfer on this node that depend on its {@link TransferKind}. On the group's event loop only. */
 interface KindHandler {
     /**
-     * The inputs for creating a runner.
+     * The inputs for creating a {@link TransferRunner}.
      *
      * @param content the whole file, if it arrived in the announcement
      * @param settled completes with empty when this node has the file, or else with the reason for the failure
@@ -32,7 +32,7 @@ interface KindHandler {
     /** Creates the runner of a transfer whose content this node does not have yet. */
     TransferRunner createRunner(Start start);
 
-    /** Whether a signed record already authorises the content, so that the source's signature is irrelevant. */
+    /** Whether a signed record, such as a deployment's, authorises the content, so the source need not sign it. */
     default boolean isAuthorisedByRecord() {
         return false;
     }

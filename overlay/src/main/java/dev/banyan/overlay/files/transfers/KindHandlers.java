@@ -32,7 +32,7 @@ record KindHandlers(
                 : handlerOfKind();
     }
 
-    /** Whether this node, in any incarnation, has sent the content. A download is excluded, because its source may request it again. */
+    /** Whether this node, in any incarnation, is the source. False for a download, whose source may want it again. */
     static boolean isOwnSend(TransferHeader header, NodeId self) {
         return !header.isOpen() && header.source().name().equals(self.name());
     }
@@ -161,7 +161,7 @@ record KindHandlers(
             return super.receive(start, path);
         }
 
-        /** Nothing appears under the name of a supply, so it has no path. */
+        /** A supply creates no file under its name, so the history shows no path for it. */
         @Override
         Optional<Path> listedDirectory() {
             return Optional.empty();
@@ -251,7 +251,7 @@ record KindHandlers(
             fetches.get().stateChanged(header, state);
         }
 
-        /** The next download of the key resumes the partial copy, unless its content is wrong. */
+        /** Keeps the partial copy for the next download of the same key, unless its content is wrong. */
         @Override
         public boolean ended(CoordinatorEffect.End end) {
             fetches.get().ended(header, end);

@@ -65,7 +65,7 @@ public final class OutgoingTransfer implements Transfer {
         this(header, header::fileBytes, wiring);
     }
 
-    /** @param fileBytes the length of piped input so far; any thread */
+    /** @param fileBytes supplies the length of piped input so far; may be called on any thread */
     public OutgoingTransfer(TransferHeader header, LongSupplier fileBytes, TransferWiring wiring) {
         this.header = header;
         this.fileBytes = fileBytes;
@@ -75,12 +75,12 @@ public final class OutgoingTransfer implements Transfer {
         this.progress = new TransferProgress(fileBytes.getAsLong(), 0, 0, 0, 0, 0, false);
     }
 
-    /** See {@link RelayOnlyMembers#withClockAhead}. */
+    /** The members that existed before the transfer, but appear to have started later because their clock is ahead. */
     Set<NodeId> membersWithClockAhead() {
         return membersWithClockAhead;
     }
 
-    /** Sets the action that starts to copy the content, as a base for later versions. It must not block. */
+    /** Sets the action that starts to save the content as a patch base for later versions. It must not block. */
     public void onRetention(Runnable action) {
         var _ = retention.thenRun(action);
     }
@@ -238,6 +238,7 @@ public final class OutgoingTransfer implements Transfer {
         return allowsSkippedHooks ? all.withoutSkippedHooks() : all;
     }
 
+    /** Adjusts the results, omits the members without a receive directory, and updates the note about them. */
     private TransferOutcome withoutRelayOnlyMembers(TransferOutcome others) {
         TransferOutcome all = adjustedOutcome(others);
         relayOnlyNote = RelayOnlyMembers.note(header, membersWithClockAhead, all);
@@ -259,7 +260,7 @@ public final class OutgoingTransfer implements Transfer {
         }
     }
 
-    /** Completes the result of a transfer that ended early. If all other members have finished, this node's own rollback is awaited. */
+    /** Completes the result after an early end, unless only this node's own rollback is still outstanding. */
     synchronized void ended(TransferOutcome outcome, String reason) {
         if (result.isDone() || outcome.complete()) {
             return;

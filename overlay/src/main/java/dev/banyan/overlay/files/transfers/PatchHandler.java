@@ -22,19 +22,19 @@ public interface PatchHandler {
     /** Offers patches for this node's transfers, before they are announced. Any thread; blocks, and never fails. */
     interface Offers {
 
-        /** Whether this node retains a sent version of the name. */
+        /** Whether this node retains a version that it has sent under this name. */
         boolean hasSent(String name);
 
         /** Opens the newest retained version of this name, ignoring version numbers in names. The caller closes it. Blocks. */
         Optional<SourceContent> lastSent(String name) throws IOException;
 
         /**
-         * Offers patches for a file or a release, and retains it as a base if later patches are likely to save time. The content
-         * stays open until its transfer ends.
+         * Offers patches for a file or directory, and retains it as a base for later patches if they are likely to save
+         * time. The content stays open until its transfer ends.
          */
         void offerForSend(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond);
 
-        /** Offers patches for one of the stored versions of the directory {@code name}. */
+        /** Offers patches for a transfer of a stored version of the directory at the path {@code name}. */
         void offerForSupply(TransferHeader header, SourceContent content, Path name);
 
         /**

@@ -28,7 +28,7 @@ final class PlannerThread {
         return LibraryThreads.endThreadsWithLastNode(thread);
     }
 
-    /** Runs a job, and then calls {@code done} on the same thread with its exception, or null. */
+    /** Runs a job, and then calls {@code done} on the same thread with the job's exception, or null. */
     static void run(Runnable job, Consumer<@Nullable RuntimeException> done) {
         THREAD.execute(() -> {
             RuntimeException fault = null;

@@ -53,6 +53,6 @@ final class ProgressFeed implements Feed<TransferProgress> {
 
     @Override
     public void close() {
-        // Only a poll schedules the next sample.
+        // Nothing to cancel: only a poll schedules the next sample, so sampling stops by itself.
     }
 }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Converts a source's knowledge of its recipients to the types of the API. */
+/** Converts what a transfer's source knows about its recipients to the types of the public API. */
 final class RecipientResults {
     private static final String ABSENT = "not a member of the group";
 
@@ -33,8 +33,8 @@ final class RecipientResults {
             bytes += verifiedBytes(entry);
             failed += entry.state().isFinal() ? 1 : 0;
         }
-        // Cap summedBytes, because it includes failed members, and a frozen relay's subtree until that relay's link is
-        // closed.
+        // Cap summedBytes, the total added up along the tree: it includes failed members, and the subtree of an
+        // unresponsive relay until that relay's link is closed.
         bytes = Math.max(
                 bytes,
                 Math.min(

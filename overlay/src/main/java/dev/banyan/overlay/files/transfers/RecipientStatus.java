@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param verifiedBytes as last reported
  * @param detail why the recipient did not get the file; empty if the recipient has the file or may still get it
- * @param hook the result of its hook; empty if it runs none for the file
+ * @param hook the result of the program that the recipient runs after receiving the file; empty if there is none
  */
 public record RecipientStatus(
         String member, State state, long verifiedBytes, String detail, Optional<HookResult> hook) {

@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Removes the members without a receive directory from the results of a transfer to all members. Such members report a failure, because
- * nodes of every Banyan release can relay that result. The failure still counts if the transfer names its recipients, or if no
- * member has a receive directory.
+ * Removes the members without a receive directory from the results of a transfer to all members. Such members report a
+ * failure, because older Banyan releases could not relay a new kind of result. The failure still counts if the transfer
+ * names its recipients, or if no member has a receive directory.
  */
 final class RelayOnlyMembers {
     private static final int LISTED_MAX = 20;
@@ -24,8 +24,8 @@ final class RelayOnlyMembers {
     private RelayOnlyMembers() {}
 
     /**
-     * Returns the current members that appear to have started after the transfer, because their clock is or was ahead. Call it before the
-     * transfer is announced.
+     * Returns the current members whose incarnation (start time) is later than the transfer's send time, which means
+     * that their clock is or was ahead. Call it before the transfer is announced.
      */
     static Set<NodeId> withClockAhead(TransferHeader header, Supplier<List<NodeId>> members) {
         if (!header.isForAll() || !header.stamp().isKnown()) {
@@ -37,7 +37,7 @@ final class RelayOnlyMembers {
     }
 
     /**
-     * Returns the results of the recipients alone.
+     * Returns the outcome without the members that have no receive directory, unless their failures count.
      *
      * @param ahead the result of {@link #withClockAhead}
      */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Sums the bytes that recipients did not have to receive, thanks to compression, reuse and patches. */
+/** Sums the bytes that recipients did not have to receive, thanks to compression, reuse of local data, and patches. */
 public final class SavingsSum {
     /** The maximum number of distinct reasons for not using a patch. Further reasons are counted together. */
     private static final int REASONS_MAX = 16;

@@ -18,19 +18,25 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
     private static final int DELTA_CHUNKS_MAX = 16_384;
 
-    /** The minimum chunk size of a small group on a LAN. With it, a freshly started node needs a quarter less CPU time than with 64 KiB. */
+    /** The minimum chunk size for a small group on a LAN; a fresh node needs 25 % less CPU time than with 64 KiB. */
     private static final int LAN_CHUNK_BYTES_MIN = 256 * 1024;
 
-    /** Twice this size would save a little more CPU time, but double the memory that every recipient needs. */
+    /** Doubling this size would save a little more CPU time, but double the memory that every recipient needs. */
     private static final int LAN_CHUNK_BYTES_MAX = 2 << 20;
 
-    /** The target number of chunks for a small group on a LAN. Its trees have two levels, so filling them takes at most 5 % of the time. */
+    /** The target chunk count for a small LAN group, whose two-level pipeline then fills in at most 5 % of the time. */
     private static final int LAN_CHUNKS_MIN = 160;
 
-    /** The smallest file that gets large chunks on a LAN. They fill the pipeline in 20 ms at 1 Gbit/s, more than a smaller file saves. */
+    /**
+     * The smallest file that gets large chunks on a LAN. Filling the pipeline with them takes 20 ms at 1 Gbit/s, which
+     * is more than they would save on a smaller file.
+     */
     private static final int LAN_FILE_BYTES_MIN = 8 << 20;
 
-    /** From this size on, a resent file gets larger chunks on a fast LAN: small ones lose seconds if it is new, and save only milliseconds. */
+    /**
+     * From this file size on, a delta transfer on a fast LAN uses larger chunks. Small chunks would cost seconds if the
+     * whole content has changed, and otherwise save only milliseconds.
+     */
     private static final int LAN_DELTA_FILE_BYTES_MIN = 160 << 20;
 
     private static final int LAN_RECIPIENTS_MAX = 20;
@@ -59,7 +65,7 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
         return fileBytes < STRIPED_BYTES_MIN ? 1 : StripePlanner.stripesFor(Math.max(2, recipients), stripes);
     }
 
-    /** The number of stripes of a transfer to selected members, which follows a plan however small it is. */
+    /** The number of stripes of a transfer to selected members, which needs a plan even for a small file. */
     public int stripesForSelected(long fileBytes, int recipients) {
         long chunks = 1 + fileBytes / TransferHeader.CHUNK_BYTES_MIN;
         return (int) Math.min(chunks, StripePlanner.stripesFor(recipients, stripes));
@@ -71,8 +77,8 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     }
 
     private long pipeliningChunkBytes(long fileBytes, int stripes) {
-        // depth x fan-out x chunk <= file / 10, for four levels. With stripes the bound is a quarter of that, because
-        // all stripes together take only as long as sending one copy.
+        // Filling a pipeline of four levels should take little time: 4 x fan-out x chunk <= file / 10. With stripes,
+        // the bound is file / 40, because the whole transfer then takes only as long as sending one copy.
         return fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
     }
 
@@ -82,8 +88,8 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     }
 
     /**
-     * The chunk size on a fast LAN, where the CPU time per chunk limits a transfer sooner than pipelining does. On unequal links, these chunks would
-     * cost up to a third more time.
+     * The chunk size on a fast LAN, where the CPU time per chunk limits a transfer sooner than pipelining does. On
+     * links of unequal speed, these chunks would cost up to a third more time.
      */
     int preferredChunkBytesOnLan(long fileBytes, int stripes, int recipients) {
         boolean isShallow = recipients <= (stripes > 1 ? LAN_RECIPIENTS_MAX : 1) && fileBytes >= LAN_FILE_BYTES_MIN;

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Decides which files a source on a LAN sends along the group's tree in a few large chunks. Stripes would spare each
- * uplink a few copies, but cost every recipient a plan and four more connections, which takes longer. On a slow LAN,
- * those copies would take up to four times as long, so the uplink must be known to be fast. Thread-safe.
+ * Decides which files a source on a LAN sends along the group's tree in a few large chunks. Stripes would save each
+ * member from uploading a few copies, but cost every recipient a plan and four more connections, which takes longer. On
+ * a slow LAN, those copies would take up to four times as long, so the uplink must be known to be fast. Thread-safe.
  */
 final class SmallFilePolicy {
     /** The most bytes of a small file that a member sends to all its children together; 160 ms at 1 Gbit/s. */
@@ -51,7 +51,7 @@ final class SmallFilePolicy {
         return wasFast;
     }
 
-    /** Whether a file of this size is small, if it goes to all members of a fast LAN without a rate limit. */
+    /** Whether a file counts as small. Applies only to a send to all members of a fast LAN without a rate limit. */
     static boolean isSmall(long fileBytes, int fanOut) {
         return fileBytes <= UPLOAD_BYTES_MAX / Math.max(FAN_OUT_MIN, fanOut);
     }

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Spool {
     /**
-     * The transfer starts after this many bytes. Smaller chunks would suit slow input, and add overhead to long input.
+     * The preferred chunk size. Smaller chunks would start sooner with slow input, but add overhead to long input.
      * The size must not depend on the speed of the input, or a repeated send could not resume.
      */
     private static final int CHUNK_BYTES = 256 * 1024;
@@ -52,14 +52,14 @@ final class Spool {
 
     private static final int READ_BYTES = 64 * 1024;
 
-    /** Input is gathered up to this size, or for the delay below, because only large writes bypass the page cache. */
+    /** Input is buffered up to this size, or for 250 ms, because only large writes bypass the page cache. */
     private static final int WRITE_BYTES = 2 << 20;
 
     private static final Executor AFTER_WRITE_DELAY = CompletableFuture.delayedExecutor(
             250, TimeUnit.MILLISECONDS, new ThreadPerTaskExecutor(new DefaultThreadFactory("banyan-spool", true)));
     private static final ByteString FLUSH = ByteString.emptyByteString();
 
-    /** How long a transfer that has closed its file may take to report why. */
+    /** How long a transfer that has closed the spool file may take to report why it ended. */
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(30);
 
     private final SpoolSettings settings;
@@ -94,7 +94,7 @@ final class Spool {
     /**
      * Consumes the input as fast as the disk allows.
      *
-     * @param name for messages
+     * @param name the transfer's name, for error messages
      * @param system runs the stream
      * @return completes at the end of the input, or fails with an {@link OverlayException}
      */
@@ -147,7 +147,7 @@ final class Spool {
     /**
      * Creates an empty file that only this user can read.
      *
-     * @param name of the transfer, for messages
+     * @param name the transfer's name, for error messages
      * @throws OverlayException if it cannot be created
      */
     FileChannel file(String name) {
@@ -269,7 +269,7 @@ final class Spool {
             return sendFailure(name, "the transfer ended before the end of the input: " + begun.endReason(), failure);
         }
 
-        /** Returns a stage that fails with the exception for the sender. */
+        /** Aborts the input and any transfer, and returns a stage that fails with the error for the caller. */
         synchronized CompletionStage<OutgoingTransfer> fail(Throwable failure) {
             writeBuffer.clear();
             diskClaim.close();

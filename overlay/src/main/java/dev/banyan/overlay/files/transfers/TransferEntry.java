@@ -33,7 +33,7 @@ record TransferEntry(
         Optional<TransferOutcome> results,
         long limitBitsPerSecond,
         Optional<HookRun> hook) {
-    /** @param ended the outcome on this node, unless it follows from the recipients' results */
+    /** @param ended the outcome on this node; empty if undecided, or derived from the recipients' results */
     record Stage(State state, String detail, Optional<Outcome> ended) {}
 
     static TransferEntry begun(TransferHeader header, boolean source, Optional<Path> directory) {
@@ -117,7 +117,7 @@ record TransferEntry(
                 .orElse(List.of());
     }
 
-    /** This node's savings; empty on the source, and if the transfer has no content. */
+    /** The bytes that this node did not have to download; empty on the source, or without content. */
     Optional<SavedBytes> saved() {
         return source || !hasContent(header)
                 ? Optional.empty()
@@ -128,7 +128,7 @@ record TransferEntry(
         return header.kind().sendsChunks() && header.fileBytes() > 0;
     }
 
-    /** The savings of all recipients on the source, and otherwise those of this node. */
+    /** On the source, the total savings of all recipients; elsewhere, those of this node. */
     Savings savings() {
         return results.map(known -> SavingsSum.of(header, known))
                 .orElseGet(() -> SavingsSum.of(saved().stream().toList(), 0));

@@ -36,7 +36,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The status of a group's running and recent transfers on this node. It outlives the group's sessions. Any thread. */
+/** Lists a group's running and recent transfers on this node. It outlives the group's sessions. Thread-safe. */
 public final class TransferHistory {
     private static final Logger LOG = LoggerFactory.getLogger(TransferHistory.class);
     private static final String NOT_RESUMED =
@@ -50,7 +50,7 @@ public final class TransferHistory {
     /** See {@link RelayOnlyMembers#withClockAhead}; only for listed transfers. */
     private final Map<TransferId, Set<NodeId>> membersWithClockAhead = new LinkedHashMap<>();
 
-    /** Running downloads of unknown length; at most one for each download thread. */
+    /** Running downloads that have no transfer yet, because their length is unknown; at most one per thread. */
     private final Map<TransferId, Supplier<TransferStatus>> unannounced = new LinkedHashMap<>();
 
     /** The transfers of which this node is only an extra relay, oldest first; at most {@link #endedMax}. They are not listed. */
@@ -222,7 +222,7 @@ public final class TransferHistory {
     }
 
     synchronized void snapshot(TransferId id, TransferSnapshot snapshot) {
-        // A periodic snapshot may arrive after a later recount.
+        // Ignore a periodic snapshot that arrives after a newer one.
         change(
                 id,
                 entry -> snapshot.sentBytes() < entry.counter(TransferSnapshot::sentBytes)
@@ -261,7 +261,7 @@ public final class TransferHistory {
         change(id, entry -> entry.isOver() ? entry : entry.completed());
     }
 
-    /** Records new results, and remembers the result of {@link RelayOnlyMembers#withClockAhead} for use with later results. */
+    /** Also remembers {@code ahead}, from {@link RelayOnlyMembers#withClockAhead}, for use with later results. */
     synchronized void recordResults(TransferId id, Set<NodeId> ahead, TransferOutcome known) {
         if (!ahead.isEmpty() && entries.containsKey(id)) {
             membersWithClockAhead.put(id, ahead);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * a member without a tracer forwards the context that it received. Any thread.
  */
 final class TransferTraces {
-    /** A span. It is retained after its end, for members that join late. */
+    /** A span. It is retained after its end, because announcements to late members need its context. */
     private static final class Span {
         final TransferTracer.Part part;
         final Optional<String> context;

@@ -44,9 +44,9 @@ public record TransferWiring(
     }
 
     /**
-     * Returns the header of a new shared download or patch of this node.
+     * Returns the header of a new transfer in which this node sends downloaded content, or a patch, to the group.
      *
-     * @param concurrentCount the number of such transfers that overlap in time; at least 1
+     * @param concurrentCount the number of such transfers that run at once, at least 1; more allow larger chunks
      */
     public TransferHeader downloadHeader(
             String name, long bytes, int concurrentCount, RecipientSet recipients, OriginFetch fetch) {

@@ -1,10 +1,9 @@
 /**
  * Sends and receives the transfers of a group, and records their status.
  *
- * <p>In: the application's files, directories and piped input, and the effects of the transfer coordinator. Out:
- * transfer runners, and their progress. Downloads plug in through
- * {@link dev.banyan.overlay.files.transfers.FetchHandler}. Not here: the data path, which is in
- * {@code engine.bulk}.
+ * <p>This package takes the application's files, directories and piped input, and executes the effects of the transfer
+ * coordinator. It starts transfer runners, and reports their progress. Downloads plug in through
+ * {@link dev.banyan.overlay.files.transfers.FetchHandler}. The data path is in {@code engine.bulk}.
  */
 @NullMarked
 package dev.banyan.overlay.files.transfers;

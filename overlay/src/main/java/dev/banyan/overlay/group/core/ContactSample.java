@@ -12,8 +12,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects contacts from any number of members in constant memory: the oldest ones, on which all members agree, and others by a hash of their name and this node's.
- * The result does not depend on the order of the offers, and a member that joins a group of N changes the result with a probability of about 32 / N.
+ * Selects contacts from any number of members in constant memory: the oldest members, which are the same on every node,
+ * and others chosen by a hash of their name and this node's name. The result does not depend on the order of the
+ * offers, and a member that joins a group of N changes the result with a probability of about 32 / N.
  */
 final class ContactSample {
     static final int OLDEST_COUNT = 16;
@@ -56,7 +57,7 @@ final class ContactSample {
         return mixed ^ (mixed >>> 33);
     }
 
-    /** Offers another member and returns whether the sample has changed. Of two incarnations, the later one is kept. */
+    /** Considers a member, and returns whether the sample has changed. Keeps only a member's latest incarnation. */
     boolean offer(NodeId member) {
         NodeId before = held.get(member.name());
         if (!member.isDialable()

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Derives a node's contacts from the cluster's list, the seeds' introductions and the member table.
  *
  * <ul>
- *   <li>Until an edge node is known, the contacts are the cluster's list. Nodes of 0.3.0 expect that order.
+ *   <li>Until an edge node is known, the contacts are the cluster's list. Nodes of version 0.3.0 expect its order.
  *   <li>From then on, they are a {@link ContactSample} of the table and the cluster's list.
  *   <li>A node without a position in the tree adds the introduced members. Since they may be dead, it drops them once the table has arrived.
  *   <li>The root appends members outside its tree, and polls them to find other roots.
@@ -47,7 +47,7 @@ final class Contacts {
     private boolean seedAnswered;
     private boolean root;
     private List<NodeId> members = List.of();
-    /** {@link #members}, followed by those that the root polls. */
+    /** The last result of {@link #update}: {@link #members}, followed by the members that the root polls. */
     private List<NodeId> published = List.of();
 
     private long dueNanos = TreeProtocol.NEVER;

@@ -14,7 +14,7 @@ import java.util.Optional;
  * has returned. The core numbers the tree links and never reuses a number.
  */
 public interface GroupActions {
-    /** Sends over the control channel or a mail link: at most once, in order per pair of nodes. */
+    /** Sends a control message without using a tree link: at most once, and in order per pair of nodes. */
     void sendMail(NodeId to, TreeMessage message);
 
     /** Passes a measurement or an event to the tree builder. */
@@ -24,7 +24,7 @@ public interface GroupActions {
      * Dials a tree link; {@link GroupCore#linkOpened} or {@link GroupCore#linkClosed} follows.
      *
      * @param dataAddress {@code host:port} as a peer reported it; not validated
-     * @param request asks the peer for a child slot, if there is no reservation
+     * @param request asks the peer for a child slot if none is reserved; {@code reservation} is then 0
      */
     void dial(int link, NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request);
 
@@ -40,7 +40,7 @@ public interface GroupActions {
     /** Sends over a tree link as {@link #send(int, TreeMessage)} does. */
     void send(int link, TransferMessage message);
 
-    /** Sets the interval of keep-alives on a tree link in nanoseconds, as soon as it is open; 0 for pings at the full rate. */
+    /** Replaces a tree link's frequent pings with keep-alives at this interval, once it is open; 0 undoes this. */
     void setKeepAliveInterval(int link, long keepAliveNanos);
 
     /** Closes a tree link after its pending messages, or cancels the dial. The core receives no further event for it. */
@@ -49,7 +49,7 @@ public interface GroupActions {
     /** Reports a change of the tree on this node. */
     void treeChanged(TreeEvent event);
 
-    /** An older live member has this node's name, so this node must stop. Called at most once. */
+    /** Reports that an older live member has this node's name, so this node must stop. Called at most once. */
     void nameTaken(String reason);
 
     /** Closes the publishers of a leaving node. {@link GroupCore#publishersClosed} follows when their last messages are in the logs. */

@@ -191,8 +191,9 @@ public final class GroupCore {
     }
 
     /**
-     * Returns the role of a peer that dials a bulk link for one of this node's transfers. It is {@link LinkRole#CHILD}, except that a tree neighbour
-     * has the same role as on its tree link, unless the transfer is {@linkplain TransferHeader#isOpen open} or addressed to selected members.
+     * Returns the role of a peer that dials a bulk link. It is {@link LinkRole#CHILD} if the transfer is {@linkplain
+     * TransferHeader#isOpen open} or addressed to selected members. In other transfers, a tree neighbour that takes
+     * part keeps its role in the tree, and any other peer is a child.
      *
      * @return empty if the link must be refused, because neither a plan nor the tree connects the two nodes in this transfer
      */
@@ -353,7 +354,7 @@ public final class GroupCore {
         finishInput();
     }
 
-    /** A tree message has arrived over the control channel. */
+    /** A tree message has arrived over the control channel. Messages from tree links are also passed here. */
     public void mailReceived(long now, NodeId from, TreeMessage message) {
         beginInput(now);
         if (message instanceof AttachMessage.Abdicated || message instanceof AttachMessage.Leaving) {
@@ -363,7 +364,7 @@ public final class GroupCore {
         finishInput();
     }
 
-    /** A peer has dialled a tree link, with a reservation or a request for one. The core accepts or refuses it. */
+    /** A peer has dialled a tree link, with a reserved child slot or a request for one. The core may refuse. */
     public void linkOffered(long now, NodeId peer, long reservation, Optional<TreeMessage> request) {
         beginInput(now);
         tellTree(new Input.LinkOffered(peer, reservation, request));
@@ -461,7 +462,7 @@ public final class GroupCore {
 
     // ---- state and queries
 
-    /** See {@link StateCore#put}. */
+    /** Writes this node's value in a state table, or returns why it cannot; see {@link StateCore#put}. */
     public Optional<String> put(long now, String table, long writtenMillis, Optional<Value> value) {
         beginInput(now);
         pacing.recordTraffic(now);
@@ -473,7 +474,7 @@ public final class GroupCore {
         return refusal;
     }
 
-    /** See {@link QueryRouter#ask}. */
+    /** Sends a query to the members; see {@link QueryRouter#ask}. */
     public void ask(long now, StateMessage.Asked question, Collection<String> members) {
         beginInput(now);
         pacing.recordTraffic(now);
@@ -591,7 +592,7 @@ public final class GroupCore {
         finishInput();
     }
 
-    /** Completes {@link GroupActions#closePublishers}: the last messages are in the logs. */
+    /** Follows {@link GroupActions#closePublishers}, once the last messages are in their streams' logs. */
     public void publishersClosed(long now) {
         beginInput(now);
         departure.publishersClosed();
@@ -622,7 +623,7 @@ public final class GroupCore {
         finishInput();
     }
 
-    /** Called after each input to the streams. Reports their traffic to the pacing, and lets a departure proceed if they have drained. */
+    /** Reports the streams' traffic to {@link Pacing}, and lets a departure proceed once they have drained. */
     private void afterStreamInput(long now) {
         if (streams != null && streams.core().trafficBytes() != flowBytes) {
             flowBytes = streams.core().trafficBytes();
@@ -665,6 +666,7 @@ public final class GroupCore {
         tellTree(input);
     }
 
+    /** Passes an input to the {@link Attachment}, and executes the resulting effects. */
     void tellTree(Input input) {
         if (input instanceof Input.Received received
                 && received.message() instanceof AttachMessage.Detached detached
@@ -701,6 +703,7 @@ public final class GroupCore {
         selfChanged();
     }
 
+    /** Propagates a change of this node's site or NAT status to the contacts and the member table. */
     private void selfChanged() {
         contacts.selfChanged(attachment.self(), nowNanos);
         ownEntry.update(attachment.self())
@@ -723,6 +726,7 @@ public final class GroupCore {
         execute(coordinator.leave(nowNanos));
     }
 
+    /** Lets the departure proceed. The sources of the given transfers have not confirmed this node's results. */
     void transfersLeft(List<TransferId> unanswered) {
         deferred.add(() -> departure.transfersLeft(unanswered));
     }

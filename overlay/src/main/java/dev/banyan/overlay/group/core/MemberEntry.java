@@ -12,13 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A member's value in the member table: its fields in this order, separated by spaces. Later versions may append fields.
+ * A member's value in the member table: these components, separated by spaces. Later releases may append fields.
  *
- * @param id the member, whose name is that of the entry's owner
+ * @param id the member; written as its incarnation and address, because its name is that of the entry's owner
  * @param linkAddress {@code host:port} of its link port; {@code outbound} if it only dials out
  * @param version the newest protocol version that it supports
  * @param site written as {@code I} (inferred) or {@code L} (labelled) and the URL-encoded path; a hyphen or no field means {@link Site#NONE}
- * @param buildVersion the version of Banyan that the member runs; absent from the values of 0.1.0, which a node of 0.3.0 may relay
+ * @param buildVersion the member's Banyan release; absent from values written by 0.1.0, which 0.3.0 may relay
  * @param connectivity omitted for {@link Connectivity#DIRECT}; otherwise two fields: the public address or a hyphen, and {@code metered} or a hyphen
  */
 public record MemberEntry(

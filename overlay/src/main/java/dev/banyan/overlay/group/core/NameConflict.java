@@ -5,13 +5,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects an older live member with this node's name, such as the original of a cloned machine. Two live nodes keep overwriting each other's entry,
- * whereas a dead incarnation stops doing so. A conflict between two core nodes is left to the cluster, which may rank their ages differently.
+ * Detects an older live member with this node's name, such as the original of a cloned machine. Two live nodes keep
+ * overwriting each other's entry in the member table; a dead one stops. A conflict between two core nodes is left to
+ * Pekko Cluster, which may disagree about which is older.
  */
 final class NameConflict {
     /** How long a conflict may last, so that a node that is being replaced can finish leaving. */
     private static final long TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** After so long without an overwrite, a conflict has ended. Shorter than the tolerance, so two delayed entries cannot stop a node. */
+    /** A conflict ends after this long without an overwrite. Below the tolerance, so two late ones are harmless. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final NodeId self;

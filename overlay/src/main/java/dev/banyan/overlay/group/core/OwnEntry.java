@@ -28,7 +28,7 @@ final class OwnEntry {
                 self.connectivityOrDirect());
     }
 
-    /** Returns the value to write; empty if the entry has been written or removed before. */
+    /** Marks the entry as listed and returns the value to write; empty if it was written or removed before. */
     Optional<Value> register() {
         if (state != State.UNWRITTEN) {
             return Optional.empty();
@@ -37,7 +37,7 @@ final class OwnEntry {
         return Optional.of(entry.encode());
     }
 
-    /** Returns the value to write; empty if the entry is unchanged or not in the table. */
+    /** Updates the entry and returns the value to write; empty if the entry is unchanged or not in the table. */
     Optional<Value> update(Member self) {
         MemberEntry before = entry;
         entry = entry.with(self.siteOrNone(), self.connectivityOrDirect());

@@ -8,7 +8,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Reduces the overhead of an idle tree: reports traffic to the attachment, and slows keep-alives and the tree builder when idle. */
+/** Reports traffic to {@code Attachment}, and slows keep-alives and the tree builder while the tree is idle. */
 final class Pacing {
     /** Traffic is reported to the tree at most this often, so that most messages cost only a comparison. */
     private static final long TRAFFIC_REPORT_INTERVAL_NANOS =
@@ -54,7 +54,7 @@ final class Pacing {
         return Optional.of(new Input.Activity(transferring));
     }
 
-    /** Called on both ends for each message from a parent to its child, so that the same {@code Pace} message sets the keep-alive rate of both. */
+    /** Applies the keep-alive rate of a {@code Pace}. Both ends call this for each parent-to-child message. */
     void onMessageToChild(TreeLink link, TreeMessage message) {
         if (message instanceof AttachMessage.Pace pace) {
             actions.setKeepAliveInterval(link.number, pace.intervalNanos() / KEEP_ALIVES_PER_HEARTBEAT);

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Batches the root's events about attached and detached members, in order, because each report costs a pass over all transfers. */
+/** Batches the root's attach and detach events, in order, because each callback costs a pass over all transfers. */
 final class RosterBatch {
     private final Consumer<List<RosterMember>> onAttached;
     private final Consumer<List<TreeEvent.MemberDetached>> onDetached;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Derives sites from the labels that members share.
+ * Derives each member's site, such as its data centre, from the labels that it publishes.
  *
  * @param name the name of the label that holds the site ({@code banyan.site-label}); empty if none does
  */
@@ -34,7 +34,7 @@ public record SiteSettings(String name) {
         return Site.labelled(labels.getOrDefault(name, ""));
     }
 
-    /** The site according to a value of the label table; {@link Site#NONE} if it names no valid one. */
+    /** The site according to a member's value in {@link #TABLE}; {@link Site#NONE} if it names no valid site. */
     public Site of(Value labels) {
         try {
             return new String(labels.bytes(), StandardCharsets.UTF_8)
@@ -49,9 +49,10 @@ public record SiteSettings(String name) {
     }
 
     /**
-     * The site of a member according to the state tables; empty if neither its labels nor its member entry has arrived.
+     * The site of a member according to the state tables; empty if neither its labels nor its {@link MemberEntry} has
+     * arrived.
      *
-     * @param tables returns the member's value in a table
+     * @param tables given a table's name, returns the member's value in that table
      */
     public Optional<Site> of(String member, Function<String, Optional<Value>> tables) {
         return tables.apply(MemberEntry.TABLE)

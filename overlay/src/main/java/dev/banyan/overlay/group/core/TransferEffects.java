@@ -6,7 +6,7 @@ import dev.banyan.tree.protocol.LinkRole;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Executes the transfer coordinator's effects that concern the tree, and passes the others to the host. */
+/** Executes the transfer coordinator's effects that concern the tree. {@link TransferActions} gets the others. */
 final class TransferEffects {
     private final GroupCore group;
     private final TreeLinks links;

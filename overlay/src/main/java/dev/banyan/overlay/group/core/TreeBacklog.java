@@ -13,7 +13,8 @@ import java.util.Collection;
  * <ul>
  *   <li>Announcements wait while the link is not writable. Other messages wait only behind an announcement, so they keep their order: a
  *       neighbour knows a transfer before anything refers to it, and knows all transfers on offer when the first state message arrives.
- *   <li>Responses to queries may overfill the link a little, so that topic traffic does not delay a survey. Beyond that they wait, because the
+ *   <li>Responses to queries may overfill the link a little, so that topic traffic does not delay a query. Beyond that
+ *   they wait, because the
  *       responses of a whole subtree arrive at once.
  *   <li>Plans go last, the most recent one first, since it most likely belongs to a running transfer. The unsent parts of a plan are dropped when a newer
  *       plan replaces it or the transfer ends.
@@ -37,10 +38,10 @@ public final class TreeBacklog {
     /** The limit of the ordered queue. Beyond it, messages are written even to a full link, and the link's own limit disconnects a peer that does not read. */
     static final int MESSAGES_MAX = 16_384;
 
-    /** Beyond this, the oldest plan is dropped. A plan is only a hint. */
+    /** The limit on queued plans. Beyond it, the oldest is dropped; transfers also work without a plan. */
     static final int PLANS_MAX = 512;
 
-    /** The queued parts of one plan; enough for the routes of 100,000 members. A member whose route is dropped requests it. */
+    /** Queued parts per plan; enough for the routes of 100,000 members. A member requests a dropped route. */
     private static final int PIECES_MAX = 16_384;
 
     /** How many bytes of responses may be written to a link that is already full. A quarter of what the link tolerates by default. */

@@ -13,7 +13,7 @@ final class TreeLinks {
         final int number;
         final NodeId peer;
         final LinkRole peerRole;
-        /** The parent's link address; empty for a child. */
+        /** The {@code host:port} that was dialled if the peer is the parent; empty if it is a child. */
         final String dataAddress;
 
         boolean open;
@@ -66,7 +66,7 @@ final class TreeLinks {
         links.remove(link);
     }
 
-    /** In the order in which they were dialled or accepted. */
+    /** Returns the links in the order in which they were dialled or accepted. */
     List<TreeLink> all() {
         return List.copyOf(links);
     }

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * A bounded sample of the members that vanished without leaving. They may be on the other side of a partition, so the root polls them.
  *
- * <p>Members that vanish at about the same time form a wave, and a full sample evicts a member of the largest wave. Thus neither earlier nor
- * later failures displace all members of a partition, unless there are {@link #LIMIT} later waves.
+ * <p>Members that vanish at about the same time form a wave, and a full sample evicts a member of the largest wave. The
+ * wave of a partition therefore keeps at least one member until {@link #LIMIT} later waves have occurred.
  */
 final class VanishedMembers {
     static final int LIMIT = 16;

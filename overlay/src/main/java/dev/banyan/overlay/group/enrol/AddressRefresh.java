@@ -22,8 +22,9 @@ final class AddressRefresh {
     private AddressRefresh() {}
 
     /**
-     * If the issuer has moved, adds its new addresses to the edge seeds. Also replaces a detected local address that the machine has lost.
-     * An address that the machine still has is kept, because tokens and other nodes refer to it.
+     * If the certificate issuer has moved, adds its new addresses to the edge seeds. Also replaces a detected local
+     * address that the machine has lost. An address that the machine still has is kept, because tokens and other nodes
+     * refer to it.
      *
      * @param detector returns the local address from which the given peers are reached
      */
@@ -48,7 +49,7 @@ final class AddressRefresh {
         for (String key : HOST_KEYS) {
             moved = config.getAnyRef(key).equals(from) ? with(moved, key, to) : moved;
         }
-        // The first seed founds the cluster, and recognises itself by its address.
+        // Update the seed list too: the first seed creates the cluster only if it finds its own address there.
         String before = controlAddress(config);
         String after = controlAddress(moved);
         return with(

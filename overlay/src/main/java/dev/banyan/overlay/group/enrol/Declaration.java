@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The facts that a node reports to the issuer when it joins, and whenever they change.
+ * The facts that a node reports to the certificate issuer when it joins, and whenever they change.
  *
  * @param linkAddress where revocations can reach the node; empty if the node accepts no links or does not know its port yet
  * @param senders the node names and name patterns to which the node grants a permission, and which the issuer therefore reserves

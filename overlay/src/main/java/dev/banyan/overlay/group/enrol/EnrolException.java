@@ -19,7 +19,7 @@ public final class EnrolException extends IOException {
         this.mayRetry = mayRetry;
     }
 
-    /** Whether to try again. False after a proxy has refused, although the kind is then {@code RETRY}. */
+    /** Whether to try again. False if a proxy refused the connection, although the kind is then {@code RETRY}. */
     public boolean mayRetry() {
         return mayRetry;
     }

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param tokenId empty unless the purpose is {@link Purpose#JOIN}
  * @param secret the token's secret, followed by the token's {@linkplain JoinToken#proof proof} if there is one
  * @param chain the node's current certificates; empty for {@link Purpose#JOIN}
+ * @param declaration the node's link address, and the names to which it grants permissions
  */
 public record EnrolRequest(
         Purpose purpose,
@@ -42,7 +43,7 @@ public record EnrolRequest(
     public enum Purpose {
         /** Obtain a first certificate with a token. */
         JOIN,
-        /** Obtain a new certificate for the next key if the request has one, and otherwise for the same key. */
+        /** Obtain a new certificate: for the replacement key if the request has one, otherwise for the current key. */
         RENEW,
         /** Only update the declaration. */
         DECLARE
@@ -90,7 +91,7 @@ public record EnrolRequest(
                 purpose, issuerKeyId, name, node.certificate().getPublicKey(), "", "", node.chain(), declaration);
     }
 
-    /** Signs and encodes the request of a node that may be replacing its key. Earlier releases ignore the fields of the next key. */
+    /** Signs and encodes the request. {@code next} is the replacement key, if any; earlier releases ignore it. */
     public byte[] encode(PrivateKey signer, Optional<KeyPair> next) {
         FieldWriter fields = declaration.write(new FieldWriter()
                 .text(FORMAT_TAG)

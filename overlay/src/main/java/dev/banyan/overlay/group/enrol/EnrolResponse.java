@@ -20,7 +20,7 @@ public sealed interface EnrolResponse {
      * @param seedNodes control addresses for a core node
      * @param edgeSeeds link addresses for an edge node
      * @param issuerTime the issuer's clock
-     * @param deployers the default of {@code banyan.deploy.from}, as specified by the token
+     * @param deployers the default of {@code banyan.deploy.from}, as specified by the request's token
      */
     record Granted(
             List<X509Certificate> chain,

@@ -61,7 +61,7 @@ public final class Enrolment {
                 && identity.isPresent()
                 && expiresWithin(STARTUP_MARGIN, files.get().certificate())) {
             renew(node, identity.get(), files.get(), join);
-            // A token may have named a new address of the issuer.
+            // Complete the configuration again, because the renewal may have stored a new address of the issuer.
             return complete(config);
         }
         return completed;
@@ -208,6 +208,7 @@ public final class Enrolment {
         return withDefaults(config, hosts);
     }
 
+    /** Sets those of the values whose settings are empty or still come from {@code reference.conf}. */
     private static Config withDefaults(Config config, Map<String, Object> values) {
         Config changed = config;
         for (Map.Entry<String, Object> entry : values.entrySet()) {
@@ -258,14 +259,14 @@ public final class Enrolment {
                 note -> LOG.warn("node {}: {}", name, note));
     }
 
-    /** The declaration of a node that has not bound its link port yet. */
+    /** The facts to report to the issuer. The link port is not bound yet, so only a configured port is reported. */
     private static Declaration declaration(Section banyan) {
         ListenSettings link = ListenSettings.from(banyan.section("link"));
         boolean isKnown = banyan.section("link").flag("inbound") && link.port() + link.advertisedPort() > 0;
         return Declaration.of(isKnown ? link.advertisedAddress(link.port()) : "", banyan);
     }
 
-    /** Returns false for an unreadable file, which is reported when TLS starts. */
+    /** Checks only non-CA certificates. Returns false for an unreadable file, which is reported when TLS starts. */
     private static boolean expiresWithin(Duration time, Path certificate) {
         try {
             return PemFile.readCertificates(certificate).stream()

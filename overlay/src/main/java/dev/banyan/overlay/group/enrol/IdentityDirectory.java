@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The directory {@code identity} in a node's state directory. The certificate is written last, so it exists if and only if the node has joined. A node with
- * certificates from {@code banyan ca} stores only the issuer's location here. All methods block.
+ * certificates from {@code banyan ca} stores only the location of the issuer (the node that signs certificates) here.
+ * All methods block.
  */
 public record IdentityDirectory(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityDirectory.class);
@@ -67,7 +68,7 @@ public record IdentityDirectory(Path path) {
         return Files.exists(files().certificate());
     }
 
-    /** Returns the node's key, which is generated only if there is none, so that a repeated request does not count as another use of the token. */
+    /** Loads or generates the node's key. A retry with the same key does not count as another use of the token. */
     public KeyPair loadOrCreateKeys() throws IOException {
         Path file = files().key();
         if (!Files.exists(file)) {
@@ -118,7 +119,8 @@ public record IdentityDirectory(Path path) {
     }
 
     /**
-     * Sends the declaration to the issuer, which thereby checks the node's certificate. On success, stores the issuer's location.
+     * Sends the node's {@link Declaration} (its address and permitted senders) to the issuer, which also checks the
+     * node's certificate. On success, stores the issuer's location.
      *
      * @return false if the issuer refuses the certificate, for example after a revocation; true if it accepts it or is unreachable
      */
@@ -143,12 +145,12 @@ public record IdentityDirectory(Path path) {
         }
     }
 
-    /** Stores a certificate for {@link #loadOrCreateKeys}, with the settings that came with it. */
+    /** Stores the certificate granted for the node's key, and the settings that came with it. */
     public void store(String name, EnrolResponse.Granted granted, IssuerLocation issuer, Declaration declaration)
             throws IOException {
         granted.requireAnchored();
-        // Keep the edge seeds of the first join. The configuration has a copy of them, which would otherwise differ and
-        // count as edited.
+        // Keep the edge seeds of the first join. The configuration file has a copy of them, and a difference from
+        // that copy would be mistaken for an edit by the operator.
         boolean isRejoin = hasCertificate()
                 && hasEnrolment()
                 && issuer().filter(known -> known.keyId().equals(issuer.keyId()))
@@ -192,7 +194,7 @@ public record IdentityDirectory(Path path) {
         return config;
     }
 
-    /** The recorded address; empty if the node joined with a configured token at its first start, or joined under an earlier release. */
+    /** The recorded address; empty if the node joined by itself with a configured token, or with an older Banyan. */
     public Optional<Address> address() throws IOException {
         return read(ADDRESS, config -> new Address(config.getString("host"), config.getBoolean("detected")));
     }
@@ -241,6 +243,7 @@ public record IdentityDirectory(Path path) {
                 config -> new IssuerLocation(config.getStringList("addresses"), config.getString("key")));
     }
 
+    /** Stores the issuer's location. */
     void remember(IssuerLocation issuer) throws IOException {
         SecretFiles.write(configFile("issuer.conf", Map.of("addresses", issuer.addresses(), "key", issuer.keyId())));
     }

@@ -261,7 +261,7 @@ public final class IssuerClient {
         }
     }
 
-    /** Accepts exactly one key. The certificate around it is irrelevant, so a wrong clock cannot fail the handshake. */
+    /** Checks only the issuer's key, not the certificate's dates, so a wrong clock cannot fail the handshake. */
     private final class PinnedKeyTrustManager implements X509TrustManager {
         private boolean mismatched;
 

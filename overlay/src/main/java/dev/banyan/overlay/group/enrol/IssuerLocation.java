@@ -6,7 +6,7 @@ import dev.banyan.overlay.group.DataAddress;
 import java.util.List;
 
 /**
- * The issuer's addresses, and the key that authenticates it.
+ * The addresses of the issuer, the member that issues certificates, and the key that authenticates it.
  *
  * @param addresses link addresses to try, in order; 1 to {@value #ADDRESSES_MAX}
  * @param keyId the {@linkplain dev.banyan.overlay.net.security.Certificates#keyId ID} of the issuer's own TLS key, which no other member has

@@ -18,13 +18,13 @@ import java.util.zip.CRC32C;
  *
  * @param id identifies the token in lists and logs; 12 hexadecimal digits
  * @param secret 32 hexadecimal digits
- * @param proof identifies the presenter, such as a Kubernetes service account token; empty if the join token requires no proof
+ * @param proof a credential of the machine, such as a Kubernetes service account token; empty if none is required
  */
 public record JoinToken(String id, String secret, IssuerLocation issuer, String proof) {
     /** Precedes the proof, in the text of a token and in the secret of an {@link EnrolRequest}. */
     public static final String PROOF_SEPARATOR = "~";
 
-    /** The environment variable that enrols a node at its first start. */
+    /** The environment variable that holds the token with which a node enrols at its first start. */
     public static final String ENVIRONMENT_VARIABLE = "BANYAN_JOIN_TOKEN";
 
     private static final String PREFIX = "banyan1.";

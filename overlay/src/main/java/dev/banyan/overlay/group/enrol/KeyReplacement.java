@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public record KeyReplacement(SecuritySettings.Files files, Signer current, Optional<KeyPair> next) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyReplacement.class);
 
-    /** Stores the next key. If an earlier replacement is unfinished, reuses that next key, because the issuer may already have registered it. */
+    /** Stores a new key, or reuses that of an unfinished replacement, which the issuer may have registered. */
     public static KeyReplacement begin(SecuritySettings.Files files) throws IOException {
         Signer current = Signer.read(files.key(), files.certificate());
         Optional<KeyPair> pending = pending(files.key(), current.chain());
@@ -56,7 +56,7 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
         return next.orElseGet(() -> keyPairOf(current)).getPublic();
     }
 
-    /** Installs a certificate for the next or the current key; an issuer of an earlier release certifies the current one. */
+    /** Installs a certificate for the next key, or for the current one if the issuer runs an older Banyan. */
     public void finish(List<X509Certificate> chain) throws IOException {
         KeyPair certified = Stream.concat(next.stream(), Stream.of(keyPairOf(current)))
                 .filter(keys -> keys.getPublic().equals(chain.getFirst().getPublicKey()))

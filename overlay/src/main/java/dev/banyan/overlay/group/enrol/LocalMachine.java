@@ -51,7 +51,7 @@ public final class LocalMachine {
     private static String hostName() {
         try {
             Optional<String> kernel = ProcFiles.read("sys/kernel/hostname");
-            // The JDK fails, after a delay, if the name does not resolve.
+            // Prefer /proc, because getLocalHost fails, after a delay, if the name does not resolve.
             return kernel.isPresent()
                     ? kernel.get()
                     : InetAddress.getLocalHost().getHostName();
@@ -60,7 +60,10 @@ public final class LocalMachine {
         }
     }
 
-    /** The local address from which the first routable peer is reached. The fallbacks are the address of the default route, of any interface, and loopback. */
+    /**
+     * The local address on the route to the first routable peer. Falls back to the default route's address, then to any
+     * interface's, then to loopback.
+     */
     public static String addressToward(List<String> peers) {
         return addressToward(peers, ProxySettings.DIRECT);
     }
@@ -112,8 +115,8 @@ public final class LocalMachine {
     }
 
     /**
-     * The host to listen on so that peers reach this machine at an address: that address if it is a local one, so that several nodes can use the same
-     * port, and otherwise the wildcard, as behind NAT or for a host name.
+     * Returns the host to bind for an advertised address. A local address is bound itself, so that nodes at other
+     * addresses can use the same port. Otherwise, as behind NAT or for a host name, the result is the wildcard address.
      */
     public static String listenHost(String advertised) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(advertised);

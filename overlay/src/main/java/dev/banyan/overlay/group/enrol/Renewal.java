@@ -56,7 +56,7 @@ public final class Renewal {
     private volatile @Nullable Function<byte[], EnrolResponse> localIssuer;
     private volatile boolean stopped;
 
-    // Guarded by this object.
+    // Guarded by this object, except for the volatile field.
     private Optional<Declaration> declared = Optional.empty();
     private volatile long nextAttemptNanos = System.nanoTime();
     private long nextWarningNanos = System.nanoTime();
@@ -130,7 +130,7 @@ public final class Renewal {
         stopped = true;
     }
 
-    /** Empty if no issuer is known. */
+    /** Returns the state of renewal; empty if no issuer is known. */
     public Optional<Status> status(X509Certificate own) {
         Instant due = dueAt(own);
         return issuer.map(known -> new Status(
@@ -138,7 +138,8 @@ public final class Renewal {
     }
 
     /**
-     * Contacts the issuer if the certificate is due or the declaration has changed, and no retry delay is running. Blocks while it does.
+     * Renews the certificate if it is due, or else sends the issuer the {@link Declaration} (this node's link address
+     * and permitted senders) if it has changed. Does nothing during a retry delay. Blocks.
      *
      * @return whether the certificate file has been replaced
      */
@@ -153,7 +154,7 @@ public final class Renewal {
         try {
             if (isDue) {
                 X509Certificate renewed = renew(files, declaration);
-                // Bounds the rate if this clock is so far ahead that every new certificate appears due.
+                // Limits the rate of renewals if this clock is so far ahead that every new certificate appears due.
                 nextAttemptNanos =
                         System.nanoTime() + lifetime(renewed).dividedBy(4).toNanos();
             } else if (!identity.hasDeclared(location, declaration)) {
@@ -232,7 +233,7 @@ public final class Renewal {
                 ? new IssuerClient(location, proxySettings).request(request)
                 : IssuerClient.requireGranted(handler.apply(request));
         if (stopped) {
-            // As after a lost response, the next start repeats the request with the stored key.
+            // Discard the response as if it were lost. The next start repeats the request with the stored key.
             throw new IOException("the node has stopped");
         }
         identity.remember(location, declaration);

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** Finds the first route, direct or through a proxy, on which the issuer completes a handshake. Sends no token. Not thread-safe. */
 public final class RouteSearch {
-    /** A first TLS handshake can take this long in a new JVM. */
+    /** The minimum wait for one route, its turn. A first TLS handshake can take this long in a new JVM. */
     private static final long TURN_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
     private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
@@ -52,7 +52,7 @@ public final class RouteSearch {
         for (ProxySettings route : routes) {
             long waitNanos = Math.min(turnNanos, endNanos - System.nanoTime());
             CompletableFuture<Optional<EnrolException>> probe = probes.get(route);
-            // Repeating a wrong password could lock the account.
+            // Do not retry a permanent failure: repeating a wrong proxy password could lock the account.
             if (probe == null || (waitNanos > 0 && mayRetry(probe))) {
                 probe = startProbe(route);
                 probes.put(route, probe);

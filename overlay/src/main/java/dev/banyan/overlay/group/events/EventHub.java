@@ -58,7 +58,7 @@ public final class EventHub<T> {
     /**
      * Calls a listener with the events from now on, until the hub is closed.
      *
-     * @param subject names the events in the log
+     * @param subject describes the events, for log messages
      */
     public Subscription listen(String subject, Consumer<? super T> listener) {
         return FeedSubscription.start(subject, this::open, listener);

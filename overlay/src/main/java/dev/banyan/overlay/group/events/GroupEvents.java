@@ -12,7 +12,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The events of one group on this node: publishes them to streams and listeners, and records them in the event log. Any thread. */
+/**
+ * The events of one group on this node: publishes them to streams and listeners, and records them in the journal. Any
+ * thread.
+ */
 public final class GroupEvents {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEvents.class);
     private static final int JOURNAL_SIZE = 500;
@@ -55,7 +58,7 @@ public final class GroupEvents {
         return hub.listen("the events of group " + group, listener);
     }
 
-    /** The event log, oldest first. */
+    /** The most recent events, oldest first. */
     public synchronized List<OverlayEvent> journal() {
         return journal.events();
     }

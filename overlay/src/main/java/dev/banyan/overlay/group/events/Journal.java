@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A bounded log of a group's newest events. The root has an event for every member that attaches or detaches. A full log evicts
- * those events first while they occupy more than half of it, so that a large group cannot evict the node's own history. Not thread-safe.
+ * A bounded log of a group's newest events. The root logs a member event whenever a member attaches or detaches. A full
+ * log evicts member events first while they occupy more than half of it, so that in a large group they do not displace
+ * the node's own history. Not thread-safe.
  */
 public final class Journal {
     private final int capacity;

@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts the incidents of each slow receiver of each topic. Receivers beyond a limit share one counter per policy. Not thread-safe. */
+/**
+ * Counts how often each receiver was too slow for each topic. Receivers beyond a limit share one counter per policy.
+ * Not thread-safe.
+ */
 final class SlowReceivers {
     private record Key(String topic, String receiver, SlowPolicy policy) {}
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Connects back to nodes that want to know whether they are behind NAT. The target is the advertised address of the authenticated node that
  * asked, and only that node can complete the handshake. The outcome is reported to nobody, so the request reveals nothing about other hosts.
- * On the event loop of the mail links.
+ * Confined to the event loop of the mail links.
  */
 final class DialBacks {
     /** The limit on concurrent dials. Further requests are dropped; their senders repeat them. */
@@ -44,7 +44,7 @@ final class DialBacks {
         }
     }
 
-    /** The peer refuses the link as soon as it has verified this node. */
+    /** Only counts the dial as finished. The peer normally refuses the link once it has verified this node. */
     private final class DialBackListener implements LinkListener {
 
         @Override

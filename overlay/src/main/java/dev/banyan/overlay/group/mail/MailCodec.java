@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Encodes and decodes the frames of mail links. No frame contains the name or address of its sender: both come from the
- * link's verified handshake. Thread-safe.
+ * Encodes and decodes the frames of mail links, which carry the control messages to and from edge nodes. No frame
+ * contains the name or address of its sender: both come from the link's verified handshake. Thread-safe.
  */
 final class MailCodec {
     /** Frame type: name length (1 byte), group name, the sender's and recipient's incarnations (8 bytes each), a tree message in CBOR. */

@@ -34,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link MailPool} on real mail links, which carry the control messages of edge nodes. All of them share one of the event loops
- * for transfers, so that control traffic and its TLS handshakes never delay tree links. Methods run on that loop unless noted.
+ * Runs a {@link MailPool} on real mail links, which carry the control messages of edge nodes. All mail links share one
+ * file-transfer event loop, so that control traffic and its TLS handshakes never delay tree links. Methods run on that
+ * loop unless noted.
  */
 final class MailLinks {
     /** Receives the input of the links, on the loop. */
@@ -43,7 +44,7 @@ final class MailLinks {
         /**
          * Processes a frame.
          *
-         * @return whether this version knows the frame's type
+         * @return whether this release of Banyan knows the frame's type
          * @throws IOException if the frame is malformed
          */
         boolean received(Link link, int type, byte[] payload) throws IOException;
@@ -79,12 +80,12 @@ final class MailLinks {
         this.screen = new MailScreen(loop, new ReleaseCheck());
     }
 
-    /** Any thread. */
+    /** May be called on any thread. */
     EventLoop loop() {
         return loop;
     }
 
-    /** Runs a task on the loop, after the current one; not at all if the node has stopped. Any thread. */
+    /** Queues a task on the loop, or drops it if the loop has stopped. May be called on any thread. */
     void later(Runnable task) {
         try {
             loop.execute(task);
@@ -132,11 +133,11 @@ final class MailLinks {
         payload.release();
     }
 
-    /** Recognises an unsupported release: only 0.3.0 and later state the source address in their response to a check. */
+    /** Detects a release before 0.3.0, which responds to a {@link SeedMessage.Check} without {@code observedHost}. */
     private static final class ReleaseCheck implements MailScreen.Question {
         @Override
         public void ask(Link link) {
-            // No search for seeds uses the sequence number 0, so the response has no other effect.
+            // No search for seeds uses the sequence number 0, so none mistakes the response for its own.
             send(link, MailCodec.encode(new SeedMessage.Check(0)));
         }
 
@@ -216,7 +217,7 @@ final class MailLinks {
     private final class MailLinkListener implements LinkListener {
         private final int number;
 
-        /** Present while a dial to an address is under way. */
+        /** The dialled address, if the node there is unknown; empty once the link has opened. */
         private Optional<String> address;
 
         MailLinkListener(int number, Optional<String> address) {

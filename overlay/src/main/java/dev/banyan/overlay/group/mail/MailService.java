@@ -33,7 +33,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries control messages to and from edge nodes, and runs the {@link SeedCore}. Any thread; the state is confined to one event loop. */
+/**
+ * Carries mail (control messages to and from edge nodes), and runs the {@link SeedCore}. Callable from any thread; the
+ * state is confined to one event loop.
+ */
 public final class MailService {
     /**
      * The service's collaborators.
@@ -53,8 +56,8 @@ public final class MailService {
     /**
      * The progress of an edge node in finding its groups.
      *
-     * @param waitsFor see {@link SeedCore#describeWait}
-     * @param refusal see {@link SeedCore#refusal}
+     * @param waitsFor describes what the node is waiting for; empty if it has been introduced to all its groups
+     * @param refusal the reasons, if the node is waiting and every seed refuses it
      */
     public record Status(String waitsFor, Optional<String> refusal) {}
 
@@ -62,7 +65,7 @@ public final class MailService {
 
     private static final Logger LOG = LoggerFactory.getLogger(MailService.class);
 
-    /** Shorter than the idle timeout of a mail link, but long enough for a full pool to evict the link in between. */
+    /** Shorter than a mail link's idle timeout, but long enough for a full pool to evict the link as unused. */
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(18);
 
     private final Wiring wiring;
@@ -128,7 +131,7 @@ public final class MailService {
         return status;
     }
 
-    /** See {@link SeedCore#started}. */
+    /** Tells the seed core that this edge node has started; see {@link SeedCore#started}. */
     public void edgeStarted() {
         links.later(() -> tellSeedCore(seeds::started));
     }
@@ -239,7 +242,7 @@ public final class MailService {
             }
         }
 
-        /** An edge node that has learnt of this core node from another member is subject to the same admission as at a seed. */
+        /** Applies a seed's admission check to an edge node, which may have learnt of this core node elsewhere. */
         private boolean isAdmitted(NodeId peer) {
             return !peer.isEdge()
                     || wiring.start()

@@ -1,8 +1,9 @@
 /**
  * Control messages between nodes of which at least one is an edge node: the I/O code that runs the pool of mail links and the seed protocol.
  *
- * <p>In: mail links, and the tree messages of this node's groups. Out: tree messages and introductions for these groups. Must not be here: protocol
- * rules, Pekko's cluster and remoting.
+ * <p>A mail link is a connection that carries such messages. This package sends the tree messages of this node's
+ * groups, and delivers incoming ones and the seeds' introductions (lists of members to contact). It must not contain
+ * protocol rules, or use Pekko's cluster or remoting.
  */
 @NullMarked
 package dev.banyan.overlay.group.mail;

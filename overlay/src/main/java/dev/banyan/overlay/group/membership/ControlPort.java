@@ -53,9 +53,9 @@ final class ControlPort {
     }
 
     /**
-     * Returns why this node and the one at that address reject each other's certificates, according to
-     * {@code handshake}. A node that stops or rebuilds its control plane closes the connection like one that rejects a
-     * certificate, so a second handshake must confirm the result.
+     * Runs {@code handshake} with the node at {@code address}, and returns why a certificate was rejected, if one was.
+     * A node that stops or rebuilds its control plane closes the connection like one that rejects a certificate, so a
+     * second handshake must confirm the result.
      */
     static Optional<String> certificateRejection(String address, Function<Socket, Optional<String>> handshake) {
         return tryHandshake(address, handshake).flatMap(_ -> tryHandshake(address, handshake));
@@ -95,7 +95,7 @@ final class ControlPort {
         }
     }
 
-    /** @throws IOException if the connection fails or times out, so that the result is unknown */
+    /** Whether the peer answers a ClientHello with TLS. Throws if connecting fails or the answer times out. */
     private static boolean answersTls(String address) throws IOException, GeneralSecurityException {
         try (Socket socket = connect(address)) {
             int first;

@@ -15,18 +15,18 @@ import org.apache.pekko.actor.typed.SpawnProtocol;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** The ActorSystem of a node's control plane. It is replaced when the cluster has downed the node. Any thread. */
+/** The ActorSystem of a node's control plane. Replaced if the cluster declares the node down. Thread-safe. */
 public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
     /** Longest wait for an actor of this node. */
     public static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Longest wait for a local step during start-up. It must outlast overload and pauses, because the node exits when
-     * it expires.
+     * Longest wait for a local step during start-up. It must outlast overload and pauses, because the node exits on a
+     * timeout.
      */
     public static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
-    /** Starts an actor below the guardian. Blocks until it has its reference. */
+    /** Starts an actor below the guardian. Blocks until the actor's reference is available. */
     public <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
         return spawn(behavior, name, Props.empty());
     }

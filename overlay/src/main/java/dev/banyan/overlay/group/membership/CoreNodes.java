@@ -66,7 +66,7 @@ public final class CoreNodes implements CoreCluster {
         directory.clusterChanged(isMember, others);
     }
 
-    /** Returns the advice to use edge nodes, only the first time that it applies. */
+    /** Returns, at most once, the advice to use edge nodes because the cluster has many core nodes. */
     synchronized Optional<String> takeSizeAdvice(int coreNodes) {
         Optional<String> advice = advised ? Optional.empty() : CoreDirectory.sizeAdvice(coreNodes);
         advised |= advice.isPresent();

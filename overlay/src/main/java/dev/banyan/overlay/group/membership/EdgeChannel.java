@@ -14,14 +14,14 @@ public interface EdgeChannel {
         /** A seed has named members of the group. */
         void introduced(List<NodeId> members);
 
-        /** The node is behind NAT with this public address or, if that is empty, no longer is. */
+        /** Reports this node's public address behind NAT; empty if the node is not behind NAT. */
         void natTested(String publicAddress);
 
         /** The messages to a node that waited for a connection have just been sent. */
         void connected(NodeId peer);
     }
 
-    /** Starts a session, which replaces the previous one. */
+    /** Starts a session, which lasts until this node leaves the tree. It replaces the previous session. */
     void open(NodeId self, Inbox inbox);
 
     /** Sends a message at most once, in order for each pair of nodes. */

@@ -65,9 +65,9 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
      * The actor's collaborators.
      *
      * @param tree the tree builder to register with the receptionist
-     * @param settle how long a node that knows no other member waits before it reports only itself; zero for a founder,
-     *     and empty for a node that keeps its earlier contacts until it finds others
-     * @param listener receives the members whenever they change
+     * @param settle how long a node that knows no other member waits before it reports only itself; zero for the node
+     *     that founds the cluster, and empty for a node that keeps its earlier contacts until it finds others
+     * @param listener receives the group's core nodes whenever they change
      */
     public record Wiring(
             String group,
@@ -90,6 +90,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     private final ServiceKey<TreeBuilder.Command> key;
     private final MemberSearch search;
     private List<NodeId> reported = List.of();
+    /** Whether a list without other nodes may be reported; see {@link Wiring#settle}. */
     private boolean mayReportAlone;
     private boolean reorderScheduled;
     /**
@@ -153,7 +154,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         return reportIfChanged();
     }
 
-    /** The receptionist can list a node before the cluster has reported its age, so the contacts are sorted again. */
+    /** Also schedules a sort, because the receptionist can list a node before the cluster has reported its age. */
     private Behavior<Command> onMemberChanged(MemberChanged changed) {
         members.onEvent(changed.event());
         String address = addressOf(changed.event().member());
@@ -174,6 +175,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         return reportIfChanged();
     }
 
+    /** Ends a burst of cluster events. The events prove that this node is admitted, and may have changed the order. */
     private Behavior<Command> onAgesChanged() {
         reorderScheduled = false;
         wasAdmitted = true;

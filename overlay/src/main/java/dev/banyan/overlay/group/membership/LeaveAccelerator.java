@@ -13,7 +13,7 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Makes a graceful leave take a few round trips instead of several seconds. Pekko lets a member go when all others have seen that it is
  * leaving, but gossips and runs the leader's actions only once a second. This class triggers those same steps as soon as they can succeed.
- * It decides nothing and adds no message type, so it is compatible with nodes that lack it, though such a leader still acts only once a second.
+ * It decides nothing and adds no message type, so other nodes need not have it, but a leader without it stays slow.
  *
  * <p>Confined to the {@link Membership} actor.
  */
@@ -55,7 +55,7 @@ final class LeaveAccelerator {
         }
     }
 
-    /** Another node has shut down. The leader may now remove it, since it has confirmed its exit; Pekko publishes no event for that confirmation. */
+    /** A peer has shut down, so the leader may remove it. Pekko publishes no event for the peer's exit confirmation. */
     void peerStopped() {
         triggerLeaderActions();
     }

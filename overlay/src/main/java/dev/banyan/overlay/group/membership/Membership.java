@@ -74,10 +74,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      */
     public record Leaving(CompletableFuture<Boolean> joinRequested) implements Command {}
 
-    /** {@link CoreGreeting#edgeEpoch} has changed, and is to be sent to other members without waiting for the next tick. */
+    /** Probes other members now, not at the next tick, to tell them a new {@link CoreGreeting#edgeEpoch}. */
     public record Synchronise() implements Command {}
 
-    /** The node's ActorSystem is about to be replaced: the actor stops, and the core is kept for the next actor. */
+    /** Stops the actor before its ActorSystem is replaced. The {@link MembershipCore} is kept for the next actor. */
     public record HandOver(ActorRef<Done> replyTo) implements Command {}
 
     /**
@@ -85,7 +85,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * between any two nodes, so their names and fields never change.
      *
      * @param address the sender's control address
-     * @param nobody the legacy field {@code cluster}, always of size 0; it is required, but only the first 0.1.0 build interprets it
+     * @param nobody a size-0 placeholder for the required field {@code cluster}, read only by the first 0.1.0 build
      * @param greeting absent if the sender runs that build
      */
     public record Hailed(
@@ -143,7 +143,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * The content of a discovery probe or its response.
      *
      * @param cluster the sender's cluster, so that a receiver in a smaller one can move there
-     * @param core absent from older nodes, and from a probe of {@code banyan doctor}
+     * @param core the sender's link address and edge state; absent from older nodes and {@code banyan doctor}
      */
     public record Greeting(WireVersions versions, ClusterSize cluster, Optional<CoreGreeting> core) {}
 
@@ -156,6 +156,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
     }
 
+    /** The result of {@link MembershipEffect.Diagnose}: why that node cannot admit this one, if known. */
     private record Diagnosed(String address, Optional<String> obstacle) implements Command {}
 
     private record Changed(ClusterEvent.ClusterDomainEvent event) implements Command {}
@@ -221,7 +222,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** The members whose changes have not been passed to the core yet. */
     private final Set<UniqueAddress> changedMembers = new HashSet<>();
 
-    /** Defers the handlers of probes and responses until their senders' releases have been tested. */
+    /** Defers probe and response handlers until a release test shows whether the sender is older than 0.3.0. */
     private final ProbeScreen<Consumer<Boolean>> releaseChecks = new ProbeScreen<>();
 
     private final StoppedPeers stoppedPeers;
@@ -415,7 +416,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return afterVersionCheck(address, answer.greeting(), outdated -> {
             onGreeting(address, answer.greeting(), outdated, true);
             if (!hadPassed && releaseChecks.passedRecentTest(now(), address) && isOutsideOwnCluster(address)) {
-                // Probe again, because the probe before the version check did not state this node's cluster.
+                // Probe again: the previous probe preceded the release test, and so did not state this node's cluster.
                 sendProbes(List.of(address));
             }
         });
@@ -494,7 +495,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         ClusterEvent.ClusterDomainEvent event = changed.event();
         if (event instanceof ClusterEvent.MemberRemoved removed) {
             if (changedMembers.contains(removed.member().uniqueAddress())) {
-                // The core must see whether the member left or was downed.
+                // Flush first, so that the MembershipCore sees the member's last status: whether it left or was downed.
                 flushChanges();
             }
             wiring.coreNodes()
@@ -573,8 +574,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private void join(MembershipEffect.Join effect) {
-        // JoinSeedNodes compares configurations at each attempt and drops a late welcome, so it never completes
-        // when a hundred nodes ask one seed. The probe has already compared the versions.
+        // Avoid JoinSeedNodes: it compares configurations at each attempt and ignores a late Welcome, so it never
+            // completes when a hundred nodes ask one seed. The probe has already compared the versions.
         cluster.manager().tell(new Join(addressOf(effect.address())));
         joinRequested = true;
     }
@@ -596,7 +597,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         ClusterSize size = wiring.core().size();
         for (String address : addresses) {
             if (!releaseChecks.failedRecentTest(now(), address)) {
-                // State the cluster's size only after the version check, because an outdated node would leave its
+                // State the cluster's size only after the release test, because an outdated node would leave its
                 // cluster for a larger one.
                 Greeting own =
                         greeting(WireVersions.OWN, releaseChecks.passedRecentTest(now(), address) ? size : noCluster());

@@ -8,7 +8,7 @@ import java.util.Optional;
  * A snapshot of a node's cluster membership.
  *
  * @param waitsFor what the node is waiting for before it can join the cluster; empty for a member
- * @param obstacle why no known address can admit the node, if that is certain
+ * @param obstacle why the node cannot join through any known address; empty unless joining is certain to fail
  * @param peers the other members
  * @param othersGroups the groups that a few other members reported when this node asked them
  */

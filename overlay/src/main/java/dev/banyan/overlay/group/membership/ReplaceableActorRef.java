@@ -57,7 +57,7 @@ public final class ReplaceableActorRef<T> {
         }
     }
 
-    /** Returns the previous actor, whose mailbox has all earlier messages. */
+    /** Detaches the current actor and returns it. All earlier messages are in its mailbox; later ones are buffered. */
     public synchronized ActorRef<T> startBuffering() {
         ActorRef<T> former = Objects.requireNonNull(actor, name + " has no current actor");
         actor = null;

@@ -74,7 +74,7 @@ public final class SeedCheck {
     }
 
     /**
-     * Checks the first 16 addresses concurrently. Blocks for a few seconds.
+     * Checks up to {@link #ADDRESSES_MAX} addresses concurrently. Blocks for a few seconds.
      *
      * @param system an ActorSystem that has the cluster's name, but has not joined the cluster
      * @param self the control address of that system

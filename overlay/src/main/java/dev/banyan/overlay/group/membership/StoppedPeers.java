@@ -5,8 +5,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * The addresses of nodes that stopped while this node was not a cluster member, and have not responded since. Pekko delivers only actor
- * selections to such an address, even after a new node has started there.
+ * The addresses of nodes that stopped while this node was not a cluster member, and have not responded since. Pekko
+ * delivers to such an address only messages that are sent through an {@code ActorSelection}, even after a new node has
+ * started there.
  */
 final class StoppedPeers {
     private static final int ADDRESSES_MAX = 100;

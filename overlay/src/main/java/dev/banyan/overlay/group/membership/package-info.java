@@ -1,9 +1,10 @@
 /**
- * Joins Pekko Cluster, rejoins it after a downing, and lists the core nodes of each group, oldest first. These contacts are
- * only hints: the tree's own messages decide which members are attached.
+ * Joins Pekko Cluster, rejoins it after this node is downed, and lists each group's <i>contacts</i>: its core nodes
+ * (those in Pekko Cluster), oldest first. Contacts are only hints: the tree's own messages decide which members are
+ * attached.
  *
- * <p>In: cluster events, receptionist listings, changes of the tree. Out: contacts, cluster commands. Must not be here:
- * trees, links.
+ * <p>In: cluster events, receptionist listings, changes of the tree. Out: contacts, cluster commands. This package must
+ * not manage trees or links.
  */
 @NullMarked
 package dev.banyan.overlay.group.membership;

@@ -29,8 +29,9 @@ import java.util.stream.Stream;
  * Keeps durable records valid when the CA is replaced. The new CA signs the revocations again. It cannot sign a node's records, so it
  * lists their hashes in an endorsement, a record that makes exactly those records valid even where their signer's CA is not trusted.
  *
- * <p>Endorsements also carry records past the expiry of their certificate, since a signature does not prove when it was made. The CA endorses
- * the records whose certificates have expired, and then announces the current time as its cutoff. Any other record of those certificates is rejected.
+ * <p>Endorsements also keep records valid after their certificate has expired. A signature alone cannot, since it does
+ * not prove that it was made before the expiry. The CA endorses the records whose certificates have expired, and then
+ * announces the current time as its cutoff. Any other record of those certificates is rejected.
  */
 public final class Endorsements {
     private static final String KEY_PREFIX = "endorsed/";
@@ -123,7 +124,7 @@ public final class Endorsements {
             Optional<DurableRecord> last = Optional.ofNullable(own.get(key));
             List<String> listed = last.map(Endorsements::entries).orElse(List.of());
             if (!listed.containsAll(needed)) {
-                // An issuer that was restored from a backup may not have received all endorsed records yet.
+                // Keep the earlier entries too: an issuer restored from a backup may still lack their records.
                 List<String> all = Stream.concat(needed.stream(), listed.stream())
                         .distinct()
                         .limit(ENTRIES_MAX)
@@ -166,7 +167,7 @@ public final class Endorsements {
                 .map(id -> id.key().substring(KEY_PREFIX.length()));
     }
 
-    /** Whether a CA that is trusted now has endorsed a node's record, and the record is not void. */
+    /** Whether a CA that is trusted now has endorsed a node's record, and no revocation voids the record. */
     static boolean isEndorsed(DurableRecord record, RecordTable table, PeerTrust trust) {
         Proof proof = proofOfNode(record).orElse(null);
         if (proof == null) {

@@ -34,7 +34,7 @@ public final class RecordCodec {
         return out.toBytes();
     }
 
-    /** Returns the message; empty if its kind belongs to a later version. */
+    /** Returns the message; empty if its kind is unknown, as when a later Banyan version has sent it. */
     public static Optional<RecordMessage> decode(byte[] payload) {
         FieldReader in = new FieldReader(payload);
         return Optional.ofNullable(
@@ -50,7 +50,10 @@ public final class RecordCodec {
                 });
     }
 
-    /** Returns a record's file: lines for the format, the digest, and the Base64 record with a checksum, as the digest omits the proof. */
+    /**
+     * Returns the text of a record's file, in three lines: the format, the digest, and the record with a checksum in
+     * Base64. The checksum is needed because the digest does not cover the record's signature, its proof.
+     */
     public static String toText(DurableRecord record) {
         return FILE_FORMAT + "\n" + record.stamp().digest() + "\n"
                 + Base64.getEncoder()

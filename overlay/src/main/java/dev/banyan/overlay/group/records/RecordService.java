@@ -67,20 +67,20 @@ public final class RecordService implements SideChannel {
         /** Records whose write had failed are on disk now, so this node can confirm them. */
         void savedAfterFailure();
 
-        /** A peer, whose name its link has verified, has stored and applied the records that match. */
+        /** A peer, authenticated by its link, has stored and applied the records that match {@code isHeld}. */
         void peerHolds(String peer, Predicate<RecordStamp> isHeld);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordService.class);
 
-    /** The limit on unprocessed messages of one link. An honest peer has at most one offer's deliveries and a few other messages in flight. */
+    /** Unprocessed messages per link. An honest peer has at most one batch of records and a few others in flight. */
     private static final int BACKLOG_MAX = 4 * RecordMessage.OFFER_MAX;
 
     private static final Duration THREAD_IDLE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration WRITE_RETRY = Duration.ofSeconds(2);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long a node waits for peers to replace its damaged records. Bounded, because no peer may have a copy. */
+    /** How long a node waits for peers to replace its damaged records. Bounded, because perhaps no peer has a copy. */
     private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(2);
 
     private record LinkState(int number, Link link, AtomicInteger backlog) {}
@@ -159,7 +159,7 @@ public final class RecordService implements SideChannel {
     public static List<DurableRecord> load(RecordFiles files, Optional<NodeTls> tls) throws IOException {
         List<DurableRecord> stored = new ArrayList<>(files.load());
         tls.map(NodeTls::trust).ifPresent(trust -> {
-            // Records from a time without certificates are unsigned.
+            // Drop the unsigned records, which date from before this node had a certificate.
             stored.removeIf(record -> record.proof().length == 0);
             stored.forEach(record -> RecordSignatures.revocationIn(record).ifPresent(trust::revoke));
             stored.removeIf(record -> RecordSignatures.isVoid(record, trust));
@@ -183,7 +183,7 @@ public final class RecordService implements SideChannel {
         watcher = watcher.andThen(changes);
     }
 
-    /** Whether a node that has only the CAs that are trusted now would accept the record without an endorsement. Takes about a millisecond. */
+    /** Whether the record verifies under the currently trusted CAs, ignoring {@link Endorsements}. Takes about 1 ms. */
     public boolean isValid(DurableRecord record) {
         return tls.map(own -> RecordSignatures.isValid(record, own.trust()))
                 .orElse(!record.id().isAuthoredByCa());
@@ -202,7 +202,7 @@ public final class RecordService implements SideChannel {
         runOnThread(core::forgetRejections);
     }
 
-    /** Verifies and adds the records of CAs that a command has written to the node's directory. Blocks. */
+    /** Verifies and adds the CA-signed records that a CLI command has written to the node's directory. Blocks. */
     public void importFiles() throws IOException {
         if (files.isPresent()) {
             List<DurableRecord> found = files.get().load();

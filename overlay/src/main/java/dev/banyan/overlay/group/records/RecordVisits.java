@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Manages visits: short-lived mail links that exist only so that {@link RecordService} reconciles records over them. Thread-safe. */
+/** Manages visits: short-lived links, opened only for {@link RecordService} to reconcile records. Thread-safe. */
 public final class RecordVisits {
     /** The group name in the handshake of a visit; no real group can have this name. */
     private static final String VISIT_GROUP = "*records";
@@ -35,7 +35,7 @@ public final class RecordVisits {
     private static final int QUEUED_MAX = 100_000;
     private static final int ACCEPTED_MAX = 128;
 
-    /** Keeps a node that is about to be revoked from occupying all slots. */
+    /** Keeps a malicious node from occupying all slots, and so blocking the record that revokes its certificate. */
     private static final int ACCEPTED_PER_PEER_MAX = 4;
 
     /** A visit is closed after this time. Any remaining records are exchanged in the next visit. */
@@ -68,7 +68,7 @@ public final class RecordVisits {
         return link.group().equals(VISIT_GROUP);
     }
 
-    /** Whether a peer has dialled a visit. */
+    /** Whether a peer's handshake requests a visit. */
     public static boolean isVisit(Hello hello) {
         return hello.kind() instanceof LinkKind.Mail && hello.group().equals(VISIT_GROUP);
     }

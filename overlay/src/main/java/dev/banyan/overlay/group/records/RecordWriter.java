@@ -17,7 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the changes of the record table to its files, and keeps those that fail for a retry. Blocks; not thread-safe. */
+/** Persists changes to {@link DurableRecord}s, and keeps failed changes for a retry. Blocks; not thread-safe. */
 final class RecordWriter {
     private static final Logger LOG = LoggerFactory.getLogger(RecordWriter.class);
 
@@ -29,7 +29,7 @@ final class RecordWriter {
 
     private final RecordFiles files;
 
-    /** The newest change of each record, with empty for a deletion. Bounded by the table and the existing files. */
+    /** Each record's newest unsaved change; empty for a deletion. Bounded by the number of records and their files. */
     private final Map<RecordId, Optional<DurableRecord>> unsaved = new LinkedHashMap<>();
 
     private boolean warned;

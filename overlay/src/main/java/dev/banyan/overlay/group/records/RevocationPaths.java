@@ -11,10 +11,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Chooses the standby links of one group: links outside the tree, over which the revocation of a certificate bypasses the revoked node.
- * Each path exists twice, because any one node may be revoked. Two members, the sentinels, stay connected to the seeds and forward revocations
- * to all members that accept links. A member that only dials out stays connected to two members that accept links. A site behind NAT has two
- * sentinels of its own, which stay connected to one public member each and forward revocations to the rest of the site.
+ * Chooses the standby links of one group: links outside the tree, over which a certificate's revocation spreads even if
+ * the revoked node does not forward it. Each path exists twice, because any one node may be revoked. Two members, the
+ * sentinels, stay connected to the seeds and forward revocations to all members that accept links. A member that only
+ * dials out stays connected to two members that accept links. A site behind NAT has two sentinels of its own, which
+ * stay connected to one public member each and forward revocations to the rest of the site.
  *
  * @param self this node's name
  * @param members the known members, including this node
@@ -67,7 +68,7 @@ public record RevocationPaths(
     /**
      * The link addresses to which this edge node stays connected.
      *
-     * @param seeds the link addresses of the issuer and the seeds
+     * @param seeds the link addresses of the certificate issuer and the seeds
      */
     public List<String> standbyAddresses(boolean isDialable, List<String> seeds) {
         if (!isDialable) {
@@ -93,7 +94,7 @@ public record RevocationPaths(
                 .toList();
     }
 
-    /** The sentinels of a site share one order of the public members, so that they connect to different ones. */
+    /** Both sentinels of a site sort the public members the same way, and each picks the one at its own index. */
     private List<String> standbyAddressesBehindNat(List<String> seeds) {
         List<String> sentinels = sentinels().map(NodeId::name).toList();
         List<String> addresses = Stream.concat(peerAddresses(sentinels.getFirst()), seeds.stream())

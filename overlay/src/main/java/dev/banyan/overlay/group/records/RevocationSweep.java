@@ -15,8 +15,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Delivers one revocation directly to other nodes ({@link RecordVisits}), and collects their confirmations. Replication alone is not enough,
- * because the revoked node may be the only connection between parts of a tree. Thread-safe.
+ * Delivers one revocation to other nodes by visits, which are short direct connections ({@link RecordVisits}), and
+ * collects their confirmations. Replication alone is not enough, because the revoked node may be the only connection
+ * between parts of a tree. Thread-safe.
  */
 public final class RevocationSweep {
     /**
@@ -54,7 +55,7 @@ public final class RevocationSweep {
         this.stamp = stamp;
     }
 
-    /** Counts the peer as confirmed if the revocation is among the records that it has stored, which {@code isHeld} matches. */
+    /** Counts the peer as confirmed if it has stored the revocation. {@code isHeld} tests whether it has a record. */
     public void onPeerHolds(String peer, Predicate<RecordStamp> isHeld) {
         if (isHeld.test(stamp)) {
             confirmed.add(peer);

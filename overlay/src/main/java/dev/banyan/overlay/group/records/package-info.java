@@ -1,8 +1,8 @@
 /**
- * Durable records: small signed values that all nodes of a cluster store, in whichever groups they are. Revocations are such records.
+ * Durable records: small signed values, such as revocations, that all nodes of a cluster store, in any group.
  *
- * <p>In: the side channel of links, and local writes. Out: files in the state directory, and revocations for the node's TLS. Must not be here:
- * replication rules, which are in {@code core}.
+ * <p>In: local writes, and messages from peers, sent over existing links. Out: files in the state directory, and
+ * revocations for the node's TLS. The replication rules belong in {@code core}.
  */
 @NullMarked
 package dev.banyan.overlay.group.records;

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The status of one node's store of durable topics, and of its durable subscribers.
  *
  * @param store null if the node stores no topics
- * @param lags the number of unprocessed messages by durable name, as last measured; a request for metrics starts a new measurement
+ * @param lags the number of unprocessed messages by the name of the durable subscriber, as last measured; a request for
+ *     metrics starts a new measurement
  */
 public record DurableStatus(@Nullable Store store, Map<String, Long> lags) {
     /** The status of a node that does not use durable topics. */

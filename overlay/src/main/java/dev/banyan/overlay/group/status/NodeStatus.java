@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pid process ID
  * @param incarnation distinguishes the starts of a node; increases with each start
- * @param controlAddress the advertised control address, as other nodes name it in their seeds; on an edge node, its link address
+ * @param controlAddress the advertised control address, as listed in seeds; on an edge node, the data address
  * @param dataAddress the advertised address for links
  * @param slow slow neighbours and subscribers, in the order of their first occurrence
  * @param transfersRunning transfers that are incomplete on this node or, if it is the source, on a recipient
  * @param transfersKept completed transfers that are still served to members that join late
  * @param certificate null without TLS
- * @param role {@code core} or {@code edge}
+ * @param role {@code core} for a member of Pekko Cluster, {@code edge} for a node that only joins trees
  * @param groupMembers the number of known members of the group by role, including this node
  * @param deployments the deployments that the node follows, sorted by name
  * @param unreachablePeers the members that the node could not dial for a transfer in the last hour, sorted
@@ -61,10 +61,11 @@ public record NodeStatus(
      *
      * @param required always true, because a node with certificates rejects unsigned messages
      * @param rejected the number of rejected messages since the node started, by kind
-     * @param unsignedMembers the members whose state reaches this node without a signature, or not at all; sorted
+     * @param unsignedMembers the other members that have no signed entry in this node's member table; sorted
      * @param durableTopics the topic patterns that the group's online nodes store durably, sorted
      * @param absentNodes the node names (not patterns) in this node's topic permissions that match no member; sorted
-     * @param restrictedElsewhere the topic patterns that another member has in {@code banyan.topic.from}, but this node lacks; sorted
+     * @param restrictedElsewhere the topic patterns whose publishers another member restricts (in {@code
+     *     banyan.topic.from}), but this node does not; sorted
      */
     public record Signatures(
             boolean required,
@@ -78,7 +79,7 @@ public record NodeStatus(
      * The node's site, and the file data that it has exchanged with other sites since it joined the group.
      *
      * @param name empty if the node has no site
-     * @param limitBitsPerSecond limit into and out of the site; 0 for none
+     * @param limitBitsPerSecond rate limit on traffic into and out of the site; 0 for none
      */
     public record SiteStatus(
             String name, long limitBitsPerSecond, long crossSiteBytesSent, long crossSiteBytesReceived) {}
@@ -88,10 +89,10 @@ public record NodeStatus(
      *
      * @param state a {@link dev.banyan.overlay.DeploymentStatus.MemberState}
      * @param version the ID of the version that the node has activated; empty if there is none
-     * @param behind whether the node neither runs the desired version nor waits for its wave
+     * @param behind whether the node neither runs the desired version nor is waiting for its wave of the rollout
      * @param unfinished whether the rollout is running or paused
      * @param environment empty for the default environment
-     * @param unhealthy whether the health check has been failing since the node passed its health gate
+     * @param unhealthy whether the health check passed when the version was activated, but is failing now
      */
     public record Deployment(
             String name,
@@ -158,7 +159,7 @@ public record NodeStatus(
     /**
      * The file system of a directory.
      *
-     * @param use {@code received}, {@code state}, {@code fetched} or {@code spool}
+     * @param use the directory's purpose: {@code received}, {@code state}, {@code fetched} or {@code spool}
      * @param freeBytes space available to the node's user
      * @param reserveBytes the part of that space that the node leaves free
      */
@@ -174,7 +175,7 @@ public record NodeStatus(
      * @param serial the serial number of the node's certificate, in hexadecimal digits
      * @param renewal null unless an issuer renews the certificate
      * @param revokedNames the number of node names for which this node knows a revocation
-     * @param revoked why other nodes refuse this one as revoked; null if they do not
+     * @param revoked why other nodes consider this node revoked and refuse it; null if they do not
      */
     public record Certificate(
             String subject,
@@ -211,8 +212,8 @@ public record NodeStatus(
     public record Fetched(long fromStore, long fromGroup, long fromOrigin) {}
 
     /**
-     * Finished transfers by outcome: COMPLETE, PARTIAL, NOBODY, CANCELLED and FAILED. Every outcome is present, even
-     * with a count of 0.
+     * The numbers of finished transfers by outcome: COMPLETE, PARTIAL, NOBODY, CANCELLED and FAILED. Every outcome is
+     * present, even with a count of 0.
      *
      * @param sent transfers of which this node was the source
      * @param received transfers from other nodes
@@ -223,7 +224,7 @@ public record NodeStatus(
      * A neighbour or subscriber that was too slow for a topic.
      *
      * @param receiver a tree neighbour, or this node for a local subscriber
-     * @param policy DEMOTE, BLOCK or DISCONNECT
+     * @param policy the slow-subscriber policy that was applied: DEMOTE, BLOCK or DISCONNECT
      * @param count occurrences since the node joined the group
      */
     public record Slow(String topic, String receiver, String policy, long count) {}
@@ -291,9 +292,9 @@ public record NodeStatus(
      *
      * @param upLimitBitsPerSecond send limit for all bulk links; 0 for none
      * @param downLimitBitsPerSecond receive limit for all bulk links; 0 for none
-     * @param sourceLimitBitsPerSecond send limit as a source; 0 for none
-     * @param linkEnds closed and rejected links by reason
-     * @param messagesIgnored messages whose type belongs to a later version
+     * @param sourceLimitBitsPerSecond send limit for the transfers that this node originates; 0 for none
+     * @param linkEnds the numbers of closed and rejected links, by reason
+     * @param messagesIgnored messages whose type only a later Banyan version knows
      * @param protocolErrors links closed because the peer violated the protocol
      * @param distrusted connections that failed because a certificate was rejected or only one side uses TLS
      */

@@ -18,7 +18,7 @@ public final class LastPlacement {
         }
     }
 
-    /** Returns the loss of the parent while the node is orphaned, else the event that placed it; empty until it has had a position. */
+    /** Returns the parent's loss if the node is orphaned, else the last parent change with a reason; empty if none. */
     public synchronized Optional<OverlayEvent> event() {
         return loss.or(() -> placement);
     }

@@ -28,7 +28,7 @@ public final class SurveyCodec {
 
     private SurveyCodec() {}
 
-    /** Encodes a position without the member's name, which the response carries anyway. */
+    /** Encodes a member's position in the tree without its name, which the response carries anyway. */
     public static byte[] encode(TreeSurvey.Member position) {
         return toBytes(out -> {
             write(out, position.parent());
@@ -76,7 +76,7 @@ public final class SurveyCodec {
         return input(bytes).readInt();
     }
 
-    /** Encodes the last change of a position; see {@link LastPlacement#event}. */
+    /** Encodes the last change of a member's position in the tree; see {@link LastPlacement#event}. */
     public static byte[] encode(Optional<OverlayEvent> lastChange) {
         Optional<SurveyMail.Change> last =
                 PlacementMessages.toMessage(lastChange).last();

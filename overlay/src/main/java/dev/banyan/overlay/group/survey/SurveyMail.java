@@ -15,7 +15,7 @@ public sealed interface SurveyMail {
      * A member's position in the tree.
      *
      * @param attached whether it has received a recent heartbeat of the root
-     * @param coordinateErrorP50 the median relative error of recently predicted round-trip times
+     * @param coordinateErrorP50 the median relative error of recent round-trip predictions by network coordinates
      * @param fanOut the maximum number of children
      * @param members the size of its subtree, including itself
      * @param neighbours the parent first, then the children
@@ -40,14 +40,16 @@ public sealed interface SurveyMail {
     /** Asks a member why it has its position in the tree. */
     record Explain(ActorRef<Explained> replyTo) implements SurveyMail {}
 
-    /** The last change of the member's position; empty before it has one. */
+    /** The response to {@link Explain}: the last change of the member's position; empty before the first. */
     record Explained(Optional<Change> last) implements SurveyMail {}
 
     /**
      * A change of a member's position, with the fields of {@code OverlayEvent.ParentChanged} or {@code OverlayEvent.Orphaned}.
      *
      * @param atMillis by the member's clock, since the Unix epoch
-     * @param lost whether it has lost the parent {@code from}, and is searching for another
+     * @param lost whether the member has lost the parent {@code from}, and is searching for another
+     * @param repair whether a failure forced the change
+     * @param delayNanos the estimated one-way delay from the root
      */
     record Change(
             long atMillis,
@@ -62,13 +64,13 @@ public sealed interface SurveyMail {
             long detachedNanos,
             Optional<Reason> reason) {}
 
-    /** The wire form of {@link dev.banyan.overlay.PlaceReason}. */
+    /** Why the member chose its position; see {@link dev.banyan.overlay.PlaceReason} for the fields. */
     record Reason(String basis, Optional<String> other, long costNanos, List<Option> turnedDown) {
         public Reason {
             turnedDown = List.copyOf(turnedDown);
         }
     }
 
-    /** A candidate parent that was rejected. */
+    /** A rejected candidate parent; see {@link dev.banyan.overlay.PlaceReason.Option} for the fields. */
     record Option(String member, String verdict, long rttNanos, long delayNanos, long costNanos) {}
 }

@@ -9,8 +9,8 @@ import scala.Option;
 
 /**
  * Limits the unauthenticated connections of the control port, through a {@link PortGate}. Artery (Pekko's remoting) accepts no socket options,
- * so the gate is passed as a {@link Setup} of the ActorSystem and applies to its first binding, which Artery makes while the system starts.
- * One instance serves one ActorSystem.
+ * so the gate is passed as a {@link Setup} of the ActorSystem and applies to the first port bound in that system, which
+ * is Artery's, at startup. One instance serves one ActorSystem.
  */
 public final class ControlGate extends Setup {
     private final PortGate gate;

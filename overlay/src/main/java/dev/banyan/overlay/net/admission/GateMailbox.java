@@ -20,7 +20,7 @@ import scala.jdk.javaapi.CollectionConverters;
  *
  * <p>Artery accepts any number of connections, allocates some 200 kB for each and never times one out, and it offers no
  * hook to change that. A proxy in front would leave Artery's port open to local users. Artery's request to the TCP
- * manager is the one place where public Pekko interfaces allow interception. Named in banyan-pekko.conf, hence public.
+ * manager is the one place where public Pekko interfaces allow interception. Public for use in banyan-pekko.conf.
  */
 public final class GateMailbox implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
     /** Called by Pekko by reflection. */
@@ -58,7 +58,7 @@ public final class GateMailbox implements MailboxType, ProducesMessageQueue<Unbo
                     connect.pullMode());
         }
 
-        /** Starts a {@link GatedListener} if the port's gate has none yet, and returns whether it did. The listener's own request passes. */
+        /** Starts a {@link GatedListener} and returns true, unless the port has no gate or already has a listener. */
         private synchronized boolean divert(Tcp.Bind bind, ActorRef manager) {
             Optional<PortGate> unattached = gateOf(bind).filter(gate -> !gate.isAttached());
             unattached.ifPresent(gate -> gate.attach(

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
  * costs no stream and no TLS buffers. The socket is reset when this actor stops.
  *
  * <p>An HTTP connection is closed when it is idle: no bytes move, none wait for the peer to read, and the server has not
- * {@linkplain PortGate#allowIdleUntil exempted} it. Back-pressure is therefore never idleness. TCP detects a peer that has died meanwhile.
+ * {@linkplain PortGate#allowIdleUntil exempted} it. A peer that reads slowly is thus not idle, unless its access has
+ * been revoked; TCP detects if it has died.
  */
 final class GatedConnection extends AbstractActorWithTimers {
-    /** The idle time of an HTTP connection is counted in ticks, so that a pause of this process, however long, counts as one tick. */
+    /** Timer ticks per idle timeout. Ticks are counted so that a pause of this process counts as only one. */
     private static final int IDLE_TICKS = 8;
 
     private enum Timer {
@@ -47,7 +48,7 @@ final class GatedConnection extends AbstractActorWithTimers {
         return Props.create(GatedConnection.class, () -> new GatedConnection(socket, addresses, gate));
     }
 
-    /** Registers with the same options as a Pekko stream does. */
+    /** Registers as the socket's handler, with the options that a Pekko stream would use. */
     @Override
     public void preStart() {
         gate.opened(addresses.remoteAddress());

@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A proxy between Pekko's TCP listener and the server stream that asked for it. Accepts connections at once, so that
- * the backlog of the kernel never fills, hands them to the server when they have sent data, and closes those that are
- * not authenticated in time or are evicted for newer ones. Each connection has a child, a {@link GatedConnection}; stopping the
- * child closes the socket.
+ * the backlog of the kernel never fills, hands them to the server when they have received data, and closes those that
+ * are not authenticated in time or are evicted for newer ones. Each connection has a child, a {@link GatedConnection};
+ * stopping the child closes the socket.
  */
 final class GatedListener extends AbstractActorWithTimers {
     private static final Logger LOG = LoggerFactory.getLogger(PortGate.class);
@@ -58,7 +58,7 @@ final class GatedListener extends AbstractActorWithTimers {
     private record TimedOut(ActorRef connection) {}
 
     private enum Timer {
-        /** Runs from the handover of a TLS connection until its engine is known. */
+        /** Runs from the handover of a TLS connection until Pekko has created its {@code SSLEngine}. */
         ENGINE_AWAITED
     }
 
@@ -91,7 +91,7 @@ final class GatedListener extends AbstractActorWithTimers {
                 new SplittableRandom());
     }
 
-    /** The request must be in pull mode and come from its handler, like the bind requests of Pekko Streams. */
+    /** As in Pekko Streams, {@code bind} must use pull mode and have been sent by its {@code handler()}. */
     static Props props(PortGate gate, Tcp.Bind bind, ActorRef manager) {
         return Props.create(GatedListener.class, () -> new GatedListener(gate, bind, manager))
                 .withDispatcher(DISPATCHER);
@@ -174,7 +174,7 @@ final class GatedListener extends AbstractActorWithTimers {
         }
     }
 
-    /** Pekko does not say for which connection it creates a TLS engine, so only one connection at a time may be without its engine. */
+    /** Hands TLS connections over one at a time, because Pekko does not say for which one it creates an engine. */
     private void handOver() {
         while (demand > 0
                 && !awaitingHandover.isEmpty()

@@ -15,9 +15,10 @@ import java.util.random.RandomGenerator;
  * when hundreds of real peers connect at once. So a connection that has sent data keeps its slot for a grace period, unless its group
  * holds most slots.
  *
- * <p>Such a group may include a real peer that shares its address with a flood. With eviction in order of arrival, every handshake of that peer
- * would fail if it took longer than the flood needs to fill the slots. So each connection ages at a random rate. With {@code s} slots, a
- * handshake typically survives {@code s / 2} later arrivals, and survives {@code n} arrivals with a probability of about {@code (s / 2n)^2}.
+ * <p>That dominant group may include a real peer that shares its address with a flood. With eviction in order of
+ * arrival, every handshake of that peer would fail if it took longer than the flood needs to fill the slots. So each
+ * connection ages at a random rate. With {@code s} slots, a handshake typically survives {@code s / 2} later arrivals,
+ * and survives {@code n} arrivals with a probability of about {@code (s / 2n)^2}.
  *
  * <p>Not thread-safe.
  *

@@ -52,13 +52,13 @@ public final class PortGate extends Inet.AbstractSocketOption {
         return new PortGate(name, Handshake.HTTP_REQUEST, timeout);
     }
 
-    /** Reports a request from this peer, which restarts the connection's timeout. The connection can still be evicted for another. */
+    /** Restarts this peer's timeout and clears its revocation check. The connection can still be evicted. */
     public void onRequest(InetSocketAddress peer) {
         setRevocationCheck(peer, () -> false);
         tellListener(new GatedListener.Requested(peer));
     }
 
-    /** Exempts the connection from this peer from the limit and the timeout. */
+    /** Exempts this peer's connection from the limit and the timeout for unauthenticated connections. */
     public void markAuthenticated(InetSocketAddress peer) {
         tellListener(new GatedListener.Authenticated(peer));
     }
@@ -74,7 +74,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
         response.whenComplete((_, _) -> idleAllowedUntil.remove(peer, response));
     }
 
-    /** Lets the connection from this peer time out, even under back-pressure, once the credentials of its latest request are revoked. */
+    /** Sets the test for revoked credentials. While it is true, back-pressure does not prevent the idle timeout. */
     public void setRevocationCheck(InetSocketAddress peer, BooleanSupplier isRevoked) {
         revocationChecks.replace(peer, isRevoked);
     }
@@ -91,7 +91,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
         return revocationChecks.getOrDefault(peer, () -> false).getAsBoolean();
     }
 
-    /** Sets whether the server is unable to read requests, as while it loads. No connection times out meanwhile. */
+    /** Suspends or resumes all timeouts. Suspend them while the server cannot read requests, as when it is loading. */
     public void setTimeoutsSuspended(boolean isSuspended) {
         suspended = isSuspended;
     }

@@ -18,7 +18,7 @@ public final class Baseline {
     /** The protocol version that 0.3.0 shares with older nodes. */
     private static final int SHARED_VERSION = 5;
 
-    /** The versions to state to an older core node. Such a node cannot be sent a reason, but these versions make it report that it is too old. */
+    /** Advertised to an older core node, which cannot be told why it is refused, so that it reports being too old. */
     public static final WireVersions VERSIONS_FOR_OLDER_NODES =
             new WireVersions(SHARED_VERSION + 1, WireVersions.OWN.newest());
 
@@ -50,7 +50,8 @@ public final class Baseline {
     }
 
     /**
-     * Tests a core node with a dial-back, which 0.3.0 refuses and an older node accepts as an ordinary mail link.
+     * Tests a core node with a dial-back (a link that only tests reachability). Release 0.3.0 refuses that link, and an
+     * older node accepts it as an ordinary mail link.
      *
      * @param controlAddress identifies the node, in case another one listens at {@code linkAddress}
      * @return completes on an event loop, within the timeouts of a dial; false if the node cannot be reached

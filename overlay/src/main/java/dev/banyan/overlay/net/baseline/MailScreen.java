@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses mail links to nodes before 0.3.0. Each link of protocol version 5 is hidden from its listener until the peer's response to a
- * {@link Question} shows its release. Unlike a dial-back, this works for edge nodes that accept no links. Confined to the mail links' event loop.
+ * Refuses mail links to older nodes (before 0.3.0). Later releases also use protocol version 5, so a link of that
+ * version is held back from its listener until the peer's response to a {@link Question} shows its release. Unlike
+ * dialling the peer, this works for edge nodes that accept no links. Confined to the mail links' event loop.
  */
 public final class MailScreen {
     /** The evidence that a frame gives about its sender's release. */
@@ -115,7 +116,7 @@ public final class MailScreen {
             }
         }
 
-        /** There can be several: two nodes that dial each other at once have two links, and respond on either. */
+        /** Two nodes that dial each other at once have two links, and may respond on either. */
         private List<ScreenedLink> heldLinksToSamePeer(Link link) {
             return holding.stream()
                     .filter(port -> port.hold != null && port.hold.link().peer().equals(link.peer()))

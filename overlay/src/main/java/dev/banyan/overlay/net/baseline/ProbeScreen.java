@@ -31,7 +31,9 @@ public final class ProbeScreen<M> {
     /** Earliest first. */
     private final Map<String, Result> results = new BoundedMap<>(RESULTS_MAX);
 
-    /** Whether a recent test showed no older release. Only then may that node learn of the cluster, as an older node would try to join. */
+    /**
+     * Whether a recent test found 0.3.0 or later. An older node must not learn of the cluster: it would try to join.
+     */
     public boolean passedRecentTest(long nowNanos, String address) {
         return hasResult(nowNanos, address, false);
     }

@@ -38,6 +38,7 @@ final class AcceptStage implements Stage, OfferedLink {
     private NodeId self;
 
     private boolean finished;
+    /** Whether the hello is for another node, as is expected where NAT reuses addresses. Not logged as a fault. */
     private boolean misdirected;
     private @Nullable Hello hello;
 

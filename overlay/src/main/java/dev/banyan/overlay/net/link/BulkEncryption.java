@@ -24,10 +24,10 @@ import javax.net.ssl.SSLException;
 final class BulkEncryption extends ChannelOutboundHandlerAdapter {
     private static final int RECORD_BYTES = 16_384;
 
-    /** More than the header, the content type and the tag of a record of TLS 1.3, which take 22 bytes. */
+    /** An upper bound on the overhead per record. In TLS 1.3, the header, content type and tag take 22 bytes. */
     private static final int OVERHEAD_BYTES = 64;
 
-    /** Room for the engine's own messages, such as a key update, and for the margin that it requires. */
+    /** Room for the engine's own messages, such as a key update, and the free space that it requires in its output. */
     private static final int SPARE_BYTES = 512;
 
     private final SSLEngine engine;
@@ -43,7 +43,7 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
         ChannelHandlerContext context = pipeline.context(tls);
         if (context != null && tls.engine() instanceof ReferenceCountedOpenSslEngine) {
             pipeline.addAfter(context.name(), null, new BulkEncryption(tls.engine(), context));
-            // Empties the queue of the TLS handler. Writes that the flush causes must not enter that queue again.
+            // Empty the SslHandler's queue only now, so that any writes that the flush triggers bypass that queue.
             pipeline.flush();
         }
     }

@@ -37,7 +37,7 @@ final class BulkSocket {
     private long sentBytes;
     private long bytesAtLastReceipt = -DATA_BYTES_MIN;
 
-    /** The time of the last sample that found no data waiting for the network (as opposed to the peer's reader). */
+    /** The time of the last sample at which no data was waiting, or data was waiting only for a slow reader. */
     private long lastUnblockedNanos;
 
     private boolean sampling;

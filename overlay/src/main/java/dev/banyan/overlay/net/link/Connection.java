@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * after any emulated delay. Confined to the channel's event loop, except where noted.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-    /** The number of bytes of a file that TLS coalesces before it encrypts them. */
+    /** On links that carry files, the number of bytes that TLS coalesces before it encrypts them. */
     static final int FILE_WRAP_BYTES = 256 << 10;
 
     /** The round trips of a handshake with TLS, plus one as a margin. */
@@ -126,8 +126,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void switchToEnrolment(EnrolmentPort port) {
         enrolment = port;
-        // Setting this flag suppresses reports of TLS failures. They are expected from clients that have no certificate
-        // yet, and the TLS handler that is replaced below also reports a failure when it is removed.
+        // TLS failures are expected from clients that have no certificate yet, and the TLS handler that is replaced
+        // below also reports a failure when it is removed.
         tlsFailed = true;
         SslHandler anonymous = port.context().newHandler(channel.alloc());
         anonymous.setHandshakeTimeoutMillis(0);
@@ -199,7 +199,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 : String.valueOf(channel.remoteAddress());
     }
 
-    /** Attributes all received bytes, including those so far, to the named peer. Call at most once. */
+    /** Attributes all past and future received bytes to the named peer. Call at most once. */
     PeerCounters.Counter attributeBytesTo(String peerName) {
         // A node that joins may dial a peer of which it knows only the address, so the peer's name may not have been
         // known until now.
@@ -358,7 +358,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Submits the task to the connection's event loop, which {@link #moveToLoop} can change, unless already on it. Returns whether it submitted. */
+    /** If called off the event loop, which {@link #moveToLoop} can change, submits the task to it and returns true. */
     private boolean forwardToLoop(Runnable task) {
         boolean isOtherThread = !loop().inEventLoop();
         if (isOtherThread) {

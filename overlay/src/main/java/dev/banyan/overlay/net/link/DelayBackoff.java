@@ -212,8 +212,8 @@ final class DelayBackoff {
         long queueNanos = Math.max(0, measuredNanos - allowanceNanos(deliveredRate));
         if (queueNanos > targetNanos) {
             if (Double.isInfinite(share)) {
-                // The first estimate of the share is the higher of the last two delivered rates, because the next round
-                // can still lower it.
+                // Start with the higher of the last two delivered rates as the share. If that is too high, the next
+                // round lowers it.
                 share = Math.max(lastDeliveredRate, deliveredRate);
             } else if (queueNanos >= UNCHANGED_FRACTION * peakNanos) {
                 share = Math.min(share, deliveredRate);

@@ -111,8 +111,8 @@ final class DialStage implements Stage {
             return;
         }
         if (hello.isMail() && reason == LinkReason.HANDSHAKE_TIMEOUT) {
-            // Handshakes of mail links often time out under overload, so this is not logged. The socket is closed at
-            // once, because an unresponsive peer would not close its end.
+            // Handshakes of mail links (for control messages) often time out under overload, so this is not logged.
+            // The socket is closed at once, because an unresponsive peer would not close its end.
             runtime.countQuietEnd(reason);
             connection.closeGracefully(null);
             connection.closeSocket();
@@ -129,7 +129,7 @@ final class DialStage implements Stage {
     /**
      * Whether the failure suggests that the dial reached a machine other than the intended one, which can happen behind
      * NAT and needs no warning. Certificate and version errors more likely come from the intended machine, so they do
-     * not qualify. For a dial-back, every failure qualifies.
+     * not qualify. For a dial-back (a reachability test), every failure qualifies.
      */
     private boolean isSignOfOtherMachine(LinkReason reason) {
         return switch (reason) {

@@ -73,11 +73,10 @@ public interface Link {
 
     /**
      * Whether the link is open, no write has failed, and the link is not full. A link is full when
-     * {@code banyan.link.unsent-limit} bytes are unsent. With epoll, a slow bulk link has a lower limit: the number of
-     * bytes that it delivers in the time {@code banyan.link.ahead}, but at least 8 KiB. Unsent bytes in the kernel also
-     * count towards that lower limit.
-     * {@link LinkListener#drained} is called once a full link is writable again and less than half of
-     * {@code unsent-limit} is unsent.
+     * {@code banyan.link.unsent-limit} bytes are unsent. With epoll, a slow bulk link has a lower limit: its delivery
+     * rate times the duration {@code banyan.link.ahead}, but at least 8 KiB. Unsent bytes in the kernel also count
+     * towards that lower limit. {@link LinkListener#drained} is called once a full link is writable again and less than
+     * half of {@code unsent-limit} is unsent.
      */
     boolean writable();
 

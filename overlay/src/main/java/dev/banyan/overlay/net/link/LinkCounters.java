@@ -34,7 +34,7 @@ public final class LinkCounters {
     private final PeerCounters peers;
 
     /**
-     * @param peersMax see {@link PeerCounters}
+     * @param peersMax the limit above which disconnected peers are evicted; see {@link PeerCounters}
      */
     LinkCounters(int peersMax) {
         peers = new PeerCounters(peersMax);
@@ -124,7 +124,7 @@ public final class LinkCounters {
         channel.closeFuture().addListener(_ -> links.decrementAndGet());
     }
 
-    /** Incoming connections. */
+    /** The number of incoming connections since the start. */
     public long connectionsAccepted() {
         return accepted.sum();
     }

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param cause a human-readable description, which usually names the peer
  * @param processGone whether the peer's process is known to be dead: its address refuses connections, its host closed
- *     an open link without a BYE, or a restarted instance of the same node responded. Also true if the peer's
+ *     an open link without a BYE frame, or a restarted instance of the same node responded. Also true if the peer's
  *     certificate has been revoked.
  * @param redirects other nodes to try, nearest first; empty unless the link was refused
  */

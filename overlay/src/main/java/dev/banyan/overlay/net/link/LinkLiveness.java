@@ -13,7 +13,8 @@ import java.util.OptionalLong;
  * <p>The peer is suspected after it has been silent for {@code suspect-after}, and the link is closed after
  * {@code dead-after} ({@link LivenessSettings}). Any received byte ends a silence, even within a frame, so a long frame
  * on a slow link causes no suspicion. Pings only ensure that there is traffic. At the full rate, a link pings when it
- * has sent nothing for {@code ping-after}, and at least once per {@code ping-every}.
+ * has sent nothing for {@code ping-after}, and at least once per {@code ping-every}. An idle link sends less frequent
+ * keep-alives instead ({@link #setKeepAlive}).
  *
  * <p>After a pause of this process (garbage collection, suspension), the peer's bytes are still unread in the kernel.
  * The time by which {@link #takeDueActions} is called late therefore does not count as the peer's silence.

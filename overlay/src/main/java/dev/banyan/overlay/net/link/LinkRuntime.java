@@ -44,18 +44,20 @@ final class LinkRuntime {
 
     final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger connectionCount = new AtomicInteger();
+    /** The number of open links that are not idle, excluding mail links. */
     final AtomicInteger fullRateLinks = new AtomicInteger();
     /** The accepted connections whose handshake is unfinished. Guarded by its own monitor. */
     private final PendingConnections<AcceptStage> handshakes;
 
     volatile Identity identity;
 
-    /** The number of tree links whose peers are starved. */
+    /** The number of tree links whose peers are starved, that is, short of CPU time. */
     final AtomicInteger starvedNeighbours = new AtomicInteger();
 
     volatile BooleanSupplier starved = () -> false;
     volatile boolean stopping;
     volatile boolean behindNat;
+    /** The message with which a peer has refused this node as revoked; cleared when a link opens. */
     volatile Optional<String> revocationNotice = Optional.empty();
     volatile @Nullable SideChannel sideChannel;
     volatile @Nullable EnrolmentPort enrolment;
@@ -108,7 +110,7 @@ final class LinkRuntime {
         return emulation.natAddress(nodeName, identity.node().name());
     }
 
-    /** See {@link EmulatedNetwork#tap}. */
+    /** The emulated network's interceptor for this node's outgoing frames; see {@link EmulatedNetwork#tap}. */
     Optional<FrameTap> tap() {
         return emulation.tap(identity.node().name());
     }

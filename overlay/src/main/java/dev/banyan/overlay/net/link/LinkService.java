@@ -235,7 +235,7 @@ public final class LinkService implements AutoCloseable {
         runtime.starved = condition;
     }
 
-    /** Sets whether this node is behind NAT, where a handshake may reach the wrong machine and is then not logged as a fault. */
+    /** Sets whether this node is behind NAT. If so, a dial that reaches the wrong machine is not logged as a fault. */
     public void setBehindNat(boolean value) {
         runtime.behindNat = value;
     }
@@ -257,7 +257,7 @@ public final class LinkService implements AutoCloseable {
         return runtime.revocationNotice;
     }
 
-    /** Whether no link pings at the full rate. Mail links are not counted. */
+    /** Whether all links have slowed their pings. Mail links, which have no pings, are not counted. */
     public boolean isIdle() {
         return runtime.fullRateLinks.get() == 0;
     }
@@ -269,7 +269,7 @@ public final class LinkService implements AutoCloseable {
 
     /**
      * Returns a random one of the event loops that carry file transfers. Use this if several nodes in one JVM share the
-     * loops: every node starts in the same way, so {@link #nextFileLoop} could give all of them the same loop.
+     * loops: their round-robin counters advance alike, so {@link #nextFileLoop} could give all of them the same loop.
      */
     public EventLoop randomFileLoop() {
         List<EventLoop> loops = new ArrayList<>();

@@ -81,7 +81,7 @@ public record LinkSettings(
     /** This many unsent bytes, far above {@code unsentLimit}, mean that the peer is not reading. */
     private static final int UNSENT_HARD_LIMIT = MIB;
 
-    /** A longer burst makes up for late timers; a shorter one smooths the traffic. */
+    /** A compromise: a longer burst makes up for late timers, and a shorter one smooths the traffic. */
     private static final Duration UP_BURST = Duration.ofMillis(50);
 
     /** The socket implementation. */

@@ -240,8 +240,8 @@ final class OpenLink implements Link, Stage {
         if (hasRoom()) {
             return true;
         }
-        // The caller will wait for drained(). Request that callback, and test again in case the link's loop has just
-        // made room without seeing the request.
+        // The caller will wait for drained(), so request that callback. Test again, because the event loop may have
+        // drained the queue just before the request.
         owesDrained = true;
         return hasRoom();
     }
@@ -674,9 +674,9 @@ final class OpenLink implements Link, Stage {
         unsent.addAndGet(bye.readableBytes());
         end(end);
         if (isMail()) {
-            // Close the socket without waiting for the peer. Otherwise, sockets that are still closing would escape the
-            // limit on the number of mail links. Unsent control messages may be lost, which is acceptable because their
-            // delivery is at-most-once.
+            // Close the socket without waiting for the peer. Otherwise, sockets that are still closing would not count
+            // towards the limit on the number of mail links. Unsent control messages may be lost, which is acceptable
+            // because their delivery is at-most-once.
             outbound.flush();
             outbound.discard();
             connection.closeWithFrame(bye);

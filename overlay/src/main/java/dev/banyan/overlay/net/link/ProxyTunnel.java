@@ -144,7 +144,7 @@ final class ProxyTunnel extends ChannelDuplexHandler {
         if (pending == null) {
             return;
         }
-        // Closing through the TLS handler would send an alert to the proxy.
+        // Close from this handler's context to bypass the TLS handler, which would send an alert to the proxy.
         ChannelHandlerContext own = channel.pipeline().context(this);
         if (own != null) {
             own.close();

@@ -57,8 +57,8 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
-            // Bulk links use the pool FILES. Test the channel's allocator, because the epoll transport wraps the
-            // argument.
+            // A bulk link is recognised by its allocator, FILES. Get it from the channel's configuration, because epoll
+            // passes a wrapper to this method.
             return bulkBufferBytes > BYTES_MAX && config != null && BufferPools.FILES.equals(config.getAllocator())
                     ? allocator.ioBuffer(bulkBufferBytes)
                     : super.allocate(allocator);
@@ -72,7 +72,7 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public void readComplete() {
-            // A receive limit pauses reading in proportion to the size of the last read, so keep the reads small.
+            // If a rate limit has paused reading, keep reads small: each pause is proportional to the last read.
             boolean paused = config == null || !config.isAutoRead();
             bulkBufferBytes = paused
                     ? 0

@@ -45,7 +45,7 @@ final class SendAhead {
         return aheadNanos == 0 ? fastGrowthBytes : limitBytes;
     }
 
-    /** Reports the total bytes that the peer has acknowledged. */
+    /** Updates the limit, given the total bytes that the peer has acknowledged. */
     void acked(long nowNanos, long totalBytes) {
         long nanos = nowNanos - windowStartNanos;
         long wanted = (long) ((double) (totalBytes - windowStartBytes) * aheadNanos / Math.max(nanos, WINDOW_NANOS));

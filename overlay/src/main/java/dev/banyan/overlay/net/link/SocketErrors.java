@@ -46,7 +46,7 @@ final class SocketErrors {
 
     /**
      * Returns a message for the error. Netty's native transport reports an unreachable host without a message, and
-     * wraps the reason why no socket could be created.
+     * wraps a failure to create a socket in a {@link ChannelException}.
      */
     static String describe(Throwable cause) {
         if (cause instanceof ChannelException) {

@@ -10,7 +10,7 @@ public sealed interface Destination {
     /**
      * The route back to the sender of a received packet. It is valid until one of its links closes.
      *
-     * @param links one link number per hop, as assigned by the node that forwards the packet on that hop
+     * @param links for each hop, the number by which the forwarding node identifies the link
      */
     record Path(List<Integer> links) implements Destination {
         public Path {

@@ -11,7 +11,7 @@ public interface PacketListener {
     /**
      * A packet to a {@link Destination.Member} could not be delivered, because the member was not found.
      *
-     * @param head the start of its payload
+     * @param head the start of its payload, at most {@link #RETURNED_BYTES} bytes
      */
     void undeliverable(byte[] head);
 }

@@ -45,11 +45,12 @@ public final class Router {
 
         final NodeId peer;
         final Wire wire;
-        /** Sent before {@link #bulk}, so that an acknowledgement does not wait behind stored messages replayed to a subtree. */
+        /** Sent before {@link #bulk}, so that an acknowledgement does not wait behind a replay of stored messages. */
         final ArrayDeque<byte[]> urgent = new ArrayDeque<>(0);
 
         final ArrayDeque<byte[]> bulk = new ArrayDeque<>(0);
         int queuedBytes;
+        /** Whether the peer has sent HELLO, which shows that it can route packets. */
         boolean helloReceived;
 
         Neighbour(NodeId peer, Wire wire) {
@@ -182,8 +183,8 @@ public final class Router {
             next = neighbour(tree.childTowards(to));
         }
         if (next == null || next == from) {
-            // Try the parent even if the packet came from the child that lists the member: that child's roster may be
-            // stale.
+            // Also try the parent if the packet came from the child that should lead to the member, because the member
+            // may have left that child's subtree.
             next = neighbour(tree.parent());
         }
         if (next == null || next == from || !next.helloReceived) {

@@ -14,7 +14,7 @@ public final class CertificateChain {
 
     private CertificateChain() {}
 
-    /** Returns the key's certificate, followed by its issuers among the certificates; empty if none matches the key. */
+    /** Returns the key's certificate, followed by those of its issuers that are listed; empty if none has the key. */
     public static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> certificates) {
         return certificates.stream()
                 .filter(certificate -> matches(key, certificate))

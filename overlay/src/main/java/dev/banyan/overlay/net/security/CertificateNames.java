@@ -16,8 +16,8 @@ import javax.net.ssl.SSLSession;
 
 /**
  * The node names that a certificate proves: its DNS alternative names or, without those, its common name (RFC 6125,
- * 6.4.4). Wildcards are not expanded. Comparisons ignore case and a trailing dot, because CAs rewrite names in these
- * ways (RFC 5280, 7.2).
+ * 6.4.4). Wildcards are not expanded. A trailing dot is removed and case is ignored, because CAs may change both (RFC
+ * 5280, 7.2).
  */
 public final class CertificateNames {
     private static final int DNS_NAME_TYPE = 2;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * invalid, the node keeps its certificates. Blocks on file I/O and a TLS self-test. Thread-safe.
  */
 public final class CertificateWatch {
-    /** The interval between calls of {@link #poll}. */
+    /** The interval at which {@link #poll} should be called. */
     public static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
@@ -26,9 +26,9 @@ public final class CertificateWatch {
     private final InstantSource clock;
     private Section security;
     private SecuritySettings.Files files;
-    /** The stamps of the files when they were last read. */
+    /** The files' modification times, sizes and inodes when they were last read. */
     private FileStamps lastRead;
-    /** The stamps of the files at the last {@link #poll}. */
+    /** The same attributes at the last {@link #poll}. */
     private FileStamps lastSeen;
 
     private @Nullable Instant lastWarnedAt;

@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Utilities that parse and inspect X.509 certificates, validate their chains and generate keys. */
 public final class Certificates {
-    /** The organizational unit in the subject of an edge node's certificate. Only other certificates are valid for core nodes. */
+    /** The organizational unit in the subject of an edge node's certificate. A core node's must not have it. */
     public static final String EDGE_UNIT = "banyan-edge";
 
-    /** Larger certificates are parsed each time, so that a peer cannot fill the heap with them. */
+    /** Larger certificates are not cached, so that a peer cannot fill the heap with them. */
     private static final int CACHED_BYTES_MAX = 2048;
 
     private static final String ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";

@@ -21,11 +21,11 @@ final class ControlTls implements SSLEngineProvider {
     }
 
     /**
-     * Creates the provider. The return type is the interface, because an upcast in the calling class would make the JVM's
-     * bytecode verifier load Pekko Remote, even on edge nodes.
+     * Creates the provider. The return type is the interface, because an upcast in the calling class would make the
+     * JVM's bytecode verifier load Pekko Remote, even on edge nodes, which do not use it.
      *
-     * @param contexts supplies the JDK's contexts; called for each connection, since certificates are replaced while
-     *     the node runs
+     * @param contexts supplies the TLS contexts (JDK provider); called for each connection, since certificates are
+     *     replaced while the node runs
      */
     static SSLEngineProvider of(Supplier<TlsContexts> contexts, PeerTrust trust) {
         return new ControlTls(contexts, trust);
@@ -57,7 +57,7 @@ final class ControlTls implements SSLEngineProvider {
                 .orElseGet(Option::empty);
     }
 
-    /** Returns why the peer of a session may not use the control channel. */
+    /** Returns why the peer of a session may not use the control channel; empty if it may. */
     static Optional<String> refusal(PeerTrust trust, SSLSession session) {
         return trust.refusal(session)
                 .map(PeerTrust.Refusal::text)

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** A node's key, certificate chain and trusted CAs, as read from its files. */
 final class Credentials {
     /**
-     * The type of the in-memory key store that passes the key to TLS. The store has an empty password and is never written. JKS
-     * replaces PKCS #12, which would spend 40,000 iterations of PBKDF2 on the key at each start and reload. If the JVM has another
-     * default type, as in FIPS mode, that type is used.
+     * The type of the in-memory key store that passes the key to TLS. The store has an empty password and is never
+     * written. JKS is used instead of PKCS #12, which would spend 40,000 iterations of PBKDF2 on the key at each start
+     * and reload. If the JVM has another default type, as in FIPS mode, that type is used.
      */
     static final String KEY_STORE_TYPE = KeyStore.getDefaultType().equalsIgnoreCase("pkcs12")
                     && Security.getAlgorithms("KeyStore").contains("JKS")
@@ -98,8 +98,9 @@ final class Credentials {
     }
 
     /**
-     * Whether BoringSSL can use these credentials. BoringSSL neither creates nor accepts Ed25519 signatures. A CA with
-     * an Ed25519 key also rules out BoringSSL, because the CA's nodes usually have the same type of key.
+     * Whether Netty's OpenSSL provider, BoringSSL, can use these credentials. BoringSSL neither creates nor accepts
+     * Ed25519 signatures. A CA with an Ed25519 key also rules out BoringSSL, because the CA's nodes usually have the
+     * same type of key.
      */
     boolean areUsableWithOpenSsl() {
         return Stream.concat(Stream.of(chain), Stream.of(trusted))

@@ -37,7 +37,7 @@ final class FastEcdsa {
 
     private FastEcdsa() {}
 
-    /** Returns the implementation if it is loaded and supports the key. Never blocks. */
+    /** Returns the implementation if it is loaded and supports the key. Repeated calls start loading. Never blocks. */
     static Optional<Curve> of(Key key) {
         if (!(key instanceof ECKey elliptic)) {
             return Optional.empty();

@@ -24,7 +24,7 @@ public final class NodeTls implements AutoCloseable {
     /**
      * The expiry times of the credentials.
      *
-     * @param own the earliest among this node's certificate and its intermediate CAs
+     * @param own the earliest expiry among this node's certificate and its intermediate CAs
      * @param authority the expiry of the trusted CA that issued the chain; empty if no trusted CA did
      */
     public record Expiries(Expiry own, Optional<Expiry> authority) {
@@ -155,7 +155,7 @@ public final class NodeTls implements AutoCloseable {
         return current;
     }
 
-    /** The stamps of the current credentials' files, taken before they were read. */
+    /** The state of the credentials' files just before they were read, for detecting later changes. */
     FileStamps stamps() {
         return current().stamps();
     }

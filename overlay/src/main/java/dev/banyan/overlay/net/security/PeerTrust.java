@@ -15,12 +15,12 @@ import javax.net.ssl.SSLSession;
 
 /** Decides which certificates and signatures a node accepts, from its trusted CAs and the known revocations. Thread-safe. */
 public final class PeerTrust {
-    /** The reason why a peer is not accepted: its certificate is revoked, or else its CA is not trusted. */
+    /** Why a peer is refused: its certificate is revoked, or else it is missing or from an untrusted CA. */
     public record Refusal(boolean revoked, String text) {}
 
     /**
      * @param hasLostAuthority whether a CA was ever removed; until then, a completed handshake proves that a chain leads to a trusted CA
-     * @param anchored certificates that are known to lead to one of these CAs
+     * @param anchored a cache of the certificates whose chains are known to lead to a trusted CA
      */
     private record Authorities(
             List<X509Certificate> trusted, boolean hasLostAuthority, BoundedCache<X509Certificate, Boolean> anchored) {}
@@ -41,7 +41,7 @@ public final class PeerTrust {
         listener = recheck;
     }
 
-    /** Adds a further listener like that of {@link #onTrustReduced}, and removes it when {@code until} completes. */
+    /** Adds a listener that is called like that of {@link #onTrustReduced}, until {@code until} completes. */
     public void watch(Runnable watcher, CompletionStage<?> until) {
         watchers.add(watcher);
         var _ = until.whenComplete((_, _) -> watchers.remove(watcher));
@@ -94,7 +94,7 @@ public final class PeerTrust {
         return revocations.size();
     }
 
-    /** The revocations of a name. */
+    /** The revocations of the certificates of the node with this name. */
     public List<Revocation> revocationsOf(String node) {
         return revocations.getOrDefault(CertificateNames.normalized(node), List.of());
     }
@@ -109,7 +109,7 @@ public final class PeerTrust {
                         .toList();
     }
 
-    /** Returns any reason to refuse the session's peer now. Its handshake may have been long ago, or may have resumed a session. */
+    /** Returns any reason to refuse the peer now; an old or resumed TLS handshake does not reflect current trust. */
     public Optional<Refusal> refusal(SSLSession session) {
         List<X509Certificate> chain = Certificates.ofPeer(session);
         if (chain.isEmpty()) {
@@ -130,7 +130,7 @@ public final class PeerTrust {
                 "the CA of " + CertificateNames.of(chain.getFirst()) + " is no longer in banyan.security.trusted"));
     }
 
-    /** Whether the proof signs these bytes with a certificate from a trusted CA. Checks neither expiry nor revocation. */
+    /** Whether the proof is a signature of the statement, certified by a trusted CA. Ignores expiry and revocation. */
     public boolean verifies(Proof proof, byte[] statement) {
         return proof.isSignatureOf(statement) && isAnchored(proof.chain());
     }

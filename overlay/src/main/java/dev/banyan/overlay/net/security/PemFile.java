@@ -92,7 +92,7 @@ public record PemFile(Path file, List<Block> blocks) {
         return new PemFile(file, blocks);
     }
 
-    /** DER and PKCS#12 begin with the tag of an ASN.1 sequence, which is also the ASCII digit 0, so the first byte is no proof. */
+    /** DER and PKCS#12 begin with the sequence tag. So can PEM text, because that byte is also the digit 0. */
     private static boolean isBinary(byte[] bytes) {
         return bytes[0] == SEQUENCE && !new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
     }

@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 
-/** A signature with the certificates of its signer. */
+/** A signature with its signer's certificate chain. */
 public final class Proof {
     private static final int CHAIN_MAX = 8;
 

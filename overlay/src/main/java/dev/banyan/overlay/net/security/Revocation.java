@@ -10,7 +10,7 @@ import java.util.List;
  * A decision that invalidates the certificates issued to a node so far.
  *
  * @param name the node, {@linkplain CertificateNames#normalized normalized}
- * @param at the time of the revocation; informational
+ * @param at the time of the revocation; it does not affect which certificates are revoked
  * @param cutoff the node's certificates are revoked if their validity starts at or before this time
  * @param keys IDs of keys whose certificates are revoked regardless of {@code cutoff}
  * @param keptRecords digests of the node's durable records that remain valid

@@ -90,7 +90,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    /** Omits the key. */
+    /** Omits the private key. */
     @Override
     public String toString() {
         return "the key of " + certificate().getSubjectX500Principal().getName();

@@ -5,7 +5,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 
-/** The contexts of one TLS implementation, for accepted and for dialled connections. */
+/** The contexts of one TLS implementation, for accepted connections (server side) and dialled ones (client side). */
 record TlsContexts(SslContext accepting, SslContext dialling) {
     SslHandler newServerHandler(ByteBufAllocator allocator) {
         return withoutTimeout(accepting.newHandler(allocator));
@@ -15,7 +15,7 @@ record TlsContexts(SslContext accepting, SslContext dialling) {
         return withoutTimeout(dialling.newHandler(allocator));
     }
 
-    /** The connection has its own timeout, which covers the TLS handshake. */
+    /** Disables Netty's handshake timeout, because the connection's own timeout covers the TLS handshake. */
     private static SslHandler withoutTimeout(SslHandler handler) {
         handler.setHandshakeTimeoutMillis(0);
         return handler;

@@ -41,7 +41,10 @@ final class TlsSelfTest {
         }
     }
 
-    /** Finds a fully qualified name of the node. Such a name does not prove the short name, which other domains may use too. */
+    /**
+     * Finds a fully qualified form of the node's name, to suggest in the error. It is not accepted for the short name,
+     * which hosts in other domains may have too.
+     */
     private static Optional<String> findQualifiedName(Set<String> names, String node) {
         return names.stream()
                 .filter(name -> name.regionMatches(true, 0, node + ".", 0, node.length() + 1))

@@ -17,6 +17,7 @@ final class TrustProbe {
 
     private TrustProbe() {}
 
+    /** Performs a TLS handshake, and closes the socket. Returns why a certificate was rejected, if one was. */
     static Optional<String> findTrustFailure(
             SSLContext own, Socket connected, Function<Throwable, Optional<String>> explainUntrustedCa) {
         boolean trusted = false;
@@ -26,7 +27,7 @@ final class TrustProbe {
             socket.startHandshake();
             trusted = true;
             // In TLS 1.3 the server checks the client's certificate after the client has finished.
-            // Artery sends no data, so the read times out if the certificate is accepted.
+            // The server (Pekko's Artery transport) sends no data, so the read times out if it accepts the certificate.
             return socket.getInputStream().read() < 0 ? Optional.of(REJECTED) : Optional.empty();
         } catch (SSLException e) {
             if (trusted) {

@@ -33,7 +33,7 @@ public final class UntrustedCa {
         return false;
     }
 
-    /** The explanation for a node that trusts the CAs in this file. */
+    /** Returns the error message for this failure, given the file of the CAs that this node trusts. */
     static String explanation(Path trusted) {
         Path directory = trusted.getParent();
         return "its certificate was issued by a CA that is not in banyan.security.trusted here (" + trusted + "); "

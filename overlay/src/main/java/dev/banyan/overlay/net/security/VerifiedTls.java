@@ -9,8 +9,8 @@ import io.netty.handler.ssl.SslProvider;
  * A set of credentials that has passed the {@link TlsSelfTest}.
  *
  * @param provider the TLS implementation of links
- * @param links the contexts for links
- * @param stamps the stamps of the files, taken before they were read
+ * @param links the TLS contexts for links
+ * @param stamps the modification times, sizes and identities of the credential files, taken before they were read
  */
 record VerifiedTls(
         SslProvider provider, TlsContexts links, Credentials credentials, NodeTls.Expiries ends, FileStamps stamps) {

@@ -25,7 +25,7 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
     private static final int HTTPS_PORT = 443;
     private static final int PORT_MAX = 65_535;
 
-    /** RFC 3986, appendix B. */
+    /** Splits a URI reference into its components; from RFC 3986, appendix B. */
     private static final Pattern REFERENCE = Pattern.compile(
             "(?:(?<scheme>[A-Za-z][A-Za-z0-9+.-]*):)?(?://(?<authority>[^/?#]*))?(?<path>[^?#]*)(?:\\?(?<query>[^#]*))?(?:#.*)?",
             Pattern.DOTALL);
@@ -127,7 +127,7 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
     public static String redact(String text) {
         String withoutUser = text.replaceFirst("(?s)^([A-Za-z][A-Za-z0-9+.-]*:/+)?.*@", "$1");
         boolean queryHasAt = text.matches("(?s)[^@]*\\?.*@.*");
-        // With a question mark before the '@', either side may be the secret.
+        // A '?' before the '@' may be part of a password or start a query, so keep only the scheme.
         return queryHasAt
                 ? text.replaceFirst("(?s)^([A-Za-z][A-Za-z0-9+.-]*:/+)?.*", "$1...")
                 : withoutUser.replaceFirst("(?s)[?#].*", "");

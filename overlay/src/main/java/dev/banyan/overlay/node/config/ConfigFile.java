@@ -108,8 +108,8 @@ public final class ConfigFile {
     }
 
     /**
-     * Resolves {@code include "name"} and {@code include file("name")}. An optional file may be missing, but not
-     * unreadable: its settings might be the ones that keep a secret file from being sent.
+     * Resolves {@code include "name"} and {@code include file("name")}. An optional file may be missing, but an
+     * unreadable one is an error, because it might contain security restrictions.
      *
      * @param depth the nesting level of the included files
      * @param standard Typesafe Config's default includer, for URLs and the class path

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class Exposure {
     private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
 
-    /** Pekko's equivalents of {@code banyan.control}; setting them would bypass the check. */
+    /** Pekko's equivalents of {@code banyan.control}; setting them would bypass the check of the listen address. */
     private static final List<String> ADDRESS_KEYS =
             List.of("canonical.hostname", "canonical.port", "bind.hostname", "bind.port");
 
@@ -104,7 +104,7 @@ public final class Exposure {
                 : parsed.getAddress().isLoopbackAddress();
     }
 
-    /** The default link address makes an edge node unreachable for all other machines, although its own dials succeed. */
+    /** Warns of the default loopback link address, with which an edge node can dial out but cannot be reached. */
     private static void warnOfUnreachableEdge(NodeSettings settings) {
         String advertised = settings.link().listen().advertisedAddress(1);
         if (isLocal(advertised) && !settings.edge().seeds().stream().allMatch(Exposure::isLocal)) {
@@ -125,6 +125,7 @@ public final class Exposure {
         }
     }
 
+    /** Rejects a listen host that does not resolve or, unless {@code mayExpose}, is not a loopback address. */
     private static void check(Section channel, String host, boolean allowed, String why) {
         InetAddress address;
         try {

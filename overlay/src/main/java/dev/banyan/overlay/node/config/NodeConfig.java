@@ -136,7 +136,7 @@ public final class NodeConfig {
         return placeholders;
     }
 
-    /** Returns the defaults that the code declares, by full key, as {@link Section} reports them. */
+    /** Returns the defaults that the code declares, by full key. {@link Section} reports each one as it is read. */
     static Map<String, Object> advancedDefaults() {
         Config named = ConfigFactory.defaultReference(ApplicationLoader.ofLibrary())
                 .withValue("banyan.name", ConfigValueFactory.fromAnyRef("any"));
@@ -225,7 +225,7 @@ public final class NodeConfig {
         checkHookAndCredentials(settings);
     }
 
-    /** Returns settings that can be validated. If the node has yet to join, checks its token and uses stand-ins for what joining sets. */
+    /** Returns settings to validate. Before the node has joined, checks its token and fills in dummy values. */
     private static OverlaySettings forValidation(OverlaySettings configured) {
         refuseUnknownKeys(configured.config());
         if (!Enrolment.isPending(configured.config(), System.getenv())) {

@@ -39,13 +39,14 @@ import java.util.function.UnaryOperator;
  * @param stateDirectory where the node persists its state, if anywhere
  * @param control the listen and advertised addresses of the control channel
  * @param seeds {@code host:port} of the seed nodes; if empty, the node founds a cluster
- * @param edge the role of the node
+ * @param edge the node's role (core or edge), and the settings that only an edge node uses
  * @param light whether to minimize threads, for many nodes in one JVM
  * @param logLevel the log level of a standalone node
  * @param hook the program that runs after a delivery
  * @param sources the senders whose transfers the node accepts
- * @param authorized the deployers, who may also send files, purge topics and send queries unless a more specific list
- *     applies. Empty if all members may do so, because the node has no certificates or its configuration names no deployers
+ * @param authorized the deployers ({@code banyan.deploy.from}), who may also send files, purge topics and send queries
+ *     unless a more specific list applies. Empty if all members may do so, because the node has no certificates or its
+ *     configuration names no deployers
  * @param closeTimeout maximum duration of leaving the cluster gracefully
  * @param localPause the process counts as paused if no thread of the node has run for this long
  */
@@ -184,6 +185,7 @@ public record NodeSettings(
         return name;
     }
 
+    /** Reads and validates the name of a cluster or group. */
     private static String name(Section banyan, String key) {
         String name = banyan.optionalText(key);
         if (!GroupAddress.NAME.matcher(name).matches()) {

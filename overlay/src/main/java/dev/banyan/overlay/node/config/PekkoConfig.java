@@ -108,7 +108,7 @@ public final class PekkoConfig {
                 .resolve();
     }
 
-    /** Keeps Banyan's own roles beside the application's, because peers treat a node without them as too old. */
+    /** Keeps Banyan's own roles beside the application's, because peers take a node without them for an old release. */
     private static ConfigValue roles(NodeSettings settings, Config config) {
         List<String> roles = new ArrayList<>(Membership.rolesOf(settings.name()));
         if (config.hasPath("banyan.pekko.cluster.roles")) {

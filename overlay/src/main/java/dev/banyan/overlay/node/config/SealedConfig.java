@@ -10,9 +10,10 @@ import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps system properties out of a complete configuration. Pekko adds the defaults, merged with the system properties, as a fallback and
- * then validates against that fallback. That would let in properties that have no default, and {@code -Dpekko.cluster.seed-nodes.0=...} would fail
- * the start unless the node had that seed too. This dynamic proxy turns both steps into no-ops.
+ * Keeps system properties out of a complete configuration. Pekko adds its defaults, merged with the system properties,
+ * as a fallback, and then validates the configuration against that fallback. The first step would let in properties
+ * that have no default. The second would reject {@code -Dpekko.cluster.seed-nodes.0=...} unless the configuration had
+ * that seed too. This dynamic proxy turns both steps ({@code withFallback} and {@code checkValid}) into no-ops.
  */
 public final class SealedConfig implements InvocationHandler {
     private final Config config;
@@ -39,7 +40,7 @@ public final class SealedConfig implements InvocationHandler {
                             ? proxy
                             : method.invoke(config, arguments);
                 // Called when this configuration is the fallback of another. The method's interface is not public, so
-                // it cannot be invoked.
+                // reflection cannot invoke it.
                 case "toFallbackValue" -> config.root();
                 default -> method.invoke(config, arguments);
             };

@@ -77,7 +77,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterControlPlane implements ControlPlane {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterControlPlane.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-    /** Allows two minutes for binding the port again. Retrying is worthwhile, because no other process should keep the port. */
+    /** Allows two minutes for binding the port again, since another process should hold it only briefly. */
     private static final int ATTEMPTS_MAX = 120;
 
     /** Makes {@link #awaitWelcome} wait up to one second, which is a few round trips between the farthest nodes. */
@@ -123,8 +123,8 @@ final class ClusterControlPlane implements ControlPlane {
 
     private ControlSystem create(int port) {
         try {
-            // Allow twice a link's handshake timeout: closing a slow connection is costly, because Artery loses its
-            // messages.
+            // Allow twice a link's handshake timeout: if a slow connection is closed, Artery (Pekko's remoting
+            // transport) loses its messages.
             ControlGate gate = new ControlGate(
                     "control port of node " + settings.name(),
                     tls.isPresent(),
@@ -309,7 +309,7 @@ final class ClusterControlPlane implements ControlPlane {
                     Membership.ACTOR_NAME));
         }
 
-        /** Whether the core node at these addresses runs a release before 0.3.0. */
+        /** Whether the core node at these addresses runs a release before 0.3.0, the compatibility baseline. */
         private CompletionStage<Boolean> predatesBaseline(String controlAddress, String linkAddress) {
             try {
                 return Baseline.isOlderCoreNode(node.links(), DataAddress.parse(linkAddress), controlAddress);
@@ -413,9 +413,7 @@ final class ClusterControlPlane implements ControlPlane {
         return any ? known.getPort().get() : settings.control().port();
     }
 
-    /**
-     * Retries while the old socket lingers or another process has the port. Empty if the node starts to stop meanwhile.
-     */
+    /** Retries while the old socket lingers or another process has the port. Empty if the node begins to stop. */
     private Optional<ControlSystem> createWithRetries(int port) {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -455,8 +453,8 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     /**
-     * Waits briefly for the response to a pending join request. A seed may already have admitted this node, which would then stay a
-     * member until it is downed, if it stopped without leaving.
+     * Waits briefly for the response to a pending join request. A seed may already have admitted this node. If the
+     * node then stopped without leaving, it would stay a member until it is downed.
      */
     private void awaitWelcome(Cluster cluster) {
         for (int i = 0;

@@ -57,7 +57,7 @@ public interface ControlPlane {
     /** Returns this node's ID for an incarnation. {@code linkAddress} is the address at which this node accepts links. */
     NodeId nodeId(long incarnation, String linkAddress);
 
-    /** Returns the node's cluster, as its seed service sees it; empty on an edge node. Call once, before {@link #join}. */
+    /** Returns the cluster view for the seed service; empty on an edge node. Call once, before {@link #join}. */
     Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress);
 
     /** Joins the cluster in the background, and rejoins it when necessary. Call once. */
@@ -69,7 +69,7 @@ public interface ControlPlane {
     /** Runs a task with the current ActorSystem, after any replacement that is in progress. Tasks do not overlap. */
     <T> T start(Function<ControlSystem, T> task);
 
-    /** Like {@link #start}, but after a delay and on another thread. The task is skipped if the node stops first. Does not block. */
+    /** Like {@link #start(Function)}, but delayed, on another thread; skipped if the node stops. Does not block. */
     void runLater(Duration wait, Consumer<ControlSystem> task);
 
     /** Calls {@code follower} with the current ActorSystem and with each replacement, one call at a time, on any thread. */

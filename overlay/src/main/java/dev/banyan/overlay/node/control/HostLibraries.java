@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the Netty, Jackson and SLF4J that a node shares with its application; {@link Dependencies} checks Pekko. Many mixtures of versions
- * work, so a mixture is tested instead of refused. The test runs before the node starts any thread, because Pekko would exit the JVM on a
- * {@link LinkageError}.
+ * Checks the Netty, Jackson and SLF4J that a node shares with its application; {@link Dependencies} checks Pekko. A
+ * library's jars often work despite differing versions, so they are then tested, not refused. The test runs before the
+ * node starts any thread, because Pekko would exit the JVM on a {@link LinkageError}.
  *
  * <p>This class must load without any of these libraries.
  */
@@ -33,7 +33,7 @@ public final class HostLibraries {
     /** The bundled CBOR parser calls a constructor that jackson-core has since 2.18. */
     private static final int JACKSON_MINOR_MIN = 18;
 
-    /** @param type a class that the node loads anyway */
+    /** @param type a class in the jar, for detecting the jar; one that the node would load anyway */
     private record Jar(String group, String artifact, String type) {}
 
     private static final List<Jar> NETTY = List.of(
@@ -129,7 +129,7 @@ public final class HostLibraries {
         return versions.size() == 1 && versions.getFirst().isPresent();
     }
 
-    /** Empty in a shaded jar, whose manifest describes the application. */
+    /** Returns the jar's version; empty in a shaded jar, whose manifest describes the application instead. */
     private static Optional<String> version(Jar jar) {
         Class<?> type = load(jar);
         ModuleDescriptor module = type.getModule().getDescriptor();

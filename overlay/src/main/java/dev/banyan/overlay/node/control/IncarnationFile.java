@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a node's last incarnation. Earlier releases accept only a number in the file, so a second file, the <em>copy</em>, holds the
- * same number with a checksum. Earlier releases do not update the copy. Blocking.
+ * Stores a node's last incarnation, a number derived from its start time in milliseconds. Earlier releases accept only
+ * a number in the file, so a second file, the <em>copy</em>, holds the same number with a checksum. Earlier releases do
+ * not update the copy. Blocking.
  */
 record IncarnationFile(Path file) {
     private static final Logger LOG = LoggerFactory.getLogger(IncarnationFile.class);
@@ -69,7 +70,7 @@ record IncarnationFile(Path file) {
         }
     }
 
-    /** Detects a flipped bit, which changes one digit. A start time written by an earlier release differs from the copy in several. */
+    /** A flipped bit changes one digit, whereas a newer value from an earlier release differs in several. */
     private static boolean looksLikeBitFlip(long stored, long copied) {
         String one = Long.toString(stored);
         String other = Long.toString(copied);

@@ -27,7 +27,7 @@ public final class SeedProbe {
      *
      * @param config the node's configuration; a core node's control port is bound during the call
      * @param seeds control addresses for a core node, link addresses for an edge node
-     * @param clock compared with the clocks of the seeds
+     * @param clock the local clock, which is compared with the seeds' clocks to detect skew
      * @throws dev.banyan.overlay.OverlayException if the control port cannot be bound
      */
     public static List<SeedCheck.Diagnosis> run(Config config, List<String> seeds, InstantSource clock) {

@@ -29,7 +29,7 @@ public final class StateDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
     private static final int SMALL_FILE_BYTES_MAX = 64;
 
-    /** The increment if the clock was set back. Not a power of ten, so that it is unlikely to undo a damaged digit in the stored number. */
+    /** Added if the clock was set back. A power of ten could undo a damaged digit and repeat an incarnation. */
     private static final long INCARNATION_STEP_MILLIS = 5_000;
 
     private static final long DISK_FULL_BELOW_BYTES = 1 << 20;
@@ -67,7 +67,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** As {@link #acquire}, for a command that may run as root. The node's user can still open the lock files afterwards. */
+    /** As {@link #acquire}, for a CLI command that may run as root. New lock files get the directory's owner. */
     public static StateDirectory lockForCommand(Path directory) throws IOException {
         for (Path file : List.of(directory.resolve("lock"), directory.resolve("lock.jvm"))) {
             RootAccess.refuseForeignLinks(file);
@@ -155,7 +155,7 @@ public final class StateDirectory implements AutoCloseable {
         try {
             channel.read(text, 0);
         } catch (IOException e) {
-            // Earlier releases lock the whole file, which Windows then keeps others from reading.
+            // Earlier releases lock the whole file, and on Windows other processes then cannot read it.
             return "";
         }
         return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
@@ -240,7 +240,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns the contacts that {@link #rememberContacts} has saved; none if the file is missing or unreadable. */
+    /** Returns the link addresses saved by {@link #rememberContacts}; none if the file is missing or unreadable. */
     public RememberedNetwork contacts(List<String> seeds) {
         Path file = directory.resolve("contacts");
         try {
@@ -258,7 +258,7 @@ public final class StateDirectory implements AutoCloseable {
         save("contacts", "the contacts ", ContactsFile.format(seeds, contacts).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @param description precedes the path in a warning */
+    /** Writes a file atomically. A failure is only logged, with {@code description} before the path. */
     private synchronized void save(String name, String description, byte[] content) {
         Path file = directory.resolve(name);
         try {

@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 
 /**
  * Infers what slows a file transfer to one recipient, from the {@link TransferSample}s of nodes. It walks from the recipient through its
- * <em>suppliers</em> (the peers that send it chunks) to the first place where data waits, without knowing the transfer's plan. Pure; not
- * thread-safe.
+ * <em>suppliers</em> (the peers that send it chunks) to the first place where data waits, without knowing the
+ * transfer's plan. Performs no I/O; not thread-safe.
  */
 final class BottleneckSearch {
     /** At most this many of a node's peers are sampled. */
     static final int SUPPLIERS_MAX = 16;
 
-    /** A supplier is ahead of a node if it has this many more chunks, plus the data that the node receives in {@link #LEAD_SECONDS}. */
+    /** A supplier is ahead if it leads by this many chunks plus {@link #LEAD_SECONDS} of the node's receive rate. */
     private static final int LEAD_CHUNKS = 8;
 
     /** Allows for the data that arrives between two rounds of samples. */
@@ -39,13 +39,15 @@ final class BottleneckSearch {
     /**
      * The result so far.
      *
-     * @param wanted the nodes to sample next; if there are any, the cause is unknown
+     * @param wanted the nodes to sample next; while there are any, the cause is not known yet
      */
     record Result(Bottleneck bottleneck, List<String> wanted) {}
 
     /** A supplier of the node under examination, its sample, and its view of the link between the two. */
     private record Supply(String name, TransferSample sample, Peer link) {
-        /** Whether another peer gets over twice the rate. That rules out the supplier's uplink and limits, which all links share equally. */
+        /**
+         * Whether another peer gets over twice this rate. That rules out the uplink and limits, shared by all links.
+         */
         boolean servesOthersFaster() {
             return sample.peers().stream()
                     .anyMatch(other ->
@@ -67,7 +69,7 @@ final class BottleneckSearch {
         return new Result(search.preferCopiesCap(found), List.copyOf(search.wanted));
     }
 
-    /** Blames the source's cap on sent copies instead of a relay's saturated uplink: without the cap, the source would send the rest. */
+    /** Blames the source's upload cap rather than a relay's full uplink: uncapped, the source would send the rest. */
     private Bottleneck preferCopiesCap(Bottleneck found) {
         boolean isCapped = found.cause() == Cause.UPLINK
                 && !found.node().equals(source)
@@ -135,7 +137,8 @@ final class BottleneckSearch {
         List<Supply> delayed = new ArrayList<>();
         for (Peer peer : peers) {
             TransferSample theirs = sample(peer.name());
-            // A few requested chunks fit into the network's buffers, and leave no backlog. The source is always ahead.
+            // A supplier that is ahead counts as delayed even without a backlog, because a few requested chunks fit
+            // into the network's buffers. The source is always ahead, so it counts only if no other peer sends.
             boolean hasMore = peer.receivedBytesPerSecond() > 0
                     && isAhead(theirs, own)
                     && (!peer.name().equals(source) || peer.receivedBytesPerSecond() == receiveRate(own));
@@ -151,7 +154,7 @@ final class BottleneckSearch {
         return delayed.isEmpty() ? unknown() : explain(node, own, delayed);
     }
 
-    /** @param delayed the suppliers that have more for the node than they deliver, the largest first */
+    /** @param delayed the suppliers that have more for the node than they deliver, the fastest first */
     private Bottleneck explain(String node, TransferSample own, List<Supply> delayed) {
         List<Bottleneck> causes = new ArrayList<>();
         int withSpareCapacity = 0;

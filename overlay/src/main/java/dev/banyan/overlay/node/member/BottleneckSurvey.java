@@ -60,7 +60,7 @@ final class BottleneckSurvey {
     }
 
     /**
-     * Examines the recipient with the fewest verified bytes if this node is the source, and otherwise this node. Takes 1 to 9 s.
+     * Finds the bottleneck of this node or, on the source, of the recipient furthest behind. Takes 1 to 9 s.
      *
      * @return empty, at once, if no such member is receiving
      */

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
  *
  * @param self the name of this member
  * @param members the names of all known members
+ * @param contacts returns whether this node has met another member
  * @param lost returns the failed members that the given names and labels select
  */
 record GroupAddressees(
@@ -45,7 +46,7 @@ record GroupAddressees(
         if (failed.isEmpty()) {
             return failed;
         }
-        // A member that has just returned may still be listed as failed.
+        // Omit members that are present again: one that has just returned may still be listed as failed.
         Set<String> live = labels.byMember().keySet();
         Collection<String> present = members.get();
         return failed.stream()

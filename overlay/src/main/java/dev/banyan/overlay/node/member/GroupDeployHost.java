@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Gives deployments access to the current session of a group. Thread-safe. */
+/** Gives deployments access to a group's current session, which a rejoin replaces. Thread-safe. */
 record GroupDeployHost(MemberFeatures member) implements DeployHost {
     @Override
     public String group() {

@@ -134,7 +134,7 @@ public final class GroupMember implements Group {
         return features.history.get();
     }
 
-    /** The sender of the current session. */
+    /** The sender of the current session. A new session begins when the node rejoins after an internal error. */
     public FileSender sender() {
         return features.sender();
     }
@@ -244,7 +244,7 @@ public final class GroupMember implements Group {
         return features.resolveRecipients(recipients);
     }
 
-    /** The topics that this node knows, by name. */
+    /** The topics that this node knows, sorted by name. */
     public CompletionStage<List<TopicStatistics>> topics() {
         return Callbacks.onCallbackThread(features.topics.known());
     }
@@ -463,7 +463,7 @@ public final class GroupMember implements Group {
     @Override
     public SortedMap<String, NodeRole> roles() {
         SortedMap<String, NodeRole> roles = new TreeMap<>();
-        // Sorted, so that the newest incarnation wins while a node changes its role.
+        // The list is sorted, so a node that is listed twice while it changes its role gets its newer role.
         features.members
                 .all()
                 .forEach(member -> roles.put(member.name(), member.isEdge() ? NodeRole.EDGE : NodeRole.CORE));
@@ -481,7 +481,7 @@ public final class GroupMember implements Group {
                 features.traffic.get().ask(transferId, sites()).thenApply(SurveyedTraffic::traffic));
     }
 
-    /** Measures for 1 to 9 s what holds back the slowest recipient that this node knows of; empty if none is receiving. */
+    /** Finds, in 1 to 9 s, the bottleneck of the slowest known recipient; empty if none is receiving. */
     public CompletionStage<Optional<Bottleneck>> bottleneck(String transferId) {
         return Callbacks.onCallbackThread(features.bottlenecks.get().find(TrafficSurvey.parse(transferId)));
     }

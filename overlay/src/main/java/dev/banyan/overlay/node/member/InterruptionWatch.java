@@ -16,8 +16,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Records when this node's subscriptions were last interrupted and may have missed messages, for clients that were disconnected then.
- * The watch subscribes to an unused topic, so no publisher's receipt counts it as a subscriber. Thread-safe.
+ * Records when this node's subscriptions were last interrupted and may have missed messages, so that clients that were
+ * disconnected at the time can be told later. The watch subscribes to an unused topic, so no publisher's receipt counts
+ * it as a subscriber. Thread-safe.
  */
 final class InterruptionWatch implements SubscriberListener {
     private static final String TOPIC = TopicFilter.INTERNAL_PREFIX + "interruptions";

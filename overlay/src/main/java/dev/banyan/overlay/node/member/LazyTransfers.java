@@ -7,7 +7,7 @@ import dev.banyan.overlay.group.TransferFeature;
 import dev.banyan.overlay.group.core.TransferActions;
 import dev.banyan.overlay.net.link.OfferedLink;
 
-/** Starts the transfers of a session when its group first has work for them. On the group's event loop. */
+/** Starts the {@link SessionTransfers} of a group session on first use. Called on the group's event loop. */
 final class LazyTransfers implements TransferFeature {
     private final Lazy<SessionTransfers> session;
     private volatile boolean areOffersKnown;
@@ -43,7 +43,7 @@ final class LazyTransfers implements TransferFeature {
         if (hasStarted()) {
             transfers().close(peerReason, localReason, keepPartial, done);
         } else {
-            // Transfers start only on this event loop, so no transfer is running yet.
+            // Transfers start only on this event loop, so none is running. Close the feature if it starts later.
             session.whenStarted(late -> late.transfers().close(peerReason, localReason, keepPartial, () -> {}));
             done.run();
         }

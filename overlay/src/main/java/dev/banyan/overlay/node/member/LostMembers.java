@@ -15,13 +15,13 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Remembers the members of a group that became unreachable without leaving, also after the cluster has removed them. Any thread. */
+/** Remembers group members that became unreachable without leaving, even after their removal. Thread-safe. */
 final class LostMembers {
     private static final Duration RETENTION = Duration.ofHours(24);
     private static final int MEMBERS_MAX = 1000;
     private static final Set<String> LEAVING = Set.of("Leaving", "Exiting");
 
-    /** Cluster members that have been in the group: the group can drop a failed member before the cluster does. */
+    /** Cluster members that are or were in the group, which can drop a failed member before the cluster does. */
     private final Set<String> inGroup = new HashSet<>();
     /** By name; oldest first. */
     private final Map<String, LostMember> lost = new LinkedHashMap<>();
@@ -56,7 +56,7 @@ final class LostMembers {
     }
 
     /**
-     * Updates the list from the member table, for the members that this node's cluster does not track.
+     * Updates the list from the group's own member table, for members outside this node's Pekko cluster.
      *
      * @param vanished the names of the members that have failed recently
      * @param present the names of the members that are in the group

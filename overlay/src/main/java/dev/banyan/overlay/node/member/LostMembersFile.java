@@ -77,7 +77,7 @@ final class LostMembersFile {
         }
     }
 
-    /** Writes for the last time, before the node releases its state directory. */
+    /** Stores the members and ignores later writes. Call before the node releases its state directory. */
     synchronized void close(List<LostMember> members) {
         write(members);
         closed = true;

@@ -19,7 +19,7 @@ import org.apache.pekko.Done;
  */
 final class MemberCountWait {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-    /** The root is asked once the local member list is at most this far below the target, because the list lags behind the root's count. */
+    /** The local list lags behind the root, so the root is asked once the list lacks at most this many members. */
     private static final int LAG_MEMBERS = 16;
     /** The root is asked at the latest after this many skipped polls. */
     private static final int SKIPPED_MAX = 20;

@@ -32,11 +32,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Creates and connects the features of a {@link GroupMember}. They outlive a session; each session also has its own {@link SessionFeatures}. A
- * {@link Lazy} feature must not be loaded before its first use, so refer to its methods in lambdas and not by method references. Any thread.
+ * Creates and connects the features of a {@link GroupMember}. They outlive a session (one join of the group), which has
+ * its own {@link SessionFeatures}. A {@link Lazy} feature must not be loaded before its first use, so refer to its
+ * methods in lambdas and not by method references. Any thread.
  */
 final class MemberFeatures {
-    /** The query by which a member announces its restricted topics, so that the other members sign their messages on those topics. */
+    /** The query by which a member names the topics whose publishers it restricts, so that others sign on them. */
     private static final String SIGNED_TOPICS = QueryService.RESERVED_PREFIX + "signed-topics";
 
     private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(5);

@@ -59,7 +59,7 @@ final class MemberLabels {
         return known;
     }
 
-    /** Replaces the labels among the recipients by the names of the members that have them. See {@link Recipients#resolve}. */
+    /** Expands each label in the list to the names of the members that have it. See {@link Recipients#resolve}. */
     List<String> selectedBy(List<String> recipients) {
         return Recipients.resolve(recipients, byMember());
     }

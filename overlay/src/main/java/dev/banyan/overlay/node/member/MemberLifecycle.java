@@ -32,7 +32,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
     /** The topic counters of earlier sessions. */
     private volatile Optional<TopicStats> earlierStats = Optional.empty();
 
-    /** @param features is not used during construction */
+    /** @param features may be incomplete, because this constructor only stores it */
     MemberLifecycle(MemberFeatures features, GroupHost host) {
         this.features = features;
         this.nanoClock = host.nanoClock();

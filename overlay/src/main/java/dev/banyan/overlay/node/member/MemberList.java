@@ -53,7 +53,10 @@ final class MemberList {
         return current().names();
     }
 
-    /** The members that failed or were cut off within {@code banyan.state.grace}, sorted by name; not those that left the group. */
+    /**
+     * The members that failed or were cut off in the last {@code banyan.state.grace}, sorted by name. Excludes those
+     * that left gracefully.
+     */
     List<NodeId> vanished() {
         return current().vanished();
     }
@@ -69,7 +72,7 @@ final class MemberList {
         return found.get();
     }
 
-    /** By name, the version of Banyan that each member runs. Omits a member unless the entry of its listed incarnation has arrived. */
+    /** By name, the version of Banyan that each member runs. Omits incarnations without a table entry. */
     Map<String, String> versions() {
         Map<NodeId, String> stated = new HashMap<>();
         tables.forEach(
@@ -78,7 +81,7 @@ final class MemberList {
                         .flatMap(value -> MemberEntry.decode(entry.owner(), value))
                         .ifPresent(member -> stated.put(member.id(), member.buildVersion())));
         Map<String, String> versions = new HashMap<>();
-        // Sorted, so that the newest incarnation decides while the cluster lists two.
+        // all() is sorted, so the newest incarnation wins if the cluster lists two with the same name.
         all().forEach(member -> versions.compute(member.name(), (_, _) -> stated.get(member)));
         return versions;
     }
@@ -108,7 +111,7 @@ final class MemberList {
     }
 
     private Snapshot current() {
-        // Read before the table, so that a concurrent change causes another rebuild.
+        // Read the revision before the table, so that a concurrent change causes another rebuild.
         long now = revision.getAsLong();
         List<NodeId> listed = cluster.get();
         Snapshot last = snapshot;

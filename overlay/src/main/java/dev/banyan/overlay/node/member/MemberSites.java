@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The sites of the members, according to the shared tables. The map is rebuilt when it is read after a change. Any thread. */
+/** Caches the members' sites from the replicated state tables, and rereads them after a change. Thread-safe. */
 final class MemberSites {
     private record Snapshot(long revision, SortedMap<String, String> sites) {}
 
@@ -26,7 +26,7 @@ final class MemberSites {
         this.labelRevision = tables.revisionOf(SiteSettings.TABLE);
     }
 
-    /** By name, the site of each live member whose entries have arrived; an empty string if it has none. */
+    /** Maps each live member whose table entries have arrived to its site, or to "" if it has no site. */
     SortedMap<String, String> live() {
         // Read before the tables, so that a concurrent change causes another rebuild.
         long revision = memberRevision.getAsLong() + labelRevision.getAsLong();

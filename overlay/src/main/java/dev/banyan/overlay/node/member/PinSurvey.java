@@ -45,16 +45,16 @@ public final class PinSurvey {
     private static final int SUMMARY_BYTES = 80;
 
     /**
-     * The most pins whose pages may be partly received. Beyond this number, or beyond {@link Pins#ENTRIES_MAX} entries in total, the
-     * oldest such pin is dropped, and its next page is refused.
+     * The maximum number of partly received pins. Beyond this number, or beyond {@link Pins#ENTRIES_MAX} entries in
+     * total, the oldest such pin is dropped, and its next page is refused.
      */
     private static final int PARTIAL_PINS_MAX = 16;
 
-    /** Part of a pin that has {@code count} entries in total: consecutive entries, starting at {@code offset}. */
+    /** Consecutive entries of a pin (a named set of files), from {@code offset}, out of {@code count} in total. */
     record Page(String source, long id, int offset, int count, Pin part, boolean extend, boolean dryRun) {}
 
     /**
-     * The response to a page. A refusal is a value, because relays of the previous release drop the reason of a failed response.
+     * The response to a page. A refusal is not thrown, because older nodes drop a failure's reason when relaying it.
      *
      * @param refusal empty if the page is accepted
      * @param percent the pinned share of the cache; 0 before the last page
@@ -117,7 +117,7 @@ public final class PinSurvey {
             percents.remove(self);
             GatheredAnswers<Integer> after = new GatheredAnswers<>(
                     percents, union(before.without(), answers.without()), union(before.silent(), answers.silent()));
-            // A silent member would delay every further page.
+            // Skip silent members from now on, because each page would wait for their timeout.
             return percents.isEmpty()
                     ? CompletableFuture.completedFuture(after)
                     : sendPages(pages, answers.silent().isEmpty() ? to : List.copyOf(percents.keySet()), after);
@@ -153,7 +153,7 @@ public final class PinSurvey {
         return ask(listing, prefix, to);
     }
 
-    /** Sends a query. A member whose responder fails counts as silent, so {@link GatheredAnswers#without} lists only earlier releases. */
+    /** Sends a query. Failed responders count as silent, so {@code without} lists only members too old for pins. */
     private static <Q, A> CompletionStage<GatheredAnswers<A>> ask(Questions<Q, A> questions, Q query, List<String> to) {
         return questions
                 .query(query, TIMEOUT, to)

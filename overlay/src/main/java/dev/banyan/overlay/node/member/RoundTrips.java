@@ -28,13 +28,16 @@ import java.util.function.Supplier;
 final class RoundTrips {
     private static final String TOPIC = QueryService.RESERVED_PREFIX + "coordinate";
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
-    /** The query's own timer runs late on a node that is short of CPU time. After this much real time, only the measured times are returned. */
+    /**
+     * The wall-clock limit for the query, whose own timer runs late on a node that is short of CPU time. After this
+     * limit, only the measured times are returned.
+     */
     private static final Duration REAL_TIME_MAX = Duration.ofMillis(1500);
 
     private final Questions<String, Coordinate> coordinates;
     private final Supplier<GroupContext> group;
 
-    /** @param group returns the context of the current session */
+    /** @param group returns the group's current context */
     RoundTrips(QueryService queries, Supplier<GroupContext> group) {
         queries.leaveUnsigned(TOPIC);
         this.coordinates = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/** The features that are created anew for each session of a group. {@code transfers} starts {@code parts} on first use. */
+/** The features of one session of a group. {@code transfers} starts {@code sessionTransfers} on first use. */
 record SessionFeatures(
         GroupContext group,
         Lazy<SessionTransfers> parts,
@@ -21,7 +21,7 @@ record SessionFeatures(
         PacketListener packets)
         implements GroupFeatures {
 
-    /** Passes the node's limits to the group's core. The values are read on the event loop, so the latest ones win. */
+    /** Passes the bandwidth limits to the group. They are read on the event loop, so the latest values win. */
     void applyLimits(LongSupplier upBitsPerSecond, LongSupplier crossSiteBitsPerSecond) {
         group.enqueue(() -> group.tellCore((core, now) -> {
             core.setUploadLimit(now, upBitsPerSecond.getAsLong());

@@ -93,7 +93,7 @@ final class SessionSignatures implements StateSignatures {
                 reason);
     }
 
-    /** Signs again after a renewal, and drops the entries of certificates that are no longer accepted. */
+    /** Re-signs this member's entries after a certificate renewal, and drops those of now distrusted authors. */
     private void reviewTrust() {
         if (reviewing) {
             return;

@@ -12,7 +12,7 @@ import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
 import java.util.List;
 
-/** The transfers of one session, and the features that build on them, each of which starts on its own first use. Any thread. */
+/** The transfers of one session of a group, and the features on top of them, which start lazily. Thread-safe. */
 final class SessionTransfers {
     /** The member's components that outlive the session. */
     record Wiring(MemberFeatures member, ReceiveStorage storage, Releases releases) {}

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
 
-/** Connects a group's state tables and queries, which outlive its sessions, to the current session. Any thread. */
+/** Connects a group's state tables and queries to its current session, which a rejoin replaces. Thread-safe. */
 final class StateBinding implements QueryService.Group {
     private final MemberFeatures member;
     private final Tables tables;
@@ -42,7 +42,7 @@ final class StateBinding implements QueryService.Group {
         return questions;
     }
 
-    /** Returns the executor of the effects of one session's {@code StateCore}. */
+    /** Returns the object that executes the effects of one session's {@code StateCore}. */
     StateActions actions(GroupContext group, GroupFeatures.StateLinks links) {
         return new Actions(group, links);
     }

@@ -13,11 +13,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Remembers the members that an OS signal has stopped, as in a reboot. Their departure looks like a permanent one, so each first writes a
- * marker to a state table, which the others retain for {@code banyan.state.grace}. Thread-safe.
+ * Remembers the members that an OS signal has stopped, as in a reboot. Such a member would seem to have left for good,
+ * so it first writes a marker to a state table, which the others retain for {@code banyan.state.grace}. Thread-safe.
  */
 final class StoppedMembers {
-    /** Enough for a reboot. Machines that an autoscaler removes stop in the same way, and must not fail sends for long. */
+    /** Enough for a reboot, but short: a listed member fails sends, even if an autoscaler has removed it. */
     static final Duration RETENTION = Duration.ofMinutes(15);
 
     private static final String TABLE = Tables.RESERVED_PREFIX + "stopping";
@@ -30,7 +30,7 @@ final class StoppedMembers {
 
     /**
      * @param present returns the names of the members of the group
-     * @param labels returns the last labels of a member
+     * @param labels returns the last known labels of a member
      */
     StoppedMembers(
             Tables tables, Supplier<Set<String>> present, Function<String, Optional<Map<String, String>>> labels) {
@@ -43,7 +43,7 @@ final class StoppedMembers {
         var _ = tables.reservedTable(TABLE, TopicCodec.text()).put("signal");
     }
 
-    /** Updates the list and returns it, sorted by name. */
+    /** Adds members with a marker, removes those that have returned or expired, and returns all, sorted by name. */
     synchronized List<LostMember> refresh(Instant now) {
         tables.forEach(TABLE, (entry, _) -> {
             if (stopped.size() < MEMBERS_MAX) {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks members for their disk usage, and responds to such queries. The query is not signed, so it must not change anything. Thread-safe. */
+/** Sends and answers queries for disk usage. They are not signed, so answering must change nothing. Thread-safe. */
 public final class StorageSurvey {
     static final String TOPIC = QueryService.RESERVED_PREFIX + "storage-usage";
 
@@ -30,7 +30,7 @@ public final class StorageSurvey {
     private @Nullable StorageUsage last;
     private long expiryNanos;
 
-    /** @param usage may block */
+    /** @param usage measures this member's disk usage; may block */
     StorageSurvey(QueryService queries, Supplier<StorageUsage> usage) {
         this.usage = usage;
         this.questions = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(StorageUsage.class));

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Collects the responses to one query of {@link Surveys}. They arrive along the tree; other members are asked directly where possible,
- * a bounded number at a time. Has no timers of its own. Any thread.
+ * Collects the responses to one query of {@link Surveys}. Responses normally arrive along the tree. Members that do not
+ * respond that way are asked directly where possible, a bounded number at a time. Has no timers of its own. Any thread.
  *
  * @param <A> the type of a response
  */
@@ -64,7 +64,7 @@ final class SurveyRound<A> {
         advance();
     }
 
-    /** The query has reached a member that cannot respond to it. */
+    /** A member has sent an empty or malformed response along the tree: asks it directly, if possible. */
     synchronized void declined(String member) {
         queue(member);
         advance();

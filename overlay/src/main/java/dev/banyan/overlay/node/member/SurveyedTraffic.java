@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * The links of a transfer, with the sites of the members at their ends.
  *
- * @param sites by name, the sites of the live members and of the recipients that have failed
+ * @param sites the site of each live member and each failed recipient, by member name
  */
 public record SurveyedTraffic(TransferTraffic traffic, SortedMap<String, String> sites) {
     public SurveyedTraffic {

@@ -71,7 +71,7 @@ final class Surveys {
     private final MemberList members;
     private final Supplier<GroupSession<?>> session;
 
-    /** @param session the current session; is not called during construction */
+    /** @param session supplies the current session; not called during construction */
     Surveys(QueryService queries, MemberList members, Supplier<GroupSession<?>> session) {
         this.queries = queries;
         this.members = members;
@@ -139,7 +139,7 @@ final class Surveys {
         SurveyRound<A> round = new SurveyRound<>(
                 expected.keySet(),
                 reachableDirectly(expected.values()),
-                // The ActorSystem may have stopped, in which case the request throws.
+                // The request throws if the ActorSystem has stopped; thenCompose turns that into a failed stage.
                 member -> CompletableFuture.completedStage(member)
                         .thenCompose(node -> kind.askDirectly().apply(control, node)));
         try {

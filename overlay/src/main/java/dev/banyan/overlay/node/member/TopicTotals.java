@@ -2,7 +2,7 @@ package dev.banyan.overlay.node.member;
 
 import dev.banyan.overlay.TopicStats;
 
-/** Carries the counters of topics over from one session to the next. */
+/** Carries the counters of topics over when a node rejoins its group, so that they do not restart at 0. */
 final class TopicTotals {
     private TopicTotals() {}
 

@@ -49,7 +49,7 @@ final class TrafficSurvey {
     /** A line of a response: the bytes, and the name, incarnation and site of a recipient in another site. */
     private static final Pattern SENT_LINE = Pattern.compile("sent (\\d{1,15}) (\\S+) (\\S+) (.*)");
 
-    /** Begins the first line of a response. */
+    /** Begins the first line of a response, which states the responder's incarnation. */
     private static final String INCARNATION = "incarnation ";
 
     private final Questions<String, String> questions;
@@ -85,7 +85,7 @@ final class TrafficSurvey {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** See {@link dev.banyan.overlay.Group#traffic}. */
+    /** Implements {@link dev.banyan.overlay.Group#traffic}. {@code liveSites} maps current members to their sites. */
     CompletionStage<SurveyedTraffic> ask(String transferId, SortedMap<String, String> liveSites) {
         TransferId id = parse(transferId);
         Duration bySize = TIME_PER_MEMBER.multipliedBy(memberCount.getAsInt());
@@ -136,6 +136,7 @@ final class TrafficSurvey {
         return response.lines().map(pattern::matcher).filter(Matcher::matches);
     }
 
+    /** Whether this incarnation of the member has responded. A response that states no incarnation matches any. */
     private static boolean hasResponded(GatheredAnswers<String> answers, String member, String incarnation) {
         String response = answers.byMember().get(member);
         return response != null

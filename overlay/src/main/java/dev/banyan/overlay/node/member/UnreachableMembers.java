@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks and stores the members that failed without leaving, so that transfers, deployments and image pushes can report them. The
- * cluster and the member table forget a failed member after about a minute, so the node polls both. Thread-safe; only the
- * constructor, {@link #close} and {@link #abandon} block.
+ * Tracks and stores the <em>lost</em> members, which failed without leaving, so that transfers, deployments and image
+ * pushes can report them. The cluster and the member table forget a failed member after about a minute, so the node
+ * polls both. Thread-safe; only the constructor, {@link #close} and {@link #abandon} block.
  */
 public final class UnreachableMembers {
     /** A revoked member is disconnected, and noticed as lost, within this time. */
@@ -106,6 +106,7 @@ public final class UnreachableMembers {
         save();
     }
 
+    /** Returns the names of the nodes outside this node's cluster: the edge nodes, or all if this is one. */
     private Set<String> outsideCluster(List<NodeId> nodes) {
         return nodes.stream()
                 .filter(member -> isEdge || member.isEdge())

@@ -35,7 +35,7 @@ final class UnsignedMembers {
         }
     }
 
-    /** Returns, sorted, the other members that have no signed entry, and the owners of rejected entries. */
+    /** Returns the other members and rejected owners without a signed entry, sorted. Drops outdated rejections. */
     synchronized List<String> find(Collection<String> members, String self, Tables tables) {
         Set<String> unsigned = new TreeSet<>(members);
         unsigned.addAll(rejected);

@@ -1,6 +1,6 @@
 /**
  * Composes a group and its features (transfers, downloads, releases, topics, state) into the implementation of {@link dev.banyan.overlay.Group}.
- * Must not be here: the logic of a feature.
+ * The logic of a feature does not belong in this package.
  */
 @NullMarked
 package dev.banyan.overlay.node.member;

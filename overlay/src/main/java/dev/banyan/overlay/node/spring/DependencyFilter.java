@@ -19,8 +19,9 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * Skips the auto-configurations that would match only because Banyan depends on Netty and Jackson 2. The class path does not tell who added a
- * library, so the application is assumed to use the library if it has one of the library's other modules or sets a related property.
+ * Skips the Spring Boot auto-configurations that would match only because Banyan depends on Netty and Jackson 2. The
+ * class path does not tell who added a library, so the application is assumed to use the library if it has a module of
+ * it that Banyan does not need, or sets a related property.
  */
 final class DependencyFilter
         implements AutoConfigurationImportFilter, Condition, BeanClassLoaderAware, BeanFactoryAware, EnvironmentAware {
@@ -41,7 +42,7 @@ final class DependencyFilter
             "netty-transport-native-epoll",
             "netty-transport-native-unix-common");
 
-    /** Spring Boot's support for Jackson 2 brings the first two. The package prefix is omitted, because shading would relocate complete class names. */
+    /** Spring Boot's Jackson 2 support adds the first two. No package prefix, because shading would relocate it. */
     private static final List<String> OTHER_JACKSON_2_MODULES = List.of(
             "datatype.jdk8.Jdk8Module",
             "module.paramnames.ParameterNamesModule",
@@ -69,7 +70,7 @@ final class DependencyFilter
         return matches;
     }
 
-    /** The report needs a condition to attribute an outcome to, but does not evaluate it. */
+    /** Never called: this class is a {@link Condition} only because the report needs one for each outcome. */
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
         return false;
@@ -83,7 +84,7 @@ final class DependencyFilter
                                 Version.identify(loader).keySet());
             case BOOT_3_JACKSON ->
                 appUsesJackson2()
-                        // Actuator depends on the same modules as Banyan.
+                        // Actuator needs Jackson, but adds no module that would reveal this.
                         || isPresent("org.springframework.boot.actuate.endpoint.annotation.Endpoint")
                         || (isPresent("org.springframework.http.converter.HttpMessageConverter")
                                 && !hasReplacedJackson());
@@ -92,7 +93,7 @@ final class DependencyFilter
         };
     }
 
-    /** The web starter includes Jackson's modules, so a web application without those modules has excluded Jackson on purpose. */
+    /** Whether a web application has Gson or JSON-B. If it lacks Jackson's modules too, it excluded them on purpose. */
     private boolean hasReplacedJackson() {
         return isPresent("org.springframework.web.servlet.DispatcherServlet")
                 && (isPresent("com.google.gson.Gson") || isPresent("jakarta.json.bind.Jsonb"));

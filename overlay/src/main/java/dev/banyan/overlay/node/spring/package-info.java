@@ -1,4 +1,7 @@
-/** Keeps the library's dependencies from changing a Spring Boot application. Only Spring Boot loads this package; the beans are in the starter. */
+/**
+ * Prevents Banyan's dependencies from triggering auto-configurations in a Spring Boot application. Only Spring Boot
+ * loads this package. Banyan's beans are in the {@code spring-boot-starter} module.
+ */
 @NullMarked
 package dev.banyan.overlay.node.spring;
 

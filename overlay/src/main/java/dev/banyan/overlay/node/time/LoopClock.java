@@ -16,11 +16,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock of an edge node. It stops while the node's event loops are too late to run a periodic tick; see {@link LoopProgress}. Nodes
- * whose groups run on the same event loop share that tick.
+ * The clock of an edge node. It stops while a periodic tick on the node's event loops is overdue; see {@link
+ * LoopProgress}. Nodes whose groups run on the same event loop share that tick.
  */
 public final class LoopClock implements NodeClock {
-    /** An idle loop ticks this many times less often. */
+    /** The factor by which the tick period grows while all nodes on the loop are idle. */
     private static final int IDLE_SLOWDOWN = 8;
 
     /** Guarded by itself. */
@@ -123,11 +123,14 @@ public final class LoopClock implements NodeClock {
             try {
                 var _ = key.loop().schedule(this::onTickDue, delayNanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
-                // The node is stopping, and its clock stops following the loop next.
+                // The node is stopping, and stop() is about to detach its clock from the loop.
             }
         }
 
-        /** Unless the nodes are idle, a tick also passes through a link event loop, because those loops carry control messages and accept connections. */
+        /**
+         * Unless the nodes are idle, ticks via a random file loop, so that a backlog there also stops the clock: file
+         * loops also carry control messages and accept connections.
+         */
         private void onTickDue() {
             boolean idle = !progress.isStarved() && clocks.stream().allMatch(LoopClock::isIdle);
             Optional<Binding> any = clocks.stream().findFirst().map(clock -> clock.binding);

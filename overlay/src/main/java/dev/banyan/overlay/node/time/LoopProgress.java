@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * <p>One thread at a time ticks; any thread reads. Arguments are in nanoseconds of a monotonic clock that never stops.
  */
 final class LoopProgress {
-    /** The clock runs until {@code stopsNanos}, and lags behind its source by the total length of the pauses. */
+    /** The derived clock runs until {@code stopsNanos}, and lags the monotonic clock by the sum of its pauses. */
     private record State(long stopsNanos, RunningClock.Pauses pauses) {}
 
     private final long toleranceNanos;
@@ -25,7 +25,7 @@ final class LoopProgress {
         this.state = new State(nowNanos + toleranceNanos, new RunningClock.Pauses(0, 0));
     }
 
-    /** Returns the clock's time, which never decreases. */
+    /** Returns the derived clock's time, which never decreases. */
     long time(LongSupplier source) {
         while (true) {
             State known = state;

@@ -4,7 +4,7 @@ import dev.banyan.overlay.net.link.LinkService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 
-/** A node's monotonic time in nanoseconds, without the periods in which the node could not run. Any thread. */
+/** A node's monotonic time in nanoseconds, excluding the periods in which the node could not run. Thread-safe. */
 public interface NodeClock extends LongSupplier {
     /** Starts detecting the periods in which the node cannot run. Call it once. */
     void start(ScheduledExecutorService timer, LinkService links);

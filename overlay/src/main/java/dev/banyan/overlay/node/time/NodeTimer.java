@@ -71,7 +71,7 @@ public final class NodeTimer {
             return lease.get();
         }
 
-        /** Throwing also ends a periodic task. */
+        /** Throws if the lease has ended, which skips the task and stops a periodic one from repeating. */
         private void cancelIfEnded() {
             if (lease.hasEnded()) {
                 throw new CancellationException("the timer has been shut down");

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the pauses of a JVM. A node compensates for a pause, so only a process that loses much of its time causes a warning. Each node
- * of the JVM reports the same pause, which counts once. Any thread.
+ * Logs the pauses of a JVM. Nodes extend their timeouts by each pause, so a warning is logged only if the process
+ * loses much of its time. A pause that several nodes of the JVM report counts once. Thread-safe.
  */
 public final class PauseLog {
     private static final Logger LOG = LoggerFactory.getLogger(PauseLog.class);

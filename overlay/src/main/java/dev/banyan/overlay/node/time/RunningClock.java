@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * <p>Any thread; the time never decreases.
  */
 public final class RunningClock implements NodeClock {
-    /** More ticks would measure a pause more exactly, but wake an idle node more often. */
+    /** Ticks per pause threshold. More would measure a pause more exactly, but wake an idle node more often. */
     private static final int TICKS_PER_THRESHOLD = 2;
 
     /** An idle node ticks this many times less often. Its timeouts are longer, so it can overlook a short pause. */
@@ -27,7 +27,7 @@ public final class RunningClock implements NodeClock {
     /** The number of pauses, and their total length. */
     public record Pauses(int count, long nanos) {}
 
-    /** The source's time at the last recorded read, the current tick period, and all earlier pauses. */
+    /** The source's time at the last state update, the current tick period, and all earlier pauses. */
     private record State(long readNanos, long periodNanos, Pauses pauses) {}
 
     private final LongSupplier source;
@@ -75,7 +75,7 @@ public final class RunningClock implements NodeClock {
         return periodNanos;
     }
 
-    /** Reads the clock. A tick passes its new period and is always recorded; other readers pass 0. */
+    /** Reads the clock. A tick passes its new period and always updates the state; other readers pass 0. */
     @SuppressWarnings("ReferenceEquality") // asks whether the state was replaced
     private long read(long periodNanos) {
         while (true) {

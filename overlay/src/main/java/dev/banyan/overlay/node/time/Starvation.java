@@ -6,20 +6,20 @@ import java.time.Duration;
 /**
  * Decides from the lateness of a periodic tick whether a node is persistently short of CPU time.
  *
- * <p>One thread at a time ticks; any thread reads. Arguments are in nanoseconds of a monotonic clock that never stops.
+ * <p>One thread at a time ticks; any thread reads. Times are from a monotonic clock that includes process pauses.
  */
 final class Starvation {
     /** A node is starved while its ticks are this late on average. */
     private static final long STARVED_LAG_NANOS = Duration.ofMillis(80).toNanos();
 
-    /** Each lag is capped, and enters the moving average divided by {@link #LAG_DIVISOR}, so a single pause is not starvation. */
+    /** Caps each lag, whose weight in the average is 1/{@link #LAG_DIVISOR}, so that one pause is not starvation. */
     private static final long LAG_CAP_NANOS = Duration.ofMillis(250).toNanos();
 
     private static final int LAG_DIVISOR = 4;
 
     /**
      * How long a node still counts as starved after its mean lag has dropped. The time doubles after a quick relapse, because
-     * the lag may have dropped only because the node did less.
+     * a starved node does less work, which alone may have reduced the lag.
      */
     private static final Backoff HOLD = Backoff.of(Duration.ofSeconds(5), Duration.ofSeconds(80));
 

@@ -1,7 +1,8 @@
 /**
  * The clocks and the timer of a node.
  *
- * <p>The clocks exclude the time for which the process or its event loops could not run. The timeouts of protocols belong elsewhere.
+ * <p>The clocks exclude the time for which the process or its event loops could not run. Each protocol defines its own
+ * timeouts.
  */
 @NullMarked
 package dev.banyan.overlay.node.time;

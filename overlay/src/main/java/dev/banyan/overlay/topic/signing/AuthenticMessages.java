@@ -4,11 +4,11 @@ import dev.banyan.overlay.engine.live.MessageFormat;
 import java.nio.ByteBuffer;
 
 /**
- * Consecutive messages of a stream that its publisher has signed, in the {@link MessageFormat}.
+ * Consecutive messages of one stream, whose publisher's signature has been verified.
  *
- * @param first the signed number of the first message
- * @param last the signed number of the last message
+ * @param first the number of the first message, which the signature covers
+ * @param last the number of the last message, which the signature covers
  * @param micros the latest publication time, in microseconds since 1970
- * @param bytes a part of an array that no longer changes
+ * @param bytes the messages in the {@link MessageFormat}; the backing array no longer changes
  */
 public record AuthenticMessages(long first, long last, long micros, ByteBuffer bytes) {}

@@ -71,7 +71,7 @@ public final class BatchReader {
         this.owner = owner;
     }
 
-    /** Expects the next bytes to follow message {@code after}, by the sender's count. If that is not the last message read, the held messages are discarded. */
+    /** Continues after message number {@code after}. Discards the held messages unless that was the last one read. */
     public void restartAfter(long after) {
         if (after != number || malformed) {
             held.clear();
@@ -84,7 +84,7 @@ public final class BatchReader {
         compact();
     }
 
-    /** The number of the last whole message, by the sender's count. */
+    /** The sequence number of the last whole message, as the sender numbers them. */
     public long number() {
         return number;
     }
@@ -100,8 +100,8 @@ public final class BatchReader {
     }
 
     /**
-     * Whether whole messages are held, and nothing indicates a batch: none has the {@link SignatureHeader}, and none is
-     * incomplete. That happens if a stream is entered in the middle.
+     * Whether messages are held with no sign that a signature will follow: none has the {@link SignatureHeader}, and no
+     * incomplete message remains. This can happen if reading starts in the middle of a stream.
      */
     boolean holdsUnmarked() {
         return !held.isEmpty() && size == scanned && held.stream().noneMatch(Held::beginsBatch);

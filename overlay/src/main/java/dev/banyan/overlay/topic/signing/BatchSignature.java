@@ -13,15 +13,16 @@ import java.nio.ByteBuffer;
  *
  * @param last the number of the last message, which carries the signature
  * @param digests the SHA-256 of each message, in order
+ * @param proof the signature itself, with the certificates
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared or changed
 record BatchSignature(long last, byte[] digests, Proof proof) {
     static final int DIGEST_BYTES = 32;
 
-    /** The digests of a full batch take half of the header size that nodes of 0.3.0 accept. */
+    /** Chosen so that a batch's digests fill at most half of the largest message header that Banyan 0.3.0 accepts. */
     static final int MESSAGES_MAX = 1024;
 
-    /** The size limit of a batch of several messages. Recipients hold this much until the signature arrives. */
+    /** The size limit of a batch of several messages. Recipients buffer a batch until its signature arrives. */
     static final int BYTES_MAX = 512 << 10;
 
     private static final int VERSION = 1;

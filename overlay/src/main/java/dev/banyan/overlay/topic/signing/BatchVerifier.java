@@ -21,7 +21,7 @@ public final class BatchVerifier {
     /** A publisher's clock may be ahead of the CA's, and a message may be in transit when its certificate expires. */
     private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
 
-    /** The size of the cache with which the subscriptions of a topic share one verification of each signature. */
+    /** The size of the cache of results, which saves each subscription from verifying the same signature again. */
     private static final int CACHED_CHECKS_MAX = 1024;
 
     private final String group;
@@ -76,7 +76,8 @@ public final class BatchVerifier {
     }
 
     /**
-     * Returns a reader for the stored messages of a stream. It also accepts a certificate from a former CA that the publisher has recorded.
+     * Returns a reader for the stored messages of a stream. It also accepts a certificate whose CA is no longer
+     * trusted, if the publisher recorded it in the {@link SigningDirectory} while the CA was.
      *
      * @param storedAt supplies when a trusted store received the current bytes, or {@link Instant#MAX} for an untrusted store. Messages stored before
      *     their publisher was revoked remain valid.

@@ -43,7 +43,7 @@ final class BatchWriter {
     /**
      * Signs messages in as few batches as their limits allow.
      *
-     * @param before the number of the preceding message
+     * @param before the number of the message that precedes these in the stream
      * @param batches takes ownership of each batch
      */
     void write(long before, List<ByteBuffer> messages, Consumer<ByteBuf> batches) {

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
  * authentic messages change them, so forged streams cannot evict a mark. Not thread-safe.
  */
 final class DeliveredMessages {
+    /** The number and publication time of a stream's last delivered message. */
     private record Latest(long number, long micros) {}
 
     private final int entriesMax;
@@ -31,7 +32,7 @@ final class DeliveredMessages {
         this.skewMicros = TimeUnit.MICROSECONDS.convert(clockSkew);
     }
 
-    /** Whether a message may have been delivered, or precedes a delivered message of its stream. */
+    /** Whether a message is at or below its stream's mark. Without a mark, compares publication times instead. */
     boolean isReplay(StreamId stream, long number, long micros) {
         Latest latest = streams.get(signedPart(stream));
         return latest == null
@@ -40,7 +41,7 @@ final class DeliveredMessages {
                 : number <= latest.number();
     }
 
-    /** @param nowMicros caps the remembered publication times, so that a time in the future does not cause later messages to be rejected */
+    /** @param nowMicros caps an evicted mark's time, because a future time would make new messages look replayed */
     void add(StreamId stream, AuthenticMessages messages, long nowMicros) {
         streams.put(signedPart(stream), new Latest(messages.last(), messages.micros()));
         if (streams.size() > entriesMax) {
@@ -55,7 +56,7 @@ final class DeliveredMessages {
         }
     }
 
-    /** Signatures do not cover the publisher's address, so a relay can present one stream under many addresses. */
+    /** Omits the publisher's address. It is not signed, so a relay could replay a stream under another address. */
     private static StreamId signedPart(StreamId stream) {
         NodeId node = stream.publisher();
         return new StreamId(stream.topic(), NodeId.outbound(node.name(), node.incarnation()), stream.number());

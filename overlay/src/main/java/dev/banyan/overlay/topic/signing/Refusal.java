@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic.signing;
 import dev.banyan.overlay.net.security.MessageSignatures;
 
 /**
- * The reason for rejecting a batch.
+ * The reason for rejecting a signed batch of messages.
  *
  * @param isForgery whether somebody other than the publisher may have made the signature, in which case the real signature can still follow
  */

@@ -22,14 +22,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds signatures to a group's live streams. A topic is restricted on a node that lists its publishers in {@code banyan.topic.from}. This
- * class signs the topics that any node restricts, if this node has a certificate, and verifies those that this node restricts. Any thread.
+ * Adds signatures to a group's live streams. A node <em>restricts</em> a topic by listing the permitted publishers in
+ * {@code banyan.topic.from}. If this node has a certificate, it signs the topics that any node restricts. It verifies
+ * the topics that it restricts itself. Any thread.
  */
 public final class SignedStreams implements LiveStreams {
     /**
      * The dependencies and limits.
      *
-     * @param announce sends patterns to all members for {@link SigningDirectory#requireSigning(byte[])}; completes when they have responded or timed out
+     * @param announce sends this node's restricted topic patterns to {@link SigningDirectory#requireSigning(byte[])} on
+     *     all members; completes when the members have responded or timed out
      * @param isStored whether a known node stores a topic
      * @param heldBytesMax bounds a subscription's messages that wait for a signature, unless its policy is to block
      * @param endedMax the number of ended streams that a subscription remembers
@@ -44,7 +46,7 @@ public final class SignedStreams implements LiveStreams {
             long heldBytesMax,
             int endedMax) {}
 
-    /** The protocol bounds the incomplete messages of a blocking subscription, so only forged messages can reach this limit. */
+    /** The limit under the blocking policy. The protocol then bounds genuine messages, so only forgeries reach it. */
     private static final long BLOCKING_HELD_BYTES_MAX = 3L * MessageFormat.BODY_BYTES_MAX;
 
     private final LiveStreams streams;
@@ -97,7 +99,10 @@ public final class SignedStreams implements LiveStreams {
                 verifying -> streams.subscribe(key, start, policy, verifying));
     }
 
-    /** Announces new restrictions, once. A subscription waits for the result, or it would reject the publishers' next, unsigned messages. */
+    /**
+     * Announces this node's new restrictions, once. A subscription waits for the result, because until then publishers
+     * may send unsigned messages, which it would reject.
+     */
     private synchronized CompletionStage<?> announced() {
         if (announced == null) {
             announced = wiring.directory()

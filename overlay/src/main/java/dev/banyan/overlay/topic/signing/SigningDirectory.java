@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks which topics must be signed, and with which certificates they were signed, in records that are replicated to all nodes. A
- * <em>declaration</em> lists the topics that a node restricts with {@code banyan.topic.from}, so that publishers sign them without a
- * setting. A publisher's list of certificates keeps its stored messages valid after their CA is gone. No record grants a permission. Thread-safe.
+ * <em>declaration</em> lists the topics that a node restricts with {@code banyan.topic.from}, so that publishers sign
+ * them without being configured to. Each publisher also records its certificates, so that its stored messages stay
+ * valid after the issuing CA is no longer trusted. No record grants a permission. Thread-safe.
  */
 public final class SigningDirectory {
     /** The node's durable records. */
@@ -35,7 +36,7 @@ public final class SigningDirectory {
         /** Replaces a record of this node; an empty body deletes it. */
         CompletableFuture<?> write(String key, byte[] body);
 
-        /** Completes when this node has the records of another node, or has none to expect. */
+        /** Completes when this node has first synchronised its records with a peer, or has no peer to wait for. */
         CompletableFuture<?> received();
     }
 
@@ -57,14 +58,14 @@ public final class SigningDirectory {
     /** The maximum time for which a node's first message waits for the records. After that, the message is signed as a precaution. */
     private static final Duration RECORDS_WAIT = Duration.ofSeconds(1);
 
-    /** The jitter before a node replaces a withdrawn declaration, so that one replacement serves most nodes. */
+    /** The longest random delay before declaring a pattern that another node withdrew, so that few nodes do so. */
     private static final Duration REDECLARE_JITTER = Duration.ofSeconds(2);
 
     private final String self;
     private final List<TopicFilter> restricted;
     private final Records records;
 
-    /** By author; bounded by the table of records. */
+    /** By author. Bounded, because a node stores the records of a limited number of authors. */
     private final Map<String, List<TopicFilter>> declarations = new ConcurrentHashMap<>();
 
     private final Map<String, List<String>> certificates = new ConcurrentHashMap<>();
@@ -197,7 +198,7 @@ public final class SigningDirectory {
                 .toList();
     }
 
-    /** Whether a node has recorded a certificate while its CA was trusted. The successor of that CA endorses the record. */
+    /** Whether a node has recorded a certificate. The record outlasts a CA rotation, as the new CA endorses it. */
     boolean hasRecorded(String node, X509Certificate certificate) {
         return certificates
                 .getOrDefault(CertificateNames.normalized(node), List.of())

@@ -26,7 +26,7 @@ final class SigningStream implements OutgoingStream {
     /** The pause after a batch of several messages, unless the next batch is already half full. Isolated messages are not delayed. */
     private static final Duration PAUSE = Duration.ofMillis(1);
 
-    /** A range of signed bytes in the log. At its end, the log's offset exceeds the publisher's offset by {@code signatureBytes} bytes. */
+    /** A range of signed bytes in the stream's log. {@code signatureBytes} totals all signatures up to its end. */
     private record Span(long from, long to, long signatureBytes) {}
 
     private final SignedStreams.Wiring wiring;
@@ -39,18 +39,18 @@ final class SigningStream implements OutgoingStream {
 
     private final List<ByteBuf> queued = new ArrayList<>();
 
-    /** Bounded by the publisher's buffer. */
+    /** The spans that the stream has not yet reported as written. Bounded by the publisher's buffer. */
     private final Deque<Span> unwritten = new ArrayDeque<>(0);
 
     private int queuedBytes;
 
-    /** The last queued message for which a receipt is wanted; 0 for none. */
+    /** The number of the last queued message for which a receipt is wanted; 0 for none. */
     private long receiptNumber;
 
     private boolean closing;
     private boolean failed;
 
-    /** Whether a drain is pending or running. */
+    /** Whether {@link #drain} is pending or running. */
     private boolean isDraining;
 
     private boolean paused;

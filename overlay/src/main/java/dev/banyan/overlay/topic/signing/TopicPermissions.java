@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The settings of {@code banyan.topic} that restrict who may publish, store and purge. They need certificates.
+ * The settings of {@code banyan.topic} that restrict who may publish, store and purge. They require node certificates.
  *
  * @param publishers the nodes whose messages this node delivers and stores
- * @param stores the stores whose responses this node accepts, including confirmations
+ * @param stores the storing nodes whose responses this node accepts, including confirmations of storage
  * @param purgers the nodes that may purge this node's store
  * @param clockSkew how far a publisher's clock may be behind before its new messages count as replayed
  */

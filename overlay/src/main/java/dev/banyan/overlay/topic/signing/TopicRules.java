@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * A setting that lists nodes by topic pattern, such as {@code { "config.>" = [build-1] }}. A topic without a matching pattern is unrestricted. A pattern
- * overrides any wider pattern that matches all of its topics. If several patterns remain, a node must be listed by each.
+ * overrides any wider one that includes it. A node must be listed under each matching pattern that is not overridden.
  */
 public record TopicRules(List<Rule> rules) {
     public static final TopicRules NONE = new TopicRules(List.of());

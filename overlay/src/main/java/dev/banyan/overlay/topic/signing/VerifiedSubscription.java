@@ -53,11 +53,11 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     private static final Logger LOG = LoggerFactory.getLogger(VerifiedSubscription.class);
 
-    /** The timeout for the first {@link SignatureHeader} of a stream that was entered in the middle. */
+    /** The timeout for the first {@link SignatureHeader} if the subscription starts in mid-stream. */
     private static final Duration SIGNATURE_WAIT = Duration.ofSeconds(10);
 
     /**
-     * The maximum number of times that a stream is received again without an authentic message. The first retry is
+     * The maximum number of retries of a stream since its last authentic message. The first retry is
      * immediate, and the pause grows by {@link #RETRY_PAUSE} with each.
      */
     private static final int RETRIES_MAX = 3;
@@ -95,7 +95,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     private void later(Runnable event) {
         wiring.serial().execute(() -> {
             try {
-                // Waits for the constructor.
+                // The lock makes events wait until the constructor has set incoming.
                 synchronized (this) {
                     event.run();
                 }
@@ -125,7 +125,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         });
     }
 
-    /** Bytes that are held or dropped take none of the listener's credit. */
+    /** Grants the listener's credit upstream, plus the held and dropped bytes, which must not use it up. */
     private void grantUpstream() {
         long bytes = grantedBytes + Math.min(receivedBytes - passedBytes, Long.MAX_VALUE - grantedBytes);
         if (bytes > requestedBytes) {
@@ -374,7 +374,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         @Override
         public void accepted(List<AuthenticMessages> runs) {
             for (AuthenticMessages run : runs) {
-                // The sender's count has reached the start, but the signed numbers are lower. Trust the signed ones, or
+                // The relay's unsigned count has reached firstWanted, but the signed numbers have not. Trust those, or
                 // a relay could hide messages.
                 if (lastPassed == 0 && run.last() < firstWanted && reader.number() >= firstWanted) {
                     firstWanted = run.first();
@@ -393,11 +393,11 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             }
             countedUpTo = 0;
             retries = 0;
-            // Inserted messages raise the sender's count without a loss.
+            // Messages that a relay has inserted raise its unsigned count, but must not be reported as lost.
             accountedUpTo = Math.max(accountedUpTo, reader.number());
         }
 
-        /** A restarted stream repeats messages, whose rejection is not counted again. */
+        /** Counts the rejection unless it recurs after a retry, and retries if real messages may be missing. */
         @Override
         public void rejected(int count, String reason) {
             boolean permitted = wiring.verifier().permits(stream);
@@ -425,7 +425,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                     });
         }
 
-        /** Keeps the held messages of a lost publisher, because it may return and complete its batch. */
+        /** Reports the end. A lost publisher's held messages are kept, as it may return and complete its batch. */
         void ended(EndCause cause) {
             if (cause == EndCause.CLOSED) {
                 reader.rejectAll(BatchReader.UNSIGNED);

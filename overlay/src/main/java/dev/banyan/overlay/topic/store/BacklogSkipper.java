@@ -21,8 +21,8 @@ final class BacklogSkipper implements StoreListing.Owner {
     private final long openedNanos;
 
     /**
-     * The candidates for the newest message. A store that received a message late gives it too high a stamp, which the
-     * listings of the other stores correct.
+     * The candidates for the newest message. A store that received a message late gives it too high a stamp, so the
+     * lowest stamp that any store lists for the message is kept.
      */
     private final Map<StreamKey, StreamSummary> candidates = new LinkedHashMap<>();
 
@@ -55,13 +55,13 @@ final class BacklogSkipper implements StoreListing.Owner {
     @Override
     public void pageReceived(List<StreamSummary> streams, boolean forgotten) {
         for (StreamSummary summary : streams) {
-            // The application subscribed before these messages were published, and expects them.
+            // After a delayed start, skipping messages published since the subscription opened requires a notice.
             position.owesNotice |= hadIncompletePass && summary.micros() >= openedMicros;
             Bookmark bookmark = position.recordListed(summary, 0);
             if (bookmark != null) {
                 bookmark.done = bookmark.known;
             }
-            // The limit exceeds the capacity of a position, so that the subscription fails instead of omitting topics.
+            // Exceed a position's capacity, so that too many topics fail the subscription instead of being omitted.
             if (keepsNewest && candidates.size() <= 2 * ReadPosition.BOOKMARKS_MAX) {
                 candidates.merge(summary.stream(), summary, BacklogSkipper::moreAccurate);
             }
@@ -115,7 +115,7 @@ final class BacklogSkipper implements StoreListing.Owner {
             Bookmark bookmark = position.bookmark(summary.stream(), 0);
             bookmark.known = Math.max(bookmark.known, summary.last());
             Removed removed = summary.removed();
-            // A purged topic has no last message, and a new subscriber has missed nothing.
+            // Leave the newest message to be delivered, unless it was purged: a new subscriber has not missed that one.
             bookmark.done = bookmark.known - (removed != null && removed.purged() >= bookmark.known ? 0 : 1);
             bookmark.closed |= summary.closed();
         }

@@ -7,7 +7,7 @@ final class Bookmark {
     /** All messages up to this number are processed or unwanted. */
     long done;
 
-    /** The highest number that is known to exist. */
+    /** The highest message number that is known to exist. */
     long known;
 
     boolean closed;
@@ -15,7 +15,10 @@ final class Bookmark {
     /** Whether messages from before the start time are still being skipped. */
     boolean beforeStartTime;
 
-    /** Whether it was reported that this stream blocks a restricted topic's stream with the same publisher ID; see {@link ReadPosition#conflictingBookmark}. */
+    /**
+     * Whether a conflict has been reported: this stream has the same publisher ID as a restricted topic's stream, which
+     * therefore is not delivered. See {@link ReadPosition#conflictingBookmark}.
+     */
     boolean conflictReported;
 
     /** The latest run of skipped messages, which counts as processed once the message before it is processed. */

@@ -22,7 +22,7 @@ final class ChunkDeleter {
         return deletions;
     }
 
-    /** Deletes the messages up to a number from a stream's first chunk. Returns the size of that chunk; 0 if it contains no such message. */
+    /** Deletes the first chunk's messages up to {@code upTo}. Returns its former size; 0 if nothing was deleted. */
     long deleteHead(long stream, long upTo) throws SQLException {
         List<Head> found = sql.query(
                 "SELECT id, first, last, micros, length(content) FROM chunks WHERE stream = ? ORDER BY last LIMIT 1",
@@ -67,7 +67,7 @@ final class ChunkDeleter {
         return size;
     }
 
-    /** Returns null for a corrupt chunk, which must not get a new checksum. */
+    /** Reads a chunk; null if it is corrupt, because rewriting it with a new checksum would hide the corruption. */
     private @Nullable Chunk readIntact(long id) throws SQLException {
         StoredChunk stored = sql.query("SELECT * FROM chunks WHERE id = ?", StoredChunk::read, id)
                 .getFirst();
@@ -83,6 +83,7 @@ final class ChunkDeleter {
                 "UPDATE streams SET synced = ? WHERE id = ?",
                 synced.minus(from, to).encode(),
                 stream);
+        // Forget the progress of copying from other stores, so that the next pass finds the missing messages.
         sql.update("DELETE FROM peers");
     }
 }

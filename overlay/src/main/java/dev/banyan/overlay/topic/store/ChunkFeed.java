@@ -32,6 +32,7 @@ final class ChunkFeed implements SubscriberListener {
 
         default void interrupted() {}
 
+        /** As {@link SubscriberListener#oldestAcceptedMicros}, for all streams of a topic. */
         default OptionalLong oldestMicros(String topic) {
             return OptionalLong.empty();
         }

@@ -13,7 +13,7 @@ import java.util.Set;
  */
 final class ClockFence {
 
-    /** Acknowledgements stop waiting for a store that has been silent for this long, until the store responds again. */
+    /** Acknowledgements stop waiting for a store that has been silent or behind for this long, until it recovers. */
     static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
@@ -24,12 +24,12 @@ final class ClockFence {
         boolean asking;
         boolean failed;
 
-        /** Whether its clock has stayed below the requested time; see {@link StoreClock#of}. */
+        /** Whether the store has capped its clock below the requested time; see {@link StoreClock#of}. */
         boolean behind;
 
         long behindSinceNanos;
 
-        /** One entry per publisher at most. */
+        /** The callbacks to run on the next response; at most one per publisher. */
         final Set<Runnable> waiting = new LinkedHashSet<>();
     }
 
@@ -47,8 +47,8 @@ final class ClockFence {
     }
 
     /**
-     * Returns whether the store's clock has passed a stamp, or the store has failed or timed out. Asks the store to raise a
-     * lower clock. After a result of false, the caller tries again when {@code responded} runs, and at each tick.
+     * Returns true if the store's clock has reached the stamp, or the store has failed or timed out. Asks it to raise
+     * a lower clock. After a result of false, the caller tries again when {@code responded} runs, and at each tick.
      *
      * @param target the time to which a request raises the clock; at least {@code stamp}
      */

@@ -41,8 +41,9 @@ final class ClockHandshake {
     }
 
     /**
-     * Takes the parent's list of stores. An offline store cannot be asked for its clock, so the time at which it went offline is used instead.
-     * A slow clock would otherwise stamp new messages as older than that store's purges, which would delete them when the store returns.
+     * Handles the parent's list of stores. An offline store cannot be asked for its clock, so this store's clock is
+     * advanced to when that store went offline. Otherwise, new messages could get stamps older than that store's
+     * purges, and be deleted when it returns.
      */
     void storesListedByParent(List<KnownStore> known) {
         if (!completed) {

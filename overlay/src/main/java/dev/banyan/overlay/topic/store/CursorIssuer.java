@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Reports a subscription's progress to the application as {@link ReplayCursor}s, from which it can resume. Only if the options ask for that. */
+/** Gives the application {@link ReplayCursor}s for resuming a subscription, if its options request them. */
 final class CursorIssuer {
 
     /**
-     * After live messages from this many publishers, the cursor is renewed at once. The application can store the
-     * message numbers of only a few publishers beside its cursor.
+     * The cursor is renewed at once when live messages from this many publishers are newer than the cursor. The
+     * application must store a message number for each such publisher, and has room for only a few.
      */
     private static final int UNCOVERED_MAX = 16;
 

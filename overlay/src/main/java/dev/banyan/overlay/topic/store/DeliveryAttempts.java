@@ -27,7 +27,7 @@ public final class DeliveryAttempts {
     private static final TopicCodec<Saved> CODEC = TopicCodec.json(Saved.class);
     private static final int VERSION = 1;
 
-    /** More than one, because after a crash an older position repeats other messages before the counted one. */
+    /** The most messages counted. One is too few: after a crash, earlier messages may be redelivered first. */
     private static final int MESSAGES_MAX = 64;
 
     record MessageId(PublisherId publisher, long number) {}

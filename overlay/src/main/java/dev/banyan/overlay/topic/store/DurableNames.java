@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves the read position of each durable subscriber of this node in a file of its name. An unsaved position causes duplicates, never a loss. */
+/** Saves the position of each durable name in its own file. An unsaved position causes duplicates, never loss. */
 final class DurableNames {
     private static final Logger LOG = LoggerFactory.getLogger(DurableNames.class);
     private static final TopicCodec<ReadPosition.Saved> CODEC = TopicCodec.json(ReadPosition.Saved.class);
@@ -85,7 +85,7 @@ final class DurableNames {
         return inUse.contains(name);
     }
 
-    /** Returns the attempts of a name that is in use. Any thread. */
+    /** Returns the delivery counts of the unprocessed messages of a name that is in use. Any thread. */
     DeliveryAttempts attempts(String name) {
         return attempts.computeIfAbsent(name, _ -> new DeliveryAttempts(attemptsFile(name), disk));
     }
@@ -185,7 +185,10 @@ final class DurableNames {
         });
     }
 
-    /** Saves changed positions when due. Returns whether any name exists, since a Pekko source's consumer may acknowledge after its end. */
+    /**
+     * Saves changed positions when due. Returns whether further ticks are needed. That is so while any name exists,
+     * even an unused one, because a consumer may acknowledge messages after its Pekko source has ended.
+     */
     boolean tick() {
         long began = host.nanos();
         if (!saving && began - nextSaveNanos >= 0 && positions.values().stream().anyMatch(position -> position.dirty)) {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * The settings of durable topics in {@code banyan.topic}.
  *
  * @param patterns the topics that this node stores
- * @param maxAge the age limit of a message whose rule has none; {@link RetentionRule#FOREVER} by default
+ * @param maxAge the age limit of a message unless its retention rule sets one; {@link RetentionRule#FOREVER} by default
  * @param maxBytes the size limit of the store; {@link RetentionRule#UNLIMITED} by default
  * @param storeWait how long a subscription waits for a store that is offline
  * @param outageMax how long a store can be down and still obtain all messages from the memory of other nodes
@@ -31,7 +31,7 @@ public record DurableSettings(
     private static final String BYTES_KEY = "durable-max-bytes";
     private static final String RETENTION = "durable-retention";
 
-    /** Reads {@code banyan.topic}; errors name the full key. */
+    /** Reads {@code banyan.topic}; errors name the full key. {@code retain} is {@code banyan.live.retain}. */
     public static DurableSettings from(Section topic, int messageBytesMax, Duration retain) {
         List<String> patterns = topic.texts("durable", List.of());
         if (patterns.size() > PATTERNS_MAX) {

@@ -55,10 +55,10 @@ final class DurableSurvey {
                         .thenComposeAsync(DurableSurvey::ownPart, context.host.loop()));
     }
 
-    /** Queries the members, and combines their responses. Any thread. */
+    /** Queries the members, and combines their responses. Thread-safe. */
     CompletionStage<DurableReport> ask(Collection<String> members) {
         Map<String, byte[]> responses = new ConcurrentHashMap<>();
-        // Without stores, the other members have nothing to add.
+        // If no member stores durable topics, only this node is queried.
         Optional<String> only = Optional.of(context.host.node())
                 .filter(_ -> context.catalog.all().isEmpty());
         return queries.poll(QUERY, TIMEOUT, only, answer -> {

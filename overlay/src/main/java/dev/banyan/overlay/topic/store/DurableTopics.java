@@ -141,7 +141,10 @@ public final class DurableTopics implements PacketListener {
                 : service.get().exchangeWithChild(childStores, wiring.responseBytesMax());
     }
 
-    /** Exchanges the known stores, including offline ones, with a new parent. The result never fails. */
+    /**
+     * Exchanges the known stores, including offline ones, with a new parent. The result never fails; it is whether the
+     * first attempt succeeded.
+     */
     public CompletionStage<Boolean> discoverStores(String parent) {
         CompletableFuture<Boolean> discovered = new CompletableFuture<>();
         pendingParent.set(parent);
@@ -166,7 +169,7 @@ public final class DurableTopics implements PacketListener {
                         if (responded.get()) {
                             return;
                         }
-                        // A parent that has left ends the query at once.
+                        // If the parent has left, the query ends at once. Retry only after a real timeout.
                         boolean timedOut =
                                 wiring.nanoClock().getAsLong() - askedNanos >= DISCOVERY_TIMEOUT.toNanos() / 2;
                         if (timedOut && attempt < DISCOVERY_ATTEMPTS && parent.equals(pendingParent.get())) {
@@ -209,7 +212,7 @@ public final class DurableTopics implements PacketListener {
                 : Optional.empty();
     }
 
-    /** Returns a tracker for the stored acknowledgements of a publisher. Its results complete on {@code callbacks}. */
+    /** Returns a tracker for the stores' acknowledgements to a publisher. Its results complete on {@code callbacks}. */
     public StoredAcks newAckTracker(StreamId stream, int copies, Duration timeout, Executor callbacks) {
         return new StoredAcks(service.get().context, StreamKey.of(stream), copies, timeout, callbacks);
     }
@@ -264,7 +267,7 @@ public final class DurableTopics implements PacketListener {
                         .toList();
     }
 
-    /** Returns a test for whether a known node stores the topic. The test is cheap enough to run for every batch. For one thread at a time. */
+    /** Returns a test for whether a known node stores the topic. It is cheap enough per batch, but not thread-safe. */
     public BooleanSupplier storedCheck(String topic) {
         Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().catalog.hasStoreTest(topic));
         return () -> !isUnused() && known.get().getAsBoolean();
@@ -313,7 +316,7 @@ public final class DurableTopics implements PacketListener {
                 .orElse(DurableStatus.UNUSED);
     }
 
-    /** Starts to measure the lags for a later {@link #status}, unless they are recent. */
+    /** Starts measuring the durable subscribers' lag for a later {@link #status}, unless recently measured. */
     public void measureLags() {
         service.ifStarted().ifPresent(started -> started.host.loop().execute(started.lags::measureIfDue));
     }

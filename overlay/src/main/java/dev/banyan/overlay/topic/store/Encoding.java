@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/** Serializes this package's messages and files, and checks format versions. Readers ignore unknown fields. Any thread. */
+/** Serializes messages and files, whose readers ignore unknown fields, and checks format versions. Thread-safe. */
 final class Encoding {
     private Encoding() {}
 

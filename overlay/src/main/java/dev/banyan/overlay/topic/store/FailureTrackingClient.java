@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /** A client that tracks for how long each store has failed each type of request, so that an online but broken store blocks nobody. */
 final class FailureTrackingClient implements StoreClient {
 
-    /** Failures that are further apart than this do not show that the store failed in between. */
+    /** A longer gap between two failures starts a new period, since the store may have worked in between. */
     private static final Duration FAILURE_GAP_MAX = Duration.ofSeconds(30);
 
     private record RequestKind(String address, Class<?> request) {}
@@ -44,7 +44,7 @@ final class FailureTrackingClient implements StoreClient {
         });
     }
 
-    /** Whether every request of some type to a store has failed for this long, and until recently. Any thread. */
+    /** Whether every request of some type to a store has failed for this long, the last one recently. Any thread. */
     boolean hasFailedFor(KnownStore store, Duration time) {
         return failing.entrySet().stream()
                 .anyMatch(entry -> entry.getKey().address().equals(store.address())

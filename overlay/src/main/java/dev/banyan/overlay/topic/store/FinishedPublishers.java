@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The closed publishers that a subscription has fully processed. A node numbers its publishers consecutively, so each takes about one bit. */
+/** The closed publishers that a subscription has fully processed, as bitmaps over their consecutive numbers. */
 final class FinishedPublishers {
     /** With more blocks than this, the block that has been unchanged for longest is forgotten. */
     static final int BLOCKS_MAX = 65_536;

@@ -4,12 +4,13 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * Deletes a store's rows of streams that have no messages left, and remembers by topic how recent those streams were. Only subscriptions to
- * those topics must then report that they may have missed messages. Blocks; one thread at a time.
+ * Deletes a store's rows of streams that have no messages left, and records their {@link Extent} per topic, so that
+ * only subscriptions to the affected topics need to report that they may have missed messages. Blocks; one thread at a
+ * time.
  */
 final class ForgottenStreams {
 
-    /** With more topics than this, the oldest entries are merged into the record that stands for all topics. */
+    /** With more topics than this, the oldest entries are merged into the extent that applies to every topic. */
     private static final int TOPICS_MAX = 4096;
 
     /** The highest revision, and the latest publication time, among forgotten streams. */
@@ -23,7 +24,10 @@ final class ForgottenStreams {
         this.counters = new StoreCounters(sql);
     }
 
-    /** Deletes the rows of empty streams whose revision is at most {@code revision}, except those whose messages are still to be copied. In the caller's transaction. */
+    /**
+     * Deletes the rows of empty streams up to {@code revision}, in the caller's transaction. Rows with revision 0 are
+     * kept, because their messages have yet to arrive.
+     */
     void forgetUpTo(long revision) throws SQLException {
         String forgotten = " FROM streams WHERE messages = 0 AND revision BETWEEN 1 AND ?";
         sql.update(
@@ -40,7 +44,7 @@ final class ForgottenStreams {
         }
     }
 
-    /** Raises the extent that applies to every topic. In the caller's transaction. */
+    /** Raises the extent that applies to every topic. Runs in the caller's transaction. */
     void addForAllTopics(Extent extent) throws SQLException {
         counters.raise("forgotten-revision", extent.revision());
         counters.raise("forgotten-micros", extent.micros());

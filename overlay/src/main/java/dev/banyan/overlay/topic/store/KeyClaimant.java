@@ -50,12 +50,12 @@ final class KeyClaimant implements StoreContext.Activity {
         this.beganNanos = context.host.nanos();
     }
 
-    /** Any thread. */
+    /** Starts the claim. May be called on any thread. */
     void start() {
         context.start(this);
     }
 
-    /** The earlier messages; empty if the claim is granted. Fails if the stores cannot tell in time. Any thread. */
+    /** The key's earlier messages; empty if the claim is granted. Fails if undecided in time. Any thread. */
     CompletableFuture<Optional<MessageKeys.Publication>> result() {
         return result;
     }
@@ -86,7 +86,8 @@ final class KeyClaimant implements StoreContext.Activity {
             retryOrTimeOut("this node has not yet learned which nodes store the topic");
             return;
         }
-        // Stores of 0.3.0 know no keys, and must not stop publishers during an upgrade.
+        // Grant if no store indexes keys, or only 0.3.0 stores (no index) are online: upgrades must not block
+        // publishers.
         if (stores.isEmpty()
                 || (stores.stream().noneMatch(KnownStore::online)
                         && all.stream().anyMatch(KnownStore::online))) {
@@ -162,7 +163,7 @@ final class KeyClaimant implements StoreContext.Activity {
         result.complete(Optional.empty());
     }
 
-    /** The next tick starts another round. */
+    /** Fails if the timeout has passed; otherwise, the next tick starts another round. */
     private void retryOrTimeOut(String obstacle) {
         isAsking = false;
         if (context.host.hasElapsed(timeout, beganNanos)) {

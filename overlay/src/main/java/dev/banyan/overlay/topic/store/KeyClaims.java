@@ -10,20 +10,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides on one store which node may publish the messages of an idempotency key. A claim covers the time until {@link MessageKeys} has indexed the messages. Claims are kept
- * only in memory, because their holders renew them. No clock, no IO; one thread at a time.
+ * Decides on one store which node may publish the messages of an idempotency key. A claim is a lease that prevents
+ * duplicates until {@link MessageKeys} has indexed the messages. Claims are kept only in memory, because their holders
+ * renew them. Uses no clock or I/O; not thread-safe.
  */
 final class KeyClaims {
-    /** A claim lapses this long after its last renewal, when its messages have had time to arrive. */
+    /** A claim expires this long after its last renewal. By then, the holder's messages should have arrived. */
     static final Duration LEASE = Duration.ofSeconds(20);
 
     /** After a restart, the time for holders to renew their claims, and for the store to obtain the messages that it has missed. */
     static final Duration RECOVERY = Duration.ofSeconds(5);
 
-    /** How long a lapsed claim is remembered. It shows that an offline store may have the messages. */
+    /** How long an expired claim is kept, to warn the next holder that an offline store may have the messages. */
     private static final Duration LAPSED_RETENTION = Duration.ofMinutes(15);
 
-    /** With more claims than this, lapsed claims are forgotten early. */
+    /** With more claims than this, expired claims are forgotten early. */
     private static final int LAPSED_MAX = 20_000;
 
     static final int CLAIMS_MAX = 100_000;
@@ -45,7 +46,7 @@ final class KeyClaims {
      * Grants, renews or refuses a claim, or reports that the key's messages are already stored.
      *
      * @param stored the key's messages that the store has
-     * @param hasRunBefore whether the store may have granted claims before its start
+     * @param hasRunBefore whether the store may have granted claims before it restarted
      * @param failure why the store cannot write; empty if it can. The key's messages may be among the unwritten ones
      */
     KeyState claim(

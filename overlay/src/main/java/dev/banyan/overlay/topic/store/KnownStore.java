@@ -10,11 +10,11 @@ import java.util.Set;
  * The description of a store, a node that keeps durable topics on disk, as announced to the other members.
  *
  * @param id changes when the store is erased, replaced or restored
- * @param address identifies the current run of the store; has the form of an internal topic
- * @param patterns empty if the node no longer stores anything
+ * @param address an internal topic name that identifies the current run of the store
+ * @param patterns the topics that it stores; empty if it no longer stores any
  * @param offlineSinceMillis 0 while it is online
  * @param protocol the version of {@link StoreMessage} that the store speaks. Nodes of 0.3.0 require this field. It is 0 in entries saved before protocol version 1
- * @param rules see {@link DurableSettings#rulesDigest}
+ * @param rules a hash of its retention rules; see {@link DurableSettings#rulesDigest}
  */
 record KnownStore(
         String node,

@@ -17,7 +17,7 @@ record ListedStores(TopicRules rules) {
     private static final String ALL_TOPICS = new TopicFilter(">").key();
     private static final StoreMessage.Content NOTHING = new StoreMessage.Content(List.of(), 0, 0, null);
 
-    /** Whether a store has some topic that matches the key, and is permitted for it. {@link #filterResponse} makes false positives harmless. */
+    /** Whether a store has, and may store, a matching topic. {@link #filterResponse} corrects false positives. */
     boolean storesAnyOf(KnownStore store, String key) {
         if (!rules.restricts(key)) {
             return store.storesAnyOf(key);
@@ -33,7 +33,7 @@ record ListedStores(TopicRules rules) {
         return store.storesAllOf(key) && rules.permits(key, store.node());
     }
 
-    /** Whether a node is certainly forbidden to store any topic that matches the key. */
+    /** Whether it is certain that the node may store none of the topics that match the key. */
     boolean excludes(String key, String node) {
         if (TopicFilter.ofKey(key) == null) {
             return !rules.permits(key, node);
@@ -54,7 +54,7 @@ record ListedStores(TopicRules rules) {
         return rule.pattern().overlaps(key) && rule.nodes().contains(node);
     }
 
-    /** Whether a store must sign its response. Requests for clocks and for lists of purges count as concerning all topics. */
+    /** Whether a store must sign its response. A request that names no topic concerns all topics. */
     boolean mustSign(String node, StoreMessage request) {
         return !rules.isEmpty() && keysOf(request).stream().anyMatch(key -> lists(key, node));
     }

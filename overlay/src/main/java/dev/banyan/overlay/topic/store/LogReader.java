@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queues a subscription's stored messages in the order in which they were stored. Each store's {@link StoreLog} is a sequence of <em>marks</em>,
- * which say that a stream had reached a number at a timestamp. This class reads all logs in rounds and merges them by timestamp. The first mark
- * that covers a message decides its place in the {@link TurnQueue}. A round begins when the previous round's messages have been delivered.
+ * which say that a stream had reached a message number at a stamp (a logical time). This class reads all logs in rounds
+ * and merges them by stamp. The first mark that covers a message decides its place in the {@link TurnQueue}. A round
+ * begins when the previous round's messages have been delivered.
  */
 final class LogReader {
 
@@ -33,7 +34,7 @@ final class LogReader {
         /** The log has no more marks. */
         void caughtUp();
 
-        /** A response has been handled. */
+        /** Called after a response has been handled, so that the owner continues delivery. */
         void advance();
     }
 
@@ -46,7 +47,7 @@ final class LogReader {
     private final TurnQueue turns;
     private final Owner owner;
 
-    // Each stream has a bookmark, which bounds these collections.
+    // Each stream has a bookmark, so the limit on bookmarks bounds these collections.
     private final Set<MergedStream> awaitingFindNumbers = new LinkedHashSet<>();
     private final Set<MergedStream> awaitingFindStamps = new LinkedHashSet<>();
     /** The streams that lack only one message, each with the stamp that {@link #findStamps} has found for that message. */
@@ -92,7 +93,7 @@ final class LogReader {
         outdated = true;
     }
 
-    /** Notes a stream whose next message may precede the part of the log that remains. */
+    /** Notes a stream whose next message may precede the unread part of the log, so that reading must rewind. */
     void requestRewind(MergedStream stream) {
         awaitingFindStamps.add(stream);
     }
@@ -153,7 +154,7 @@ final class LogReader {
             if (cancelled) {
                 return;
             }
-            // The request is repeated until the store answers, or is no longer responsive.
+            // After a failure, wait for retry(). The request is repeated until the store answers or is unresponsive.
             paused = responses.stream().anyMatch(StoreMessage.Failed.class::isInstance);
             if (!paused) {
                 complete &= stores.containsAll(context.awaitedStores(position.key));
@@ -176,6 +177,7 @@ final class LogReader {
                 .filter(value -> value > 0);
     }
 
+    /** Asks which message each stream had reached at {@link ReadPosition#skipUpToStamp}, and skips to there. */
     private void findNumbers() {
         List<MergedStream> batch = batchOf(awaitingFindNumbers);
         List<StreamKey> keys =

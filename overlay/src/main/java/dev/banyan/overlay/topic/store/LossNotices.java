@@ -2,7 +2,7 @@ package dev.banyan.overlay.topic.store;
 
 import java.util.List;
 
-/** Decides when to tell a subscription's listener of an interruption, that is, that it may have missed unknown messages. */
+/** Decides when to report an interruption: a notice to a subscription that it may have missed messages. */
 final class LossNotices {
 
     private final StoreContext context;
@@ -59,7 +59,9 @@ final class LossNotices {
     /**
      * Reports or dismisses possible losses after a {@link StoreListing} pass has asked each online store for its changed streams.
      *
-     * @param allListed whether the replay has listed every awaited store
+     * @param complete whether every awaited store has responded in this pass
+     * @param allListed whether the replay of stored messages has listed every awaited store
+     * @param unlisted the stores whose listing is still outstanding
      */
     void passEnded(boolean complete, boolean allListed, boolean replaying, List<KnownStore> unlisted) {
         if (complete || allListed) {
@@ -92,7 +94,7 @@ final class LossNotices {
     /** Reports an interruption if a store is gone and no other has recorded its topics throughout, or if all stores had outages. */
     private void reportLostStores(boolean replaying, boolean complete) {
         List<KnownStore> stores = context.catalog.storesOf(position.key);
-        // After its replay, a subscription without a durable name reports each lapse of live delivery itself.
+        // After the replay, a subscription without a durable name (autoAcknowledges) relies on liveInterrupted instead.
         boolean lost =
                 position.forgetStoresExcept(stores) && !hasContinuousStore() && (replaying || !output.autoAcknowledges);
         if (lost || (!outagesChecked && hadOutageOfAllStores(stores))) {

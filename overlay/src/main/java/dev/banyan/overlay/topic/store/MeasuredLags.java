@@ -14,14 +14,14 @@ import java.util.function.BiFunction;
  * lags, so they are measured on request, one subscription at a time.
  */
 final class MeasuredLags {
-    /** The time between the end of one measurement of all names and the start of the next. */
+    /** The time between the end of one round of measurements and the start of the next. */
     static final Duration PAUSE = Duration.ofMinutes(1);
 
     private final StoreHost host;
     private final DurableNames names;
     private final BiFunction<String, ReadPosition, CompletableFuture<DurableReport.DurableSubscriber>> measureLag;
 
-    /** Bounded by the limit on durable names. */
+    /** The lags by durable name. The limit on the number of durable names bounds this map. */
     private final Map<String, Long> lags = new ConcurrentSkipListMap<>();
 
     private boolean measuring;

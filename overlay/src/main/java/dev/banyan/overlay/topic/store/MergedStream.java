@@ -26,7 +26,7 @@ final class MergedStream {
         long sentBytes;
         long bufferedBytes;
 
-        /** The buffered bytes that must not be dropped. They withhold credit from live delivery. */
+        /** The buffered bytes that must not be dropped. They reduce the credit for live delivery. */
         long pinnedBytes;
 
         /** The sequence number of the next buffered chunk. */
@@ -39,7 +39,7 @@ final class MergedStream {
         }
     }
 
-    /** @param arrival ascends across the streams of a subscription */
+    /** @param arrival the order in which the chunk was buffered, among all streams of the subscription */
     record Buffered(Chunk chunk, boolean pinned, long arrival) {}
 
     final Bookmark bookmark;
@@ -50,7 +50,7 @@ final class MergedStream {
     /** The number of the last message that is queued for delivery in the {@link TurnQueue}. */
     long queuedUpTo;
 
-    /** The number of the last message that stays queued after {@link TurnQueue#withdrawLive}. */
+    /** Like {@link #queuedUpTo}, but without the live turns, which {@link TurnQueue#withdrawLive} may remove. */
     long firmlyQueuedUpTo;
 
     /** The highest message number that a store's listing has shown. */
@@ -65,7 +65,7 @@ final class MergedStream {
     boolean publisherLost;
     GapReason gapReason = GapReason.RELEASED;
 
-    /** The time at which a search first found that the next message had not reached a store yet. */
+    /** When the stores were first asked for the next message and it was still on its way to them. */
     OptionalLong inFlightSinceNanos = OptionalLong.empty();
 
     private final Output output;
@@ -73,7 +73,7 @@ final class MergedStream {
     private final NavigableMap<Long, Buffered> buffer = new TreeMap<>();
     private boolean startReported;
 
-    /** The messages up to this number are never delivered. */
+    /** The messages up to this number have been purged, and are never delivered. */
     private long purged;
 
     /** The messages up to this number are delivered only from a store's response, and not from the buffer. */
@@ -116,7 +116,7 @@ final class MergedStream {
         return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
     }
 
-    /** Drops the buffered messages that live delivery has supplied although a store has removed them. */
+    /** Records that a store has removed these messages, and drops their live copies from the buffer. */
     void applyRemoved(Removed messages) {
         purged = Math.max(purged, messages.purged());
         removedUpTo = Math.max(removedUpTo, messages.upTo());
@@ -190,13 +190,13 @@ final class MergedStream {
         return output.bufferedBytes < before;
     }
 
-    /** Sends the first buffered chunk, up to a message number. Returns false if the next message is not buffered. */
+    /** Delivers the first buffered chunk, up to a message number. Returns false if the next message is not buffered. */
     boolean sendBuffered(long upTo) {
         Map.Entry<Long, Buffered> first = buffer.firstEntry();
         return first != null && send(first.getValue().chunk(), upTo);
     }
 
-    /** Sends the messages of a chunk up to a number. Returns false if a hole precedes the chunk. */
+    /** Delivers the messages of a chunk up to a number. Returns false if a hole precedes the chunk. */
     boolean send(Chunk chunk, long upTo) {
         skipBeforeStartTime(chunk);
         if (chunk.first() > sent + 1 || sent < purged) {

@@ -117,7 +117,7 @@ final class MessageDatabase implements AutoCloseable {
         writer.write(updates, delayed, nowMillis);
     }
 
-    /** Adds another store's marks, with one sync. Marks precede their messages, so that every message has a stamp. */
+    /** Adds a peer's marks in one transaction. They are copied before their messages, so that each has a stamp. */
     void copyMarks(KnownStore peer, StoreMessage.LogPage page) throws SQLException {
         clock.observe(page.upTo());
         sql.transaction(() -> {
@@ -126,11 +126,12 @@ final class MessageDatabase implements AutoCloseable {
         });
     }
 
-    /** Adds the marks of a damaged file, before their messages. */
+    /** Adds marks that were salvaged from a damaged database. Call before writing their messages. */
     void restoreMarks(List<UnwrittenUpdates.Arrival> marks) throws SQLException {
         sql.transaction(() -> writer.restoreMarks(marks));
     }
 
+    /** Returns the recorded outages, plus one if the last heartbeat is too far from the current time. */
     private long outageCount(long nowMillis) throws SQLException {
         long alive = counters.get("alive");
         return counters.get("outages")
@@ -185,7 +186,7 @@ final class MessageDatabase implements AutoCloseable {
                 bytes += inline ? row.bytes() : 0;
             }
         }
-        // Closing a publisher changes its revision, but should not move its messages behind later ones.
+        // Sort by stamp, because closing a stream raises its revision, but must not move its messages after later ones.
         listed.sort(Comparator.comparingLong(StreamSummary::stamp));
         ForgottenStreams.Extent unlisted = forgotten.extentFor(request);
         return new StoreMessage.Page(
@@ -290,7 +291,7 @@ final class MessageDatabase implements AutoCloseable {
         return new Removed(row.removed().purged(), Math.max(row.removed().surplus(), hidden));
     }
 
-    /** Returns a number up to which the stream's messages precede the request's start time; 0 if none is known to. */
+    /** Returns the last message that is known to precede the request's start time; 0 if there is none. */
     private long lastTooEarly(StreamRow row, StoreMessage.Read request) throws SQLException {
         if (row.expiredMicros() >= request.sinceMicros()) {
             return 0;
@@ -356,7 +357,7 @@ final class MessageDatabase implements AutoCloseable {
                 key.topic());
     }
 
-    /** Returns the revision up to which a peer's streams have been copied. The revision is reset if the peer is erased or this node's patterns change. */
+    /** The revision up to which a peer's streams are copied; 0 after its database or this node's patterns change. */
     long copiedRevision(KnownStore peer) throws SQLException {
         return sql.queryLong(
                 "SELECT revision FROM peers WHERE node = ? AND scope = ?", peer.node(), progressScope(peer));

@@ -74,7 +74,7 @@ final class MessageKeys {
         }
     }
 
-    /** Returns the header's value; null if it is absent or malformed. Decodes no other header, because this runs for every message with headers. */
+    /** Matches the header's value, KEY.INDEX; null if absent or malformed. For speed, decodes no other header. */
     private static @Nullable Matcher matchKeyHeader(ByteBuffer body) {
         int count = body.remaining() < Short.BYTES ? 0 : Short.toUnsignedInt(body.getShort());
         for (; count > 0 && body.remaining() >= Short.BYTES; count--) {
@@ -109,7 +109,7 @@ final class MessageKeys {
                 topic);
     }
 
-    /** Forgets some of the oldest keys if they are too old or too many. Returns whether more may be due. */
+    /** Deletes one batch of the oldest keys if they are too old or too many. Returns whether more must be deleted. */
     boolean expire(long nowMillis, int keysMax) throws SQLException {
         String oldest = """
                 SELECT id FROM (SELECT id, stored FROM message_keys ORDER BY id LIMIT ?)

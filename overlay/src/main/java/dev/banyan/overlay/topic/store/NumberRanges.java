@@ -62,8 +62,8 @@ record NumberRanges(List<Range> ranges) {
     }
 
     /**
-     * Returns the parts of a range that the set lacks. A set with {@link #RANGES_MAX} ranges omits the numbers below its first
-     * range; otherwise stores would copy those messages forever.
+     * Returns the parts of a range that the set lacks. With {@link #RANGES_MAX} ranges, numbers below the first range
+     * do not count as missing: the set would forget them again, so stores would copy those messages forever.
      */
     List<Range> missing(long from, long to) {
         List<Range> missing = new ArrayList<>();

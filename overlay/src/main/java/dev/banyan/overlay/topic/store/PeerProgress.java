@@ -3,15 +3,16 @@ package dev.banyan.overlay.topic.store;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The stamps up to which a store has copied the {@link StoreLog} of its peers. The order of later messages can still change.
+ * The stamps up to which a store has copied the {@link StoreLog} of its peers. Messages with later stamps can still
+ * change their stored order.
  *
  * @param online the lowest stamp reached among the responsive stores
- * @param all the lowest stamp reached among all stores; 0 if any store is offline
+ * @param all the lowest stamp reached among all stores; 0 if any store is offline or may be undiscovered
  */
 record PeerProgress(long online, long all) {
     static final PeerProgress NONE = new PeerProgress(0, 0);
 
-    /** The maximum time for which the marks of a store that is behind are awaited. */
+    /** How long to wait at most for a peer's log entries before the order is taken as final without them. */
     private static final long WAIT_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
     /** Returns the stamp up to which the order is taken as final. */

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.topic.store;
 
 /**
- * A request to delete the messages of some topics whose stamp in the {@link StoreLog} is at most {@code stamp}. Its
+ * A request to delete the messages of some topics, up to and including a {@code stamp} in the {@link StoreLog}. Its
  * effect does not depend on when a store learns of it. It replaces an earlier purge with the same key.
  *
  * @param key a topic name, or a topic pattern encoded by {@code TopicFilter.key}

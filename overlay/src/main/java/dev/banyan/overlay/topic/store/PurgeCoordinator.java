@@ -50,7 +50,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
         this.startedNanos = context.host.nanos();
     }
 
-    /** Any thread. */
+    /** Starts the purge. May be called on any thread. */
     void start() {
         context.start(this);
     }
@@ -130,7 +130,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
         }
     }
 
-    /** Asks for the stores' clocks, then creates the purge with the latest, which exceeds the stamp of every confirmed message. */
+    /** The purge's stamp is the latest of the stores' clocks, which exceeds every confirmed message's stamp. */
     private void readClocks() {
         for (KnownStore store : participants()) {
             if (asked.add(store.address())) {
@@ -141,7 +141,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
             }
         }
         List<KnownStore> stores = context.catalog.storesOf(key);
-        // A node that has just joined may mistake an online store for an offline one, or not know it.
+        // Also wait for discovery: a node that has just joined may not know a store, or may think it is offline.
         boolean late = context.host.hasElapsed(CLOCK_WAIT, startedNanos);
         if (!late
                 && (!context.isDiscoveryOver(startedNanos - CLOCK_WAIT.toNanos())
@@ -167,7 +167,10 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 .max();
     }
 
-    /** Caps the purge's stamp, so that an unlisted store that matches a wide pattern cannot move it far past the listed stores' clocks. */
+    /**
+     * Caps the purge's stamp, so that an unlisted store that matches a wide pattern cannot move the stamp far past the
+     * listed stores' clocks. Adds the stores beyond the cap to {@link #storesAhead}.
+     */
     private long capStamp(long stamp) {
         long limit = latestClock(node -> context.host.listedStores().lists(key, node)).stream()
                 .map(listed -> listed + TimeUnit.MICROSECONDS.convert(StoreClock.UNSIGNED_LEAD))
@@ -218,7 +221,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
             fail("no store has confirmed the purge, which may still take effect ("
                     + describe(context.catalog.storesOf(key), purgeResponses) + "); repeat it");
         } else {
-            // This node's store accepts its own purge, so it goes last: a purge that others refuse must delete nothing.
+            // Ask the local store last: it accepts this node's purges, but one that others refuse must delete nothing.
             boolean localWaits = context.host.signatures().canSign() && !othersDecided;
             stores.stream()
                     .filter(store -> !(localWaits && isLocal(store)) && asked.add(store.address()))

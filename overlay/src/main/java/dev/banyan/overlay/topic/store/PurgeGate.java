@@ -14,9 +14,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Authorizes purges of this node's store. {@code banyan.topic.purge-from} lists the permitted authors; for other topics
- * they are the deployers, the listed stores and this node. A purge carries its author's signature, so any node may
- * deliver it. The signature covers the stamp, so a replay deletes nothing newer.
+ * Authorizes purges of this node's store. {@code banyan.topic.purge-from} lists the permitted authors by topic. If
+ * deployers are configured, the default authors for other topics are the deployers, the listed stores and this node. A
+ * purge carries its author's signature, so any node may deliver it. The signature covers the stamp, so replaying a
+ * purge deletes nothing newer.
  */
 final class PurgeGate {
     private static final String FORMAT = "purge 1";
@@ -70,6 +71,7 @@ final class PurgeGate {
         return refused;
     }
 
+    /** Returns why a purge is not permitted, and records that rejection; empty if it is permitted. */
     private Optional<String> refusal(Purge purge) {
         TopicRules purgers = host.permissions().purgers();
         boolean needsDefault = !purgers.restrictsAll(purge.key())
@@ -95,7 +97,10 @@ final class PurgeGate {
                 || (stores.restrictsAll(purge.key()) && stores.permits(purge.key(), purge.author()));
     }
 
-    /** Verifies the signature as of the purge's time, so a purge outlasts its author's certificate but covers no later messages. */
+    /**
+     * Verifies the signature as of the request time or the stamp, whichever is later. A purge thus stays valid after
+     * its author's certificate expires, but cannot delete messages stored after that expiry.
+     */
     private Optional<String> signatureRefusal(Purge purge) {
         byte[] proof;
         try {
@@ -113,7 +118,10 @@ final class PurgeGate {
                         Math.max(purge.millis(), stampedMillis(purge)));
     }
 
-    /** Refuses a stamp later than the request. A malicious store may have supplied it, so that the purge deletes later messages. */
+    /**
+     * Refuses a stamp later than the request time plus the allowed clock skew. The author obtains the stamp from the
+     * stores, and a malicious one could inflate it so that the purge deletes later messages.
+     */
     private Optional<String> stampRefusal(Purge purge) {
         boolean isListed = host.permissions().purgers().restricts(purge.key())
                 || host.permissions().stores().restricts(purge.key());

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Lists the latest purges that the stores know, and the progress of each. Asking for the progress also applies any missed purge. */
+/** Lists the latest purges that the stores know, and the progress of each. Stores also apply any purge they missed. */
 final class PurgeHistory {
     private static final int PURGES_MAX = 100;
 

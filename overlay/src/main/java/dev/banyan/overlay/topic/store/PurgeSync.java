@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Copies the purges of all other stores to this one. It includes stores of other topics, because they may be the only ones that were online at the time of a purge. The
- * requests also keep the stores' clocks in step, which is needed because a {@link Purge} selects messages by stamp.
+ * Copies the purges of all other stores to this one. It also asks stores of other topics, which may be the only ones
+ * that were online during a purge. The requests also keep the stores' clocks in step, which is needed because a {@link
+ * Purge} selects messages by stamp.
  */
 final class PurgeSync {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -16,6 +17,7 @@ final class PurgeSync {
     private static final Duration HOLD_MAX = Duration.ofSeconds(2);
 
     private static final class Peer {
+        /** The position in the peer's list of purges up to which they have been copied. */
         long copiedSequence;
         long askedNanos;
         boolean asking;
@@ -35,6 +37,7 @@ final class PurgeSync {
         this.startedNanos = context.host.nanos();
     }
 
+    /** Polls the online stores, and delays local reads for a limited time while purges may be missing. */
     void tick() {
         if (storeId != store.id()) {
             storeId = store.id();

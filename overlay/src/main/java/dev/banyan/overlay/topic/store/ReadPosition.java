@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of a subscription to stored topics: for each store, the revision up to which its changed streams have been listed, and a
- * {@link Bookmark} for each unfinished stream. Forgetting a processed stream can cause a duplicate, but never a loss. Uses no clock and no
- * I/O.
+ * {@link Bookmark} for each unfinished stream. Dropping a processed stream's bookmark can cause a duplicate, but never
+ * a loss. Uses no clock and no I/O.
  */
 final class ReadPosition {
     static final int VERSION = 1;
 
-    /** With more bookmarks than this, processed streams are forgotten even if they may continue. */
+    /** With more bookmarks than this, those of processed streams are dropped even if the streams may continue. */
     static final int BOOKMARKS_MAX = 200_000;
 
     private static final int CURSORS_MAX = 1024;
@@ -40,6 +40,7 @@ final class ReadPosition {
             long forgotten,
             @Nullable StoreEpoch epoch) {}
 
+    /** The stored form of a {@link Bookmark}; {@code early} is its {@code beforeStartTime}. */
     record SavedBookmark(StreamKey stream, long done, long known, boolean closed, boolean early) {}
 
     record SavedStart(PublisherId publisher, long done) {}
@@ -59,7 +60,9 @@ final class ReadPosition {
     final String key;
     final long sinceMicros;
 
-    /** The start time for topics that no node stores. It differs only for a position from a {@link ReplayCursor}. */
+    /**
+     * The start time for topics that no node stores. Equals {@code sinceMicros} unless {@link #after} replaced that.
+     */
     long unstoredSinceMicros;
 
     /** Stored messages up to this stamp are unwanted, except those of publishers with a start number; 0 for none. */
@@ -77,9 +80,10 @@ final class ReadPosition {
     /** Whether this position has changed since it was saved. */
     boolean dirty;
 
-    /** Tests a topic or pattern with {@link StoreHost#restricts}: whether this node limits who may publish or store it. */
+    /** Whether this node limits who may publish or store a topic or pattern; see {@link StoreHost#restricts}. */
     Predicate<String> isRestricted = _ -> false;
 
+    /** The start number of a publisher: the message number after which its stream is read. */
     private final Map<PublisherId, Long> starts;
     private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
     /** The latest epochs of the stores that have a cursor. */
@@ -155,7 +159,7 @@ final class ReadPosition {
         return bookmarks.get(publisher);
     }
 
-    /** Returns the bookmark of a stream, and makes it the most recent one. A new one starts after message {@code unwanted}. */
+    /** Returns the bookmark of a stream, and makes it the most recent one. A new one skips the unwanted messages. */
     Bookmark bookmark(StreamKey stream, long unwanted) {
         Bookmark bookmark = bookmarks.remove(stream.publisher());
         if (bookmark == null) {
@@ -198,8 +202,8 @@ final class ReadPosition {
     }
 
     /**
-     * The ID under which a stream is recorded as finished. Any member can end an unrestricted stream with any ID, which
-     * must not finish the restricted stream with that ID.
+     * The ID under which a stream is recorded as finished. An unrestricted stream gets a separate ID, because any
+     * member could forge one with a restricted stream's publisher, and so mark the restricted stream as finished.
      */
     private PublisherId finishedId(StreamKey stream) {
         PublisherId publisher = stream.publisher();
@@ -253,7 +257,7 @@ final class ReadPosition {
                 && page.forgottenMicros() >= sinceMicros;
     }
 
-    /** Whether a store has recorded without an interruption from the last {@link #confirmEpochs} until it was last listed. */
+    /** Whether a store has recorded messages without a break from {@link #confirmEpochs} to its latest listing. */
     boolean hasRecordedThroughout(long store) {
         StoreEpoch confirmed = cursor(store).epoch();
         return confirmed != null && confirmed.equals(epochs.get(store));
@@ -268,7 +272,7 @@ final class ReadPosition {
                 : OptionalLong.of(Math.abs(latest.outages() - confirmed.outages()));
     }
 
-    /** Records that earlier interruptions of the stores no longer matter, because all that may be missing has been listed or reported. */
+    /** Accepts the stores' latest epochs. Call once any messages that they missed have been listed or reported. */
     void confirmEpochs() {
         epochs.forEach((store, epoch) -> {
             StoreCursor before = cursor(store);

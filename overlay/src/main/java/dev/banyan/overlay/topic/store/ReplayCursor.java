@@ -59,7 +59,7 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
             long latest =
                     clocks.stream().mapToLong(ReplayCursor::microsOf).max().orElse(0);
             int digest = digestOf(context.awaitedStores(key));
-            // A store whose clock is behind would otherwise stamp new messages as earlier ones.
+            // Raise all clocks to the latest one; otherwise a store could stamp new messages as before the cursor.
             context.askAll(stores.size() > 1 ? stores : List.of(), new StoreMessage.RaiseClock(latest), raised -> {
                 long stamp = latest;
                 for (int i = 0; i < raised.size(); i++) {

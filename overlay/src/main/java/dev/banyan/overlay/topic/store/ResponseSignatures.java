@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs the responses of this node's store on request, and verifies those of other stores. A signature covers the caller's nonce and request, the response, what the
- * store has announced, and its {@linkplain StoreClock#trustedTime trusted time}.
+ * Signs the responses of this node's store on request, and verifies those of other stores. A signature covers the
+ * caller's nonce and request, the response, the store's announced ID and topic patterns, and its {@linkplain
+ * StoreClock#trustedTime trusted time}.
  */
 final class ResponseSignatures {
     private static final String FORMAT = "response 1";
@@ -31,7 +32,7 @@ final class ResponseSignatures {
     private final @Nullable StoreClock clock;
 
     /**
-     * @param self this node's announcement
+     * @param self supplies the ID and topic patterns that this node's store has announced
      * @param clock the clock of this node's store; null if it has no store
      */
     ResponseSignatures(StoreHost host, Supplier<Optional<KnownStore>> self, @Nullable StoreClock clock) {
@@ -96,7 +97,7 @@ final class ResponseSignatures {
     @Nullable
     StoreMessage unwrap(KnownStore store, SignedResponse signed) {
         if (clock != null) {
-            // One clock orders all topics, so a store that is listed for only some topics has limited influence.
+            // One clock orders all topics, so a store listed for only some of them may advance it only a little.
             if (host.settings().patternKeys().stream()
                     .allMatch(key -> host.permissions().stores().permits(key, store.node()))) {
                 clock.observeTrusted(signed.clock());

@@ -32,7 +32,8 @@ public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes,
 
     /**
      * @param defaultAge applies if the rule has no age
-     * @throws IllegalArgumentException if it is invalid; the message says why
+     * @param bytesMin the lowest valid {@code max-bytes}
+     * @throws IllegalArgumentException if the text is invalid; the message says why
      */
     static RetentionRule parse(String text, Duration defaultAge, long bytesMin) {
         Matcher form = SYNTAX.matcher(text.strip());

@@ -29,7 +29,7 @@ final class RoutedRequests {
     private static final int WAITING_MAX = 16_384;
     private static final int WAITING_BYTES_MAX = 16 << 20;
 
-    /** While no read completes for this long, callers are left to time out and to turn to another store. */
+    /** If no read completes for this long, queued callers get no PENDING, so they time out and try another store. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
     /** A caller that has not repeated its request for this long has given up. */
@@ -87,7 +87,7 @@ final class RoutedRequests {
         } else if (answered != null && answered.from.equals(from)) {
             sender.sendControl(from, Segment.PENDING, call);
         } else {
-            // If a response is already being sent, the request came by another path, so the old path has broken.
+            // A new request, or one repeated over a new path. In the latter case, stop responding on the broken path.
             sender.cancel(call);
             admit(new Request(call, message, bytes, from, host.nanos()));
         }
@@ -152,6 +152,7 @@ final class RoutedRequests {
         byte[] bytes = new StoreCalls.Envelope(request.call, "", response).encode();
         request.large = bytes.length > LARGE_RESPONSE_BYTES;
         if (request.large && sendingLargeBytes >= SENDING_BYTES_MAX && StoreCalls.isRead(request.message)) {
+            // Discard the response, and repeat the read when the budget for large responses allows it.
             enqueue(request);
             return;
         }

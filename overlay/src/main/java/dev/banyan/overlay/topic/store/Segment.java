@@ -26,10 +26,10 @@ record Segment(int kind, long call, int offset, ByteBuffer data) {
     /** The store has the request, but has not finished responding. */
     static final int PENDING = 5;
 
-    /** Added to the kind of the last part. */
+    /** A flag in {@code kind}: this is the last part. */
     static final int LAST = 0x10;
 
-    /** Added to the kind of a part after which the sender waits for {@link #BURST_ACK}. */
+    /** A flag in {@code kind}: after this part, the sender waits for {@link #BURST_ACK}. */
     static final int ENDS_BURST = 0x20;
 
     /** Returns null if the payload is too short. */

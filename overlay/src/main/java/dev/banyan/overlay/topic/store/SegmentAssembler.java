@@ -7,13 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reassembles the segments of a {@link SegmentSender}, and acknowledges each burst. */
+/** Reassembles the requests and responses that a {@link SegmentSender} has split, and acknowledges each burst. */
 final class SegmentAssembler {
-    /** Identifies a message. Two executions of a call can differ, so segments that took different paths are not joined. */
+    /** Identifies a message. A retried call can have other content, so segments of different paths are not joined. */
     private record Key(Destination.Path from, long call) {}
 
     private record Partial(ByteArrayOutputStream bytes, long activeNanos) {
-        /** The memory in bytes, including the map entry and its path, so that empty segments are bounded too. */
+        /** The memory in bytes, with a fixed overhead that also bounds the number of empty messages. */
         long size() {
             return bytes.size() + ENTRY_BYTES;
         }
@@ -30,14 +30,14 @@ final class SegmentAssembler {
 
     private long partialBytes;
 
-    /** @param bytesMax the limit on all incomplete messages, beyond which the least recently active ones are dropped */
+    /** @param bytesMax the total size of incomplete messages above which the least recently active are dropped */
     SegmentAssembler(StoreHost host, SegmentSender sender, long bytesMax) {
         this.host = host;
         this.sender = sender;
         this.bytesMax = bytesMax;
     }
 
-    /** Returns the message if this segment completes it. After a lost segment, it tells the sender to stop. */
+    /** Returns the message if this segment completes it, else null. After a lost segment, tells the sender to stop. */
     byte @Nullable [] add(Destination.Path from, Segment segment) {
         Key key = new Key(from, segment.call());
         Partial begun = remove(key);

@@ -12,8 +12,9 @@ import java.util.Map;
 
 /**
  * Splits the requests and responses of stores into {@link Segment} packets. A message that needs several is sent in bursts, each after the
- * previous burst has been acknowledged. Only one such message at a time is sent to a destination. Bursts adapt to the speed of the path, which keeps the
- * queues of relays short. Nothing is retransmitted: the caller repeats its call.
+ * previous burst has been acknowledged. Only one such message at a time is sent to a destination. The burst size adapts
+ * to the path's speed, which keeps queues on the way short. Nothing is retransmitted: the requester repeats its
+ * request.
  */
 final class SegmentSender {
     private static final int SEGMENT_BYTES = 8 << 10;
@@ -23,13 +24,13 @@ final class SegmentSender {
     /** The limit on bytes in flight. It is divided among the destinations, but each gets at least one segment. */
     static final int IN_FLIGHT_BYTES_MAX = 4 << 20;
 
-    /** If a burst arrives within this time, the next burst is twice as large. */
+    /** If a burst is acknowledged within this time, the next burst is twice as large. */
     private static final Duration FAST_BURST = Duration.ofMillis(500);
 
     /** If a burst takes longer than this, the next burst is half as large. */
     private static final Duration SLOW_BURST = Duration.ofSeconds(1);
 
-    /** The timeout of a burst. All messages for its destination are then dropped. */
+    /** If a burst is not acknowledged within this time, all messages for its destination are dropped. */
     static final Duration BURST_TIMEOUT = Duration.ofSeconds(15);
 
     private static final int BURST_LIMITS_MAX = 1024;
@@ -98,7 +99,7 @@ final class SegmentSender {
         return byCall.containsKey(call);
     }
 
-    /** The number of messages that wait for a destination or are on their way to it. */
+    /** The number of messages that are queued or in flight for a destination. */
     int backlog(Destination to) {
         ArrayDeque<Message> queue = queues.get(to);
         return queue == null ? 0 : queue.size();
@@ -167,6 +168,7 @@ final class SegmentSender {
         message.done.run();
     }
 
+    /** Drops all messages for each destination whose burst has timed out. */
     void tick() {
         List<Message> lost = queues.values().stream()
                 .filter(queue -> host.hasElapsed(BURST_TIMEOUT, queue.element().burstSentNanos))

@@ -25,7 +25,7 @@ import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.core.DB;
 
-/** A connection to an SQLite file whose commits are synced. No other class refers to the SQLite driver. Blocks; one thread at a time. */
+/** An SQLite connection that syncs each commit; the only user of the driver. Blocks; one thread at a time. */
 final class Sqlite implements AutoCloseable {
     @FunctionalInterface
     interface RowReader<T> {
@@ -59,7 +59,7 @@ final class Sqlite implements AutoCloseable {
     Sqlite(Path file) throws SQLException {
         this(connect(file));
         try {
-            // Exclusive locking needs no shared-memory file, which a full disk would refuse.
+            // Exclusive locking needs no shared-memory file, which could not be created on a full disk.
             executeScript("PRAGMA locking_mode = EXCLUSIVE");
             if (queryLong("PRAGMA page_count") == 0) {
                 executeScript("PRAGMA page_size = " + PAGE_BYTES + "; PRAGMA auto_vacuum = INCREMENTAL");
@@ -181,7 +181,7 @@ final class Sqlite implements AutoCloseable {
         return PAGE_BYTES * queryLong("PRAGMA freelist_count");
     }
 
-    /** Gives up free pages, which the next checkpoint returns to the file system. */
+    /** Releases about {@code bytes} of free pages. The next checkpoint returns them to the file system. */
     void shrink(long bytes) throws SQLException {
         executeScript("PRAGMA incremental_vacuum(" + Math.max(1, bytes / PAGE_BYTES) + ")");
     }
@@ -201,9 +201,12 @@ final class Sqlite implements AutoCloseable {
         return query("PRAGMA wal_checkpoint(NOOP)", row -> row.getLong(2)).getFirst();
     }
 
-    /** Copies the database into an empty file. Between the steps, the caller may use this connection but not close it; the copy includes its commits. */
+    /**
+     * Copies the database into an empty file, and calls {@code step} after each batch of pages. That callback may use
+     * this connection, but not close it. The copy includes the callback's commits.
+     */
     void backup(Path target, BackupStep step) throws SQLException, IOException {
-        // An exception must not cross the native code.
+        // An exception must not propagate through native code, so it is saved and thrown afterwards.
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         DB.ProgressObserver observer = (_, _) -> {
             try {

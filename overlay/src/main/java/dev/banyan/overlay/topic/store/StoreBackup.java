@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies the database of a running store to a new file, which gets its final name once it is verified. Any thread. */
+/** Copies a running store's database to a new file, which gets its final name once it is verified. Thread-safe. */
 final class StoreBackup {
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackup.class);
 
@@ -56,7 +56,7 @@ final class StoreBackup {
             AtomicFile.at(partial).withPermissions("rw-------").write(new byte[0]);
             try (FileChannel copy = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 source.backup(partial, () -> {
-                    // A single sync at the end would stall the store for as long as all these syncs together.
+                    // Sync after each step, because one long sync at the end would stall the store throughout.
                     copy.force(false);
                     disk.runPending();
                 });

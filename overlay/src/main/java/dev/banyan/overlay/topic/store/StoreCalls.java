@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The RPC layer between nodes and stores: sends requests as routed packets, repeats them, matches their responses, and passes incoming
- * requests to this node's store. Each caller has at most one request per store outstanding, which bounds the tables.
+ * The RPC layer between nodes and stores: sends requests as routed packets, retries them, matches their responses, and
+ * passes incoming requests to this node's store. Each caller has at most one request per store outstanding, which
+ * bounds memory.
  */
 final class StoreCalls implements StoreClient {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCalls.class);
@@ -33,7 +34,7 @@ final class StoreCalls implements StoreClient {
     /** A call fails when its store has been silent for this long. */
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** Packets are lost when the tree changes, so a request is repeated after this silence. */
+    /** Packets are lost when the tree changes, so a request is resent after this long without a reply. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(600);
 
     /** The maximum number of outstanding {@linkplain #isRead reads} per store. */
@@ -47,7 +48,7 @@ final class StoreCalls implements StoreClient {
     /**
      * A request or response.
      *
-     * @param replyTo the address of the store in a request; empty in a response. The name is part of the wire format
+     * @param replyTo the destination store's address (the wire format fixes this name); empty in a response
      */
     record Envelope(long id, String replyTo, StoreMessage message) {
         byte[] encode() {
@@ -72,7 +73,7 @@ final class StoreCalls implements StoreClient {
         final StoreMessage request;
         final Consumer<StoreMessage> response;
 
-        /** Sent instead of the request if the response must be signed. */
+        /** Wraps the request to demand a signed response; null if no signature is required. */
         StoreMessage.@Nullable Challenge challenge;
 
         /** The cause to report if no acceptable response arrives. */
@@ -135,7 +136,10 @@ final class StoreCalls implements StoreClient {
         this.requests = localStore == null ? null : new RoutedRequests(host, sender, this::serve);
     }
 
-    /** Whether a request can have a large response. Such requests are queued, so a store must not delay such a request to wait for an event. */
+    /**
+     * Whether a request can have a large response. Only {@link #READS_MAX} such requests are outstanding per store, so
+     * a store that delayed one to wait for an event would block the others.
+     */
     static boolean isRead(StoreMessage request) {
         StoreMessage plain = unwrap(request);
         return !(plain instanceof StoreMessage.Confirm
@@ -226,7 +230,7 @@ final class StoreCalls implements StoreClient {
             return;
         }
         Call call = sent.get(segment.call());
-        // Two kinds of segment do not reset the timers: the acknowledgement of a repeated request, which a store with a
+        // Two kinds of segment do not reset the timers: the acknowledgement of a retried request, which a store with a
         // hung disk still sends, and the end of a signed response, which may be a forgery.
         if (call != null
                 && !segment.isKind(Segment.CANCEL)
@@ -258,8 +262,8 @@ final class StoreCalls implements StoreClient {
         if (requests != null && request.replyTo().equals(address)) {
             requests.received(from, request.id(), request.message(), bytes.length);
         } else {
-            // Refuse a request for an earlier run of the store, because the caller's revisions may be those of an
-            // erased store.
+            // The address is that of an earlier run of the store. Refuse the request, because the store may have been
+            // erased since, which would invalidate the caller's revisions.
             byte[] refusal = new Envelope(
                             request.id(),
                             "",
@@ -269,7 +273,7 @@ final class StoreCalls implements StoreClient {
         }
     }
 
-    /** Repeats an undeliverable request at the next tick. See {@link dev.banyan.overlay.net.route.PacketListener#undeliverable}. */
+    /** Handles an undeliverable packet, given its first bytes: the request is retried at the next tick. */
     void packetReturned(byte[] head) {
         Segment segment = Segment.decode(head);
         Call call = segment == null ? null : sent.get(segment.call());
@@ -309,7 +313,7 @@ final class StoreCalls implements StoreClient {
                         : new StoreMessage.Failed("its response is malformed"));
     }
 
-    /** Returns whether further ticks are needed. */
+    /** Retries or times out calls, and sends queued ones. Returns whether further ticks are needed. */
     boolean tick() {
         if (requests != null) {
             requests.tick();

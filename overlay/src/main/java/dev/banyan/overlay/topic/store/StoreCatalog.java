@@ -39,7 +39,7 @@ final class StoreCatalog {
     private final Executor disk;
     private final long startedNanos;
 
-    /** By node, when its store went offline. Monotonic, so that a jump of the wall clock does not end the wait. */
+    /** When each node's store went offline. Monotonic, so that a wall-clock jump cannot end {@code store-wait}. */
     private final Map<String, Long> offlineSinceNanos = new ConcurrentHashMap<>();
 
     /** This node's store comes first, because it is the cheapest to read. */
@@ -78,7 +78,7 @@ final class StoreCatalog {
                 .toList();
     }
 
-    /** Returns a test for whether a topic has a store, online or not. For one thread at a time; nearly free while the topic has no store. */
+    /** Returns a test (not thread-safe) of whether a topic has a store, online or not. It caches a false result. */
     BooleanSupplier hasStoreTest(String topic) {
         return new BooleanSupplier() {
             private List<KnownStore> unrelated = List.of();
@@ -95,7 +95,7 @@ final class StoreCatalog {
         };
     }
 
-    /** Whether an unlisted store claims a listed store's ID. It could move the positions that subscriptions keep under that ID. */
+    /** Whether an unlisted store claims a listed store's ID, and so could falsify positions kept under that ID. */
     private boolean isImpostor(KnownStore store, String key, List<KnownStore> all) {
         return !listed.rules().permits(key, store.node())
                 && all.stream()
@@ -140,7 +140,7 @@ final class StoreCatalog {
                 .anyMatch(store -> store.online() && store.address().equals(address));
     }
 
-    /** Sets the stores that are online. */
+    /** Sets the stores that are online, and marks all others as offline. */
     synchronized void online(List<KnownStore> online) {
         replace(
                 online.stream()
@@ -149,7 +149,7 @@ final class StoreCatalog {
                 all());
     }
 
-    /** Adds the unknown stores of an {@link #export}, as offline. Returns all stores of the export, as the exporter sees them. */
+    /** Adds the unknown stores of an {@link #export} as offline. Returns all its valid stores, unchanged. */
     synchronized List<KnownStore> importStores(byte[] exported) throws IOException {
         if (exported.length == 0) {
             return List.of();
@@ -166,7 +166,7 @@ final class StoreCatalog {
         return learned;
     }
 
-    /** Encodes as many stores as fit. Without stores, it does not initialize Jackson. */
+    /** Encodes the stores, halving the list until it fits. No stores give no bytes, to avoid loading Jackson. */
     byte[] export(int bytesMax) {
         for (List<KnownStore> some = all(); !some.isEmpty(); some = some.subList(0, some.size() / 2)) {
             byte[] bytes = Encoding.encode(CODEC, new Saved(VERSION, some));

@@ -12,12 +12,12 @@ import java.util.function.LongSupplier;
  */
 final class StoreClock {
 
-    /** Bounds what a peer can claim, so that the clock cannot overflow. */
+    /** How far a peer's claimed time may exceed the wall clock, so that this clock cannot overflow. */
     private static final long LEAD_MICROS_MAX = TimeUnit.DAYS.toMicros(1000 * 365L);
 
     /**
-     * How far an unsigned claim may exceed the trusted time. It allows for the delay of signed exchanges, so that publishers
-     * can still raise this clock to another store's time.
+     * How far an unsigned claim may exceed the trusted time. Signed times arrive with a delay, so without this margin
+     * publishers could not raise this clock to another store's current time.
      */
     static final Duration UNSIGNED_LEAD = Duration.ofSeconds(1);
 
@@ -57,8 +57,10 @@ final class StoreClock {
     }
 
     /**
-     * Returns the clock of a node's store. Any member can claim a time, and a store whose clock is ahead of the others' can reorder messages and widen a purge. So a
-     * store of restricted topics follows claims only a little beyond its {@link #trustedTime} time. It follows them further if it must keep in step with unlisted stores.
+     * Returns the clock of a node's store. Any member can claim a time, and a store whose clock is ahead of the others'
+     * can reorder messages and widen a purge. A store of restricted topics therefore accepts claims only up to {@link
+     * #UNSIGNED_LEAD} beyond its {@link #trustedTime}. If it also has unrestricted topics, the limit is the permitted
+     * clock skew, to keep in step with unlisted stores.
      */
     static StoreClock of(StoreHost host) {
         TopicRules stores = host.permissions().stores();

@@ -18,7 +18,7 @@ final class StoreContext {
     /** A node that has just joined may not know all stores for this long. */
     private static final Duration DISCOVERY_TIME = Duration.ofSeconds(2);
 
-    /** The longest wait of a replay for a store that fails, or has not come online since this node joined. */
+    /** How long a replay of stored messages waits for a store that is failing or has not been seen online yet. */
     static final Duration REPLAY_WAIT_MAX = Duration.ofSeconds(10);
 
     /** A task in progress, which receives ticks until it is removed. */
@@ -70,8 +70,8 @@ final class StoreContext {
     }
 
     /**
-     * Whether an awaited store may appear offline only because this node has just met its group. False once the caller
-     * has waited for {@link #REPLAY_WAIT_MAX}.
+     * Whether an awaited store may appear offline only because this node has just made contact with its group. False
+     * once the caller has waited for {@link #REPLAY_WAIT_MAX}.
      */
     boolean mayHaveUndiscoveredStores(String key, long sinceNanos) {
         return !host.hasElapsed(REPLAY_WAIT_MAX, sinceNanos)

@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic.store;
 /**
  * Identifies a period in which a store has recorded messages without a break.
  *
- * @param run changes with each restart, interruption and failed write
+ * @param run an ID that changes at each break: a restart, an interruption or a failed write
  * @param outages the number of breaks whose messages the store could not obtain afterwards; survives restarts
  */
 record StoreEpoch(long run, long outages) {}

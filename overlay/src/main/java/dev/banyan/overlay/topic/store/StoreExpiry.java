@@ -22,8 +22,8 @@ final class StoreExpiry {
     private static final int TRANSACTION_ROWS_MAX = 512;
 
     /**
-     * At the size limit, the bytes of a rule with {@code max-messages} are divided by this, so that eviction prefers
-     * other rules.
+     * Eviction picks the retention rule that holds the most bytes. The bytes of a rule with {@code max-messages} are
+     * divided by this number, so that other rules are picked first.
      */
     private static final int COUNT_LIMITED_DIVISOR = 9;
 
@@ -51,7 +51,10 @@ final class StoreExpiry {
         this.surplus = new SurplusMessages(sql, settings);
     }
 
-    /** Assigns the streams to their rules if the patterns have changed, in one transaction. Must precede all deletion. */
+    /**
+     * Stores each stream's retention rule number (0 for none) if the patterns have changed, in one transaction. Must
+     * precede all deletion.
+     */
     void assignRules() throws SQLException {
         List<String> patterns =
                 settings.retention().stream().map(rule -> rule.pattern().text()).toList();
@@ -77,14 +80,14 @@ final class StoreExpiry {
         repeatUpTo(() -> deleteOverSizeLimit(bytes), 2 * bytes);
     }
 
-    /** Evicts after a write, in its transaction. The excess from a lowered limit is left to {@link #expire}. */
+    /** Evicts after a write, in its transaction. If a limit was lowered, {@link #expire} deletes the rest. */
     void enforceSizeLimits(long writtenBytes) throws SQLException {
         repeatUpTo(() -> deleteOverSizeLimit(0), 2 * writtenBytes + TRANSACTION_BYTES);
     }
 
     /**
-     * Deletes the oldest messages of a file that exceeds the size limit and has no room for its migration, in one small transaction of its own. It spares
-     * the topics whose rule has {@code max-messages}.
+     * Makes room for a schema migration in a database that exceeds the size limit, by deleting the oldest messages in
+     * one small transaction. Spares the topics whose rule has {@code max-messages}.
      *
      * @param bytes how much to free; positive. One call frees at least one chunk, and may free less than this
      * @return whether anything was deleted
@@ -117,7 +120,7 @@ final class StoreExpiry {
         return counters.get("bytes") + comingBytes > settings.maxBytes() ? evict() : 0;
     }
 
-    /** Evicts from the rule that holds the most bytes, so that a busy pattern displaces only its own messages. */
+    /** Evicts from the rule that holds the most bytes, so that busy topics displace only their own rule's messages. */
     private long evict() throws SQLException {
         if (settings.retention().isEmpty()) {
             return deleteOldest(0, Long.MAX_VALUE);
@@ -220,7 +223,7 @@ final class StoreExpiry {
     /**
      * Deletes a batch of purged, excess or expired messages, and returns free pages to the file system. Returns whether more may be due.
      *
-     * @param orderedUpTo the stamp up to which no other store can still change the order
+     * @param orderedUpTo the stamp up to which the stored order is final; later surplus messages are kept
      */
     boolean expire(long nowMillis, long orderedUpTo, int tombstonesMax) throws SQLException {
         AtomicBoolean more = new AtomicBoolean();

@@ -21,13 +21,13 @@ final class StoreFile {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFile.class);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
-    /** The pause after a slow attempt, such as a migration that did not fit, is this many times as long as the attempt. */
+    /** After a slow failure, such as a migration that ran out of space, the pause is this multiple of its duration. */
     private static final int RETRY_FACTOR = 3;
 
     /** The minimum time between replacements, so that a disk that damages every file does not keep other stores busy refilling it. */
     static final Duration REPLACEMENT_PAUSE = Duration.ofMinutes(10);
 
-    /** The counter that is 1 until a salvage has ended, so that it continues after a restart. */
+    /** Names a stored counter that is 1 while a salvage is unfinished, so that the salvage resumes after a restart. */
     private static final String SALVAGING = "salvaging";
 
     private record OpenDatabase(Sqlite sql, MessageDatabase database) {}
@@ -104,7 +104,7 @@ final class StoreFile {
         space.requireSpace(connection(), updates);
     }
 
-    /** Records a failed access, and returns the cause to report. */
+    /** Returns the cause to report for a failed access. If the file is damaged, also marks it for replacement. */
     String recordFailure(Exception e) {
         if (Sqlite.isDamage(e)) {
             damaged = true;
@@ -181,8 +181,8 @@ final class StoreFile {
             }
             MessageDatabase database = new MessageDatabase(sql, host.settings(), clock);
             if (database.id() == StoreBackup.NO_ID) {
-                // A backup lacks the later messages, so its ID must differ from that of the store that subscribers have
-                // read.
+                // The file is a restored backup, which lacks the later messages. It gets a new ID, so that subscribers
+                // do not mistake it for the store that they have read.
                 if (isOnlyCopy.getAsBoolean()) {
                     database.recordUnknownLoss(host.millis());
                 }
@@ -215,7 +215,7 @@ final class StoreFile {
                 stuckFrames = sql.committedFrames();
             }
         }
-        // Closing has completed the checkpoint if there is room again.
+        // Closing retries the checkpoint. If the write-ahead log still exists, the disk is still full.
         if (Files.exists(Sqlite.walOf(file))) {
             StuckLog.detach(file, stuckFrames);
             StuckLog.applyDetached(file, FileChannel::open);

@@ -27,7 +27,7 @@ final class StoreHealth {
         }
     }
 
-    /** Messages have been written, or the database has been opened again. */
+    /** Clears the write failure. Called when messages have been written, or the database has been reopened. */
     synchronized void writeSucceeded() {
         if (!writeFailure.isEmpty()) {
             LOG.info("the store of durable topics works again");
@@ -36,6 +36,7 @@ final class StoreHealth {
         writeFailure = "";
     }
 
+    /** Clears any other failure. Called after each successful deletion of expired messages. */
     synchronized void expirySucceeded() {
         otherFailure = "";
     }

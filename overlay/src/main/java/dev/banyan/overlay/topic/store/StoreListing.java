@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Polls the stores for the streams that have changed, on behalf of one subscription. A pass fetches all pages from each online store. Passes
- * become rare, and then stop, while nothing suggests that live delivery has missed a stream.
+ * Polls the stores for the streams that have changed, on behalf of one subscription. A pass fetches all pages from each
+ * online store. Passes slow down and finally stop, unless live delivery may have missed a stream.
  */
 final class StoreListing {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(16));
 
     interface Owner {
-        /** Receives one page. For {@code forgotten}, see {@link ReadPosition#advance}. */
+        /** Receives one page. {@code forgotten} is whether the store has forgotten possibly wanted streams. */
         void pageReceived(List<StreamSummary> streams, boolean forgotten);
 
         /** Ends a pass, which is complete if every store that is still awaited has responded. */
@@ -37,7 +37,7 @@ final class StoreListing {
 
     private Duration pause = Duration.ZERO;
     private long endedNanos;
-    /** The lowest clock among the stores that this pass has listed to their end. */
+    /** The lowest logical clock value that the stores reported with their last pages in this pass. */
     private long passClock;
 
     private long backoffResetNanos;
@@ -45,7 +45,7 @@ final class StoreListing {
     private boolean complete;
     private boolean asking;
 
-    /** Whether the outstanding request precedes {@link #invalidate}. */
+    /** Whether the outstanding request was sent before the last call of {@link #invalidate}. */
     private boolean stale;
 
     private boolean cancelled;
@@ -82,7 +82,7 @@ final class StoreListing {
         return !remaining.isEmpty();
     }
 
-    /** Returns every store to {@link #pendingStores} until it has answered a later request. */
+    /** Makes every store {@linkplain #pendingStores pending} until a later request has returned its last page. */
     void invalidate() {
         listedStoreIds.clear();
         stale = true;
@@ -109,7 +109,7 @@ final class StoreListing {
             stores.stream().filter(KnownStore::online).forEach(remaining::add);
             complete = stores.stream().allMatch(store -> store.online() || !context.isAwaited(store));
             passClock = Long.MAX_VALUE;
-            // Stores can still obtain earlier messages for as long as nodes retain them.
+            // Keep polling: a store can still obtain earlier messages for as long as other nodes retain them.
             due = !context.host.hasElapsed(context.host.settings().outageMax().multipliedBy(2), backoffResetNanos)
                     || pause.toNanos() < BACKOFF.maxNanos();
             pause = Duration.ofNanos(BACKOFF.nextNanos(pause.toNanos()));
@@ -121,7 +121,7 @@ final class StoreListing {
             asking = true;
             stale = false;
             position.startListing(store);
-            // Inline the content only if no store's log can be read; otherwise messages are read in the stored order.
+            // Ask for inline messages only if no store is responsive; otherwise read them in the stored order.
             boolean inline =
                     withContent && context.responsiveStores(position.key).isEmpty();
             context.client.ask(

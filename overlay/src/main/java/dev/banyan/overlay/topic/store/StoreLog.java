@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 final class StoreLog {
 
-    /** A mark of the stream with that row ID. */
+    /** A mark: messages up to {@code last} existed at {@code stamp}. {@code stream} is the stream's row ID. */
     record Row(long stream, long last, long stamp) {}
 
     /** If more topics than this start with a pattern's literal prefix, all topics are scanned. */
@@ -110,7 +110,7 @@ final class StoreLog {
                 continue;
             }
             String prefix = pattern.text().split("[*>]", -1)[0];
-            // No byte of UTF-8 is as high as 0xff.
+            // UTF-8 never contains 0xff, so appending it gives an upper bound for all names with the prefix.
             List<Map.Entry<Long, String>> candidates = sql.query(
                     "SELECT id, name FROM topics WHERE name >= ?1 AND name < ?1 || CAST(x'ff' AS TEXT) LIMIT ?2",
                     row -> Map.entry(row.getLong(1), row.getString(2)),

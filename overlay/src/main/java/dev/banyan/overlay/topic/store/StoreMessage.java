@@ -86,6 +86,7 @@ sealed interface StoreMessage {
      *
      * @param keys topic names, or patterns encoded by {@link TopicFilter#key}
      * @param sinceMicros omits streams whose messages are all older, except those of the publishers in {@code always}
+     * @param withContent whether the response should include the messages of small streams
      */
     record ListStreams(
             List<String> keys, long afterRevision, long sinceMicros, Set<PublisherId> always, boolean withContent)
@@ -124,8 +125,8 @@ sealed interface StoreMessage {
      *
      * @param revision where the next page starts
      * @param forgottenRevision the highest revision among the expired streams that the store can no longer list
-     * @param forgottenMicros their latest publication time
-     * @param clock the store's clock, which its own later marks and revisions exceed; 0 from a store that keeps no order
+     * @param forgottenMicros the latest publication time in those streams
+     * @param clock the store's clock, which its later marks and revisions exceed; 0 if the store keeps no log
      * @param unwritten whether the store holds messages that it has failed to write so far
      */
     record Page(
@@ -170,7 +171,7 @@ sealed interface StoreMessage {
      *
      * @param chunks consecutive messages
      * @param last the highest number that the store knows to exist
-     * @param tooEarly the messages up to this number precede the start time
+     * @param tooEarly the number of the last message that was published before {@link Read#sinceMicros}
      * @param removed null if no message is removed
      */
     record Content(
@@ -197,7 +198,7 @@ sealed interface StoreMessage {
      * Answers {@link Confirm}.
      *
      * @param failedUpTo the highest number that could not be written; 0 for none
-     * @param clock exceeds the stamps of the synced messages; 0 from a store that keeps no order
+     * @param clock the store's clock, which exceeds the synced messages' stamps; 0 if the store keeps no log
      */
     record Confirmed(NumberRanges synced, long failedUpTo, String cause, long clock) implements StoreMessage {
         @Override
@@ -295,7 +296,7 @@ sealed interface StoreMessage {
         }
     }
 
-    /** Asks for the stamp of the first message that each read wants. */
+    /** Asks for the stamp of the first message in the range of each read. */
     record FindStamps(List<Read> reads) implements StoreMessage {
         @Override
         public boolean isValid() {
@@ -367,7 +368,7 @@ sealed interface StoreMessage {
      * Asks for the right to publish the messages of an idempotency key; see {@link KeyClaims}.
      *
      * @param count the number of messages in the request
-     * @param isRenewal whether the node is already publishing
+     * @param isRenewal whether the node already holds the claim, and extends it while publishing
      */
     record ClaimKey(String topic, String key, int count, String node, boolean isRenewal) implements StoreMessage {
         ClaimKey renewal() {
@@ -440,7 +441,7 @@ sealed interface StoreMessage {
         }
     }
 
-    /** Answers any request, and stands in for a response that did not arrive. */
+    /** The error response to any request. Also created locally if no response arrives. */
     record Failed(String cause) implements StoreMessage {
         @Override
         public boolean isValidResponseTo(StoreMessage request) {

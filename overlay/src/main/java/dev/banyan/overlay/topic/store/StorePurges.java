@@ -58,7 +58,7 @@ final class StorePurges {
     void apply(List<Purge> purges) throws SQLException {
         for (Purge purge : purges) {
             clock.observe(purge.stamp());
-            // A stamp that the clock cannot pass would cover all future messages.
+            // Ignore a purge whose stamp is too far ahead for the clock to follow; it would cover all future messages.
             if (purge.stamp() < clock.next() && isNew(purge)) {
                 sql.transaction(() -> add(purge));
                 LOG.info(
@@ -117,7 +117,10 @@ final class StorePurges {
         return unmatched;
     }
 
-    /** Applies the known purges to messages that have received an earlier stamp, from another store's mark or from a failed write. In the caller's transaction. */
+    /**
+     * Applies the known purges to messages with a past stamp, from another store's mark or from a write that is
+     * retried. Runs in the caller's transaction.
+     */
     void applyToMark(long stream, String topic, long last, long stamp) throws SQLException {
         boolean covered = stamp <= stampOf(topic)
                 || sql.query("SELECT * FROM purges WHERE pattern = 1 AND stamp >= ?", StorePurges::read, stamp).stream()
@@ -127,7 +130,7 @@ final class StorePurges {
         }
     }
 
-    /** Marks the messages up to {@code last} as purged. The new revision notifies subscriptions, which could otherwise get the messages from other nodes' memory. */
+    /** Also raises the revision to notify subscriptions, or they could get the messages from other nodes' memory. */
     private void purgeUpTo(long stream, long last) throws SQLException {
         if (last > sql.queryLong("SELECT purged FROM streams WHERE id = ?", stream)) {
             long revision = clock.next();

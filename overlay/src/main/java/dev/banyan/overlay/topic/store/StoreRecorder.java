@@ -29,7 +29,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
     private String lastFailure = "";
     private boolean hasLeftGroup;
 
-    /** @param writeGate runs each write, in order; see {@link ClockHandshake#submit} */
+    /** @param writeGate runs the writes in order, but only once the stores have exchanged clocks */
     StoreRecorder(StoreHost host, TopicStore store, BiConsumer<StreamKey, Runnable> writeGate, TopicFilter pattern) {
         this.writeGate = writeGate;
         this.host = host;
@@ -37,7 +37,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
         this.pattern = pattern;
     }
 
-    /** Subscribes, also after a failure, but not after the node has left its group. */
+    /** Subscribes if there is no subscription, as after a failure, unless the node has left its group. */
     void tick() {
         if (feed == null && !hasLeftGroup) {
             feed = new ChunkFeed(

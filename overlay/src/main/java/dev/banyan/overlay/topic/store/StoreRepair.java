@@ -23,7 +23,7 @@ final class StoreRepair {
     private final StoreClient client;
     private final KnownStore peer;
 
-    /** The peer's key in the progress tables. It changes with the peer's listed topics, which restarts the copy. */
+    /** The peer's key in the progress tables. A change of its listed topics changes the key, so copying restarts. */
     private final KnownStore progressKey;
 
     private @Nullable Runnable nextStep = this::startRound;

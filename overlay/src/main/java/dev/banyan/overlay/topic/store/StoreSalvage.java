@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the chunks of a damaged database that can be reached and pass their checksum, in the order of their arrival. Blocks; one thread at a time. */
+/** Reads the intact chunks of a damaged database, in order of arrival. Blocks; one thread at a time. */
 final class StoreSalvage implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** After this many unreadable rows, which is more than one page holds, the search doubles its step each time. */
+    /** After this many unreadable rows in a row (more than a page holds), each failure skips twice as many IDs. */
     private static final int SINGLE_STEPS_MAX = 4096;
 
     private static final int STREAMS_MAX = 200_000;
@@ -23,7 +23,7 @@ final class StoreSalvage implements AutoCloseable {
     private long lastChunkId;
     private boolean ended;
 
-    /** The streams whose last chunk is unread. Their ends are written last; otherwise all messages of a stream would get one stamp. */
+    /** The end updates of partly read streams. Returned last, or all of a stream's messages would get one stamp. */
     private final Map<StreamKey, StoreUpdate> unfinished = new HashMap<>();
 
     private final List<UnwrittenUpdates.Arrival> marks = new ArrayList<>();
@@ -133,7 +133,7 @@ final class StoreSalvage implements AutoCloseable {
         return new StoreUpdate(end.stream(), List.of(chunk), chunk.last(), isLast && end.closed(), chunk.micros());
     }
 
-    /** Reads the keys of the streams from their unique index, which is a second copy if the table is unreadable. */
+    /** Reads the streams' keys from the table's unique index, which may have survived if the table is unreadable. */
     private Map<Long, StreamKey> readKeyIndex() {
         if (keysFromIndex == null) {
             Map<Long, StreamKey> keys = new HashMap<>();

@@ -27,8 +27,9 @@ final class StoreSchema {
     private static final String ADD_CHECKSUMS = "ALTER TABLE chunks ADD COLUMN checksum INTEGER;";
 
     /**
-     * Version 3 adds the {@link StoreLog}. Existing chunks are marked in the order in which they were stored. The last mark of a stream's expired messages
-     * is kept, to position their gap in the stored order. So is the mark of the last purged message, from which other stores learn what a purge covers.
+     * Version 3 adds the {@link StoreLog}. Existing chunks are marked in the order in which they were stored. When
+     * messages expire, two of their marks are kept: the last one, which positions their gap in the stored order, and
+     * that of the last purged message, from which other stores learn what a purge covers.
      */
     private static final String ADD_ORDER = """
     CREATE TABLE topics (id INTEGER PRIMARY KEY, name TEXT UNIQUE);
@@ -132,7 +133,7 @@ final class StoreSchema {
     }
 
     /**
-     * Brings the file to the current version in one transaction, so that a kill leaves the earlier version. Blocks.
+     * Brings the file to the current version in one transaction, so that a crash leaves the earlier version. Blocks.
      *
      * @throws IOException if the file is of a later release
      */

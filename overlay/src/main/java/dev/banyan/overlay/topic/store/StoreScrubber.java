@@ -10,13 +10,13 @@ final class StoreScrubber {
 
     private static final int FREE_PAGES_MAX = 1024;
 
-    /** The space that one transaction frees. The transaction's log must fit on a nearly full disk. */
+    /** The space that one transaction frees; small, because its write-ahead log must fit on a nearly full disk. */
     private static final int SHRINK_BYTES = 1 << 20;
 
-    /** The minimum time between truncations of the write-ahead log, which holds earlier versions of pages until then. */
+    /** The minimum time between truncations of the write-ahead log, which remove its old copies of pages. */
     private static final long TRUNCATE_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
-    /** The minimum time between the passes over the file that erase expired messages. A purge starts a pass at once. */
+    /** The minimum time between passes, which erase the file's unused space. A purge starts a pass at once. */
     private static final long PASS_INTERVAL_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private final Sqlite sql;
@@ -26,7 +26,7 @@ final class StoreScrubber {
     private long deletionsAtPass = -1;
     private long passStartMillis;
 
-    /** The value of {@link #UNSCRUBBED} that the current pass accounts for. */
+    /** The number of purges whose data the current pass erases; see {@link #UNSCRUBBED}. */
     private long passPurges;
 
     /** The page at which the current pass continues; 0 if there is no pass. */
@@ -42,7 +42,7 @@ final class StoreScrubber {
     }
 
     /**
-     * Takes one step, and returns whether more are due.
+     * Continues a pass, shrinks the file or truncates its log, as needed. Returns whether more work is due.
      *
      * @param deletions changes whenever messages are deleted
      * @param purgesDeleted whether no purged message is still stored
@@ -61,8 +61,7 @@ final class StoreScrubber {
             continuePass();
             return nextPage != 0;
         }
-        // Never shrink during a pass, because shrinking moves pages into the part of the file that the pass has
-        // finished.
+        // Never shrink during a pass: that would move pages into the part of the file that the pass has finished.
         if (sql.queryLong("PRAGMA freelist_count") > FREE_PAGES_MAX && sql.queryLong("PRAGMA auto_vacuum") != 0) {
             sql.shrink(SHRINK_BYTES);
             sql.checkpoint();
@@ -79,7 +78,7 @@ final class StoreScrubber {
     private void continuePass() throws SQLException {
         nextPage = UnusedSpace.clear(sql, nextPage);
         if (nextPage == 0 && passPurges > 0) {
-            // The checkpoint of this write also syncs the cleared pages.
+            // Write something, so that the following checkpoint syncs the file, including the cleared pages.
             counters.add("scrubs", 1);
             sql.truncateWal();
             if (counters.get(UNSCRUBBED) == passPurges) {

@@ -7,21 +7,21 @@ import java.util.function.Consumer;
 
 /** Asks one store after the other for the next messages of a stream. */
 final class StoreSearch {
-    /** Whether messages that were not found can still appear. Ordered by how long to wait. */
+    /** Whether messages that were not found can still appear. If several apply, the last listed wins. */
     enum Outlook {
         /** No awaited store can supply the messages any more. */
         GONE,
         /** Some store has not received them yet. */
         IN_FLIGHT,
-        /** Some store that may have them is offline, or has been failing for long. */
+        /** Some store that may have them is offline or has long been failing, but is still awaited. */
         UNREACHABLE,
-        /** Some store that may have them has failed this request, but has not been failing for long. */
+        /** Some store that may have them has failed this request, but still counts as responsive. */
         FAILING
     }
 
     /**
      * @param chunks the earliest messages that some store has
-     * @param tooEarly see {@link StoreMessage.Content#tooEarly}
+     * @param tooEarly the number of the last message that precedes the request's start time; 0 if none is known
      * @param missingTo the end of the missing range to which the outlook applies
      */
     record Finding(List<Chunk> chunks, long tooEarly, long missingTo, Outlook outlook) {}

@@ -83,7 +83,7 @@ final class StoreService {
         this.store = settings.patterns().isEmpty() ? null : open(host, StoreVolume.of(wiring.budget()), catalog);
         String address = TopicFilter.INTERNAL_PREFIX
                 + Long.toHexString(ThreadLocalRandom.current().nextLong());
-        // A node that has stopped storing announces this; otherwise the other nodes would wait for it.
+        // A node that no longer stores topics must announce that, or the other nodes would wait for its store.
         boolean advertises = store != null
                 || catalog.all().stream().anyMatch(known -> known.node().equals(wiring.node()));
         this.announcement = advertises
@@ -275,7 +275,10 @@ final class StoreService {
         own.setPeerProgress(peerProgress());
     }
 
-    /** Announces a changed store ID. A subscription that reads a new database under the former ID would later report that store as lost. */
+    /**
+     * Announces a changed store ID. Otherwise a subscription would read the new database under the former ID, and later
+     * report that store as lost.
+     */
     private void announceId(long id) {
         if (announcement.orElseThrow().id() != id) {
             announcement = announcement.map(known -> known.withId(id));
@@ -294,7 +297,7 @@ final class StoreService {
     }
 
     private PeerProgress peerProgress() {
-        // A node that has never met its group may not know its peers yet.
+        // Until discovery is over, there may be unknown peers, so the progress over all peers is 0.
         long online = Long.MAX_VALUE;
         long all = context.isDiscoveryOver(joinedNanos) ? Long.MAX_VALUE : 0;
         for (KnownStore peer : catalog.sharingTopicsWith(host.settings().patterns())) {

@@ -17,15 +17,15 @@ final class StoreSpace {
 
     private static final int HEADROOM_DIVISOR = 8;
 
-    /** The most that one transaction deletes. It needs about as much space for its log. */
+    /** The most that one transaction deletes or frees, because it needs about as much write-ahead log space. */
     private static final long STEP_BYTES_MAX = 1 << 20;
 
     private static final long STEP_BYTES_MIN = 64 << 10;
 
-    /** The fixed cost of a migration: half of 19 pages of tables and indexes plus 43 of log. {@link #prepareMigration} doubles it. */
+    /** Half a schema migration's fixed cost (19 table and index pages, 43 log pages); it is doubled when used. */
     private static final long MIGRATION_BASE_BYTES = 512 << 10;
 
-    /** The space that a migration adds for each chunk and each stream. */
+    /** The initial estimate of the space that a migration adds for each chunk and each stream. */
     private static final int MIGRATION_ROW_BYTES = 72;
 
     /** The upper limit of that estimate, which is raised after a failure because streams with long names take more space. */
@@ -41,7 +41,7 @@ final class StoreSpace {
     private long migrationRowBytes = MIGRATION_ROW_BYTES;
     private long reclaimFailedNanos;
 
-    /** @param deleteDamagedCopy returns whether it has freed space */
+    /** @param deleteDamagedCopy tries to delete the copy kept of a damaged database; returns whether it did */
     StoreSpace(StoreHost host, Path file, StoreVolume volume, BooleanSupplier deleteDamagedCopy) {
         this.host = host;
         this.file = file;
@@ -53,15 +53,15 @@ final class StoreSpace {
 
     /** Fails unless a write fits, if necessary after the node has evicted other content from its disk. */
     void requireSpace(Sqlite sql, List<StoreUpdate> updates) throws SQLException {
-        // Pages can be half empty.
+        // Double the size, because database pages can be half empty.
         long bytes = 2
                 * StoreUpdate.chunksOf(updates).mapToLong(Chunk::accountedBytes).sum();
         if (bytes == 0 || mayGrow(sql, bytes)) {
             return;
         }
-        // The next transaction then starts at the beginning of the log.
+        // After a checkpoint, the next transaction overwrites the write-ahead log instead of extending it.
         sql.checkpoint();
-        // At the size limit, a write frees as much as it takes.
+        // At durable-max-bytes, each write deletes as many old bytes as it adds, so the file does not grow.
         boolean atLimit = storedBytes(sql) + bytes / 2 > host.settings().maxBytes();
         if (atLimit || mayGrow(sql, bytes) || reclaim(headroomBytes(room()) + 2 * bytes)) {
             return;
@@ -101,7 +101,7 @@ final class StoreSpace {
         }
     }
 
-    /** Returns up to {@code bytes} to the file system. Deletes only the messages beyond {@code banyan.topic.durable-max-bytes}. */
+    /** Shrinks the file by up to {@code bytes}. Deletes only messages beyond {@code durable-max-bytes}. */
     private void shrink(Sqlite sql, long bytes) throws SQLException {
         StoreExpiry expiry = new StoreExpiry(sql, host.settings());
         long target = sql.sizeBytes() - bytes;

@@ -5,7 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
-/** Runs the tasks of a store one at a time. A long task can let the others proceed between its steps. Tasks must not fail. */
+/** Runs a store's tasks one at a time. A long task can yield with {@link #runPending}. Tasks must not throw. */
 final class StoreThread implements Executor {
     private final Executor serial;
 
@@ -22,7 +22,7 @@ final class StoreThread implements Executor {
         serial.execute(this::runNext);
     }
 
-    /** Queues a task that never runs between the steps of a long task, such as one that closes the database. */
+    /** Queues a task that {@link #runPending} never runs: a long task, or one that closes the database. */
     void executeExclusive(Runnable task) {
         serial.execute(task);
     }

@@ -3,7 +3,10 @@ package dev.banyan.overlay.topic.store;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** An addition to a store's copy of a stream. Updates are idempotent and commute. The components are those of {@link StreamSummary}. */
+/**
+ * An addition to a store's copy of a stream. Updates are idempotent and commute. {@code last} is the highest message
+ * number known to exist, and {@code micros} the latest publication time or {@link StreamSummary#UNKNOWN_TIME}.
+ */
 record StoreUpdate(StreamKey stream, List<Chunk> chunks, long last, boolean closed, long micros) {
     static StoreUpdate ofChunk(StreamKey stream, Chunk chunk) {
         return new StoreUpdate(stream, List.of(chunk), chunk.last(), false, chunk.micros());

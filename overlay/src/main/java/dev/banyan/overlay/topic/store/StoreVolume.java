@@ -4,9 +4,11 @@ import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.FreeSpace;
 import java.nio.file.Path;
 
-/** The file systems of a store and its backups, as the node's {@link DiskBudget} sees them. Blocks; any thread. */
+/**
+ * The file systems of a topic store and its backups, as the node's {@link DiskBudget} sees them. Blocks; any thread.
+ */
 interface StoreVolume {
-    /** The space on one file system. */
+    /** The space on one file system. The reserve is the space that must be left free. */
     record Space(long sizeBytes, long freeBytes, long reserveBytes) {
         /** For a file system that does not report its space. */
         static final Space UNLIMITED = new Space(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, 0);

@@ -31,7 +31,7 @@ final class StoreWriter {
     }
 
     /**
-     * Applies all updates or none, with one sync.
+     * Applies the updates in one transaction, with one fsync.
      *
      * @param delayed the stamps at which the messages of earlier, failed writes arrived; purges since then apply to those messages
      */
@@ -127,7 +127,7 @@ final class StoreWriter {
                 row.id());
     }
 
-    /** The size of the chunks that a store lacks entirely. */
+    /** The size of the chunks that lie beyond the highest stored message. Chunks that fill holes are not counted. */
     private static long newBytes(NumberRanges synced, List<StoreUpdate> updates) {
         long bytes = 0;
         long highest = synced.highest();
@@ -140,10 +140,10 @@ final class StoreWriter {
         return bytes;
     }
 
-    /** Adds the marks of a damaged file, in the caller's transaction. */
+    /** Adds the marks salvaged from a damaged database, in the caller's transaction. */
     void restoreMarks(List<UnwrittenUpdates.Arrival> marks) throws SQLException {
         for (UnwrittenUpdates.Arrival mark : marks) {
-            // Marks have no checksum, so they must not advance the clock.
+            // Marks have no checksum, so skip implausible stamps; a corrupt one must not advance the clock.
             if (mark.stamp() > 0 && mark.stamp() < clock.next()) {
                 long stream = findOrCreate(mark.stream()).id();
                 log.add(stream, mark.stream().topic(), mark.last(), mark.stamp());
@@ -158,7 +158,7 @@ final class StoreWriter {
         for (StreamSummary source : page.streams()) {
             rows.add(findOrCreate(source.stream()));
         }
-        // A mark from the future would set the clock at the next start.
+        // Cap the stamps at the present; a future one would advance this store's clock at the next start.
         long now = clock.next();
         for (StoreMessage.Mark mark : page.marks()) {
             StreamRow row = rows.get(mark.stream());

@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acknowledges the messages of one publisher once enough stores have synced them to disk, and the {@link ClockFence} has raised the clocks of
- * the other stores. One request per store is outstanding, and its response covers all messages.
+ * Acknowledges the messages of one publisher once enough stores have synced them to disk, and the {@link ClockFence}
+ * has raised the other stores' clocks, so that later messages are ordered after them. At most one request per store is
+ * outstanding, and its response covers all messages.
  */
 public final class StoredAcks implements StoreContext.Activity {
     private record PendingRange(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {}
@@ -71,7 +72,7 @@ public final class StoredAcks implements StoreContext.Activity {
 
     private final Runnable fenceResponded = this::advance;
 
-    /** The stores whose stamps may be compared with those of this topic. */
+    /** The online stores that share any topic with this topic's stores. The fence must raise their clocks. */
     private List<KnownStore> fencedStores = List.of();
 
     private boolean active;
@@ -87,7 +88,7 @@ public final class StoredAcks implements StoreContext.Activity {
 
     /**
      * Completes {@code copies} with the number of stores that have synced a range of messages, once there are enough such
-     * stores. Any thread, in the order of {@code to}.
+     * stores. Any thread; call in ascending order of {@code to}.
      */
     public void await(long from, long to, CompletableFuture<Integer> copies) {
         await(from, to, context.host.nanos(), copies);
@@ -183,7 +184,7 @@ public final class StoredAcks implements StoreContext.Activity {
         replicas.forEach(this::ask);
     }
 
-    /** Whether the stores' clocks have passed the messages' stamp. Skips the stores that have the messages, whose clocks always have. */
+    /** Whether the stores' clocks have passed the messages' stamp. A store that has the messages needs no check. */
     private boolean hasPassedFence(DecidedRange messages) {
         // Requesting the newest stamp lets all waiting ranges share one request.
         long newest = Math.max(messages.stamp(), decided.getLast().stamp());

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
-/** A chunk as the database holds it, and whether it has passed its checksum. */
+/** A chunk from the database. It is intact if its checksum matches or, without a checksum, if it is well formed. */
 record StoredChunk(long id, long stream, Chunk chunk, boolean intact) {
     static StoredChunk read(ResultSet row) throws SQLException {
         Chunk chunk = new Chunk(

@@ -142,7 +142,9 @@ public final class StoredSubscription implements IncomingStreams {
         return names.attempts(request.options().durableName().orElseThrow());
     }
 
-    /** Completes when the subscription ends for another reason than {@link #drain}. Dependent stages must not block. */
+    /**
+     * Completes when the subscription ends for any reason other than {@link #drain}. Dependent stages must not block.
+     */
     public CompletionStage<Void> aborted() {
         return aborted;
     }

@@ -33,10 +33,10 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     /** With more turns than this, a subscription counts as having a backlog. */
     private static final int TURNS_MAX = 65_536;
 
-    /** On restricted topics, this many closed streams keep their bookmarks, because their ends are not signed. */
+    /** On restricted topics, this many closed streams keep their bookmarks, as an unsigned end may be forged. */
     private static final int CLOSED_BOOKMARKS_KEPT = 1024;
 
-    /** The end of a stream as a relay has stated it. */
+    /** A stream's last message number according to a relay, and when that claim first arrived. */
     private record ClaimedEnd(long last, long sinceNanos) {}
 
     private final StoreContext context;
@@ -125,6 +125,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         stream.storeOnline = stores.stream().anyMatch(KnownStore::online);
     }
 
+    /** Records that stores have the stream up to {@code last}; rereads the log for messages without a turn. */
     private void expectListed(MergedStream stream, long last) {
         stream.listedUpTo = Math.max(stream.listedUpTo, last);
         if (stream.listedUpTo > stream.sent) {
@@ -169,7 +170,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         advance();
     }
 
-    /** See {@link ReadPosition#excludes}. Reports the loss of a restricted stream. */
+    /** As {@link ReadPosition#excludes}, but reports a loss if a bookmark conflict excludes a restricted stream. */
     private boolean excludes(StreamKey key) {
         if (position.noteConflict(key)) {
             notices.report();
@@ -344,7 +345,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         return output.pinnedBytes;
     }
 
-    /** Rejects old live messages of stored topics, because only the stores can tell whether they are replayed. Any thread. */
+    /** A stored topic's older live messages are rejected, as only the stores can detect replays. Thread-safe. */
     @Override
     public OptionalLong oldestMicros(String topic) {
         return context.catalog.storesOf(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestMicros);
@@ -410,7 +411,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
     }
 
-    /** Queues the messages without marks, which are on stores that keep no order, or have not reached a store yet. */
+    /** Queues the messages without marks: those on stores that keep no order, and those not yet on any store. */
     @Override
     public void caughtUp() {
         record Arrival(MergedStream stream, MergedStream.Buffered buffered) {}
@@ -452,7 +453,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
     }
 
-    /** Returns the number that precedes the requested start; 0 for an open stream that has not reached it, as in live delivery. */
+    /** Returns the number before the requested start; 0 (as in live delivery) if an open stream is not that far. */
     private long lastUnwanted(StreamSummary summary) {
         long before = firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0;
         return summary.closed() || summary.last() >= before ? before : 0;

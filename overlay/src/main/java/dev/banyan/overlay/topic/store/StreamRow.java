@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A row of the table {@code streams}. {@code expired} and {@code expiredMicros} are the highest number and publication time deleted. */
+/** A {@code streams} row. The {@code expired} fields are the highest message number and publication time deleted. */
 record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros, Removed removed) {
     static StreamRow read(ResultSet row) throws SQLException {
         NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));
@@ -15,7 +15,7 @@ record StreamRow(long id, StreamSummary summary, long bytes, long expired, long 
         StreamSummary summary = new StreamSummary(
                 readKey(row),
                 row.getLong("revision"),
-                // Removed messages count as synced, so that they are neither recorded nor copied again.
+                // Removed messages count as stored ("synced"), so that the store neither records nor copies them again.
                 removed.upTo() == 0 ? synced : synced.plus(1, removed.upTo()),
                 row.getLong("last"),
                 row.getBoolean("closed"),

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
  * A store's state of one stream.
  *
  * @param revision the store's revision at its last change to the stream
- * @param synced the messages that the store has synced, including those that have expired since
- * @param last the highest number that is known to exist
+ * @param synced the numbers of the messages that the store has synced to disk, including those that have expired since
+ * @param last the highest message number that is known to exist
  * @param micros the latest publication time; {@link #UNKNOWN_TIME} if the store has seen no message
- * @param stamp the stamp of the last message, see {@link StoreLog}; 0 from a store that keeps no order
+ * @param stamp the stamp of the last message, see {@link StoreLog}; 0 if the store does not assign stamps
  * @param content all stored messages, if they are few and were requested
- * @param removed null if no message is removed
+ * @param removed the messages that were purged or were surplus; null if there are none
  */
 record StreamSummary(
         StreamKey stream,

@@ -17,8 +17,9 @@ import java.util.Set;
 
 /**
  * Checkpoints a write-ahead log on a full disk. SQLite cannot do that: it frees the log only after the database has grown by all its new pages, and deleting rows
- * needs more log space. This class shrinks the log while the database grows. Every step is synced before the next relies on it, so {@link #applyDetached} continues
- * after a crash. The layout is that of SQLite's "Database File Format", section 4.1. The database must be closed. Blocks.
+ * needs more log space. This class shrinks the log while the database grows. Every step is synced before the next
+ * relies on it, so {@link #applyDetached} can resume after a crash. The layout is that of SQLite's "Database File
+ * Format", section 4.1. The database must be closed. Blocks.
  */
 final class StuckLog {
     private static final int HEADER_BYTES = 32;

@@ -11,6 +11,7 @@ final class SurplusMessages {
     /** The maximum number of marks that one search reads. */
     private static final int MARKS_MAX = 4096;
 
+    /** A mark up to the number {@code last}, with its stream's row ID, first stored number and last number. */
     private record Mark(long stream, long last, long head, long streamLast) {}
 
     private final Sqlite sql;
@@ -73,7 +74,7 @@ final class SurplusMessages {
                 topic,
                 stampMax,
                 Math.min(surplus, MARKS_MAX));
-        // A hole counts as messages, so the result can be too small but never too large.
+        // The numbers in a hole count as if they were messages, so this may find too few messages, but never too many.
         for (Mark mark : marks) {
             long before = upTo.getOrDefault(mark.stream(), mark.head() - 1);
             long taken = Math.min(surplus, Math.min(mark.last(), mark.streamLast()) - before);

@@ -49,7 +49,7 @@ final class TopicStore {
     private final StoreThread disk;
     private final StoreBackup backup;
 
-    /** Bounded by the credit of the recorders, and by one write for each repair. */
+    /** Needs no limit: flow control bounds the writes of live messages, and a repair has one write at a time. */
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
 
     private final StoreHealth health = new StoreHealth();
@@ -68,6 +68,7 @@ final class TopicStore {
     private long maintainedNanos;
 
     // On the disk thread.
+    /** Part of the {@link StoreEpoch}. It changes whenever the store may have missed messages. */
     private long epochRun = ThreadLocalRandom.current().nextLong();
     private final KeyClaims claims;
     private boolean interruptionUnsaved;
@@ -276,7 +277,7 @@ final class TopicStore {
         if (++requestCount > REQUESTS_MAX) {
             host.loop().execute(() -> failed.accept("it has more than " + REQUESTS_MAX + " requests"));
         } else if (!unavailable.isEmpty() && !(request instanceof StoreMessage.RaiseClock)) {
-            // Not through the disk thread, which may be salvaging.
+            // Bypass the disk thread, which may be busy salvaging a damaged database.
             host.loop()
                     .execute(() -> response.accept(
                             request instanceof StoreMessage.Confirm confirm
@@ -319,7 +320,10 @@ final class TopicStore {
         }
     }
 
-    /** Returns the stream's failed write, if any. An unlisted publisher also gets a failure, because its messages never arrive. */
+    /**
+     * Returns the stream's failed write, if any. A publisher that {@code banyan.topic.from} does not permit also gets a
+     * failure, because its messages never arrive.
+     */
     private FailedWrite failureOf(StoreMessage.Confirm request) {
         StreamKey stream = request.stream();
         String publisher = stream.publisher().node();
@@ -328,7 +332,7 @@ final class TopicStore {
                 : new FailedWrite(request.to(), "its banyan.topic.from does not list " + publisher + " for the topic");
     }
 
-    /** Responds to a waiter and returns true, unless it must wait longer. */
+    /** Responds and returns true, unless the request must wait longer for its messages to be synced. */
     private boolean tryAnswer(PendingConfirm waiter) {
         StoreMessage.Confirm request = waiter.request();
         try {
@@ -374,6 +378,7 @@ final class TopicStore {
         }
     }
 
+    /** If {@code due}, retries failed writes and expires old data, repeating while work remains. */
     private void maintain(boolean due) {
         maintaining = due;
         maintainedNanos = host.nanos();

@@ -29,7 +29,7 @@ final class TurnQueue {
         /** Whether the turn was queued when live chunks arrived. Such a turn can be withdrawn in favour of the stored order. */
         final boolean live;
 
-        /** Whether it is a further attempt for a stalled stream. */
+        /** Whether the turn is another attempt to continue a stalled stream. */
         boolean retry;
 
         long upTo;
@@ -74,7 +74,7 @@ final class TurnQueue {
         this.onResponse = onResponse;
     }
 
-    /** Adds the messages of a stream up to a number, except those that have a turn already. */
+    /** Queues a stream's messages up to the number {@code upTo}, except those that are already queued. */
     void add(MergedStream stream, long upTo, boolean live) {
         long from = stream.firstUnqueued();
         if (upTo < from) {
@@ -126,7 +126,7 @@ final class TurnQueue {
         return turns.size();
     }
 
-    /** Whether a stored stream waits for its turn. Stalled streams do not count. */
+    /** Whether a turn is queued for a stream that has a store. Retries of stalled streams do not count. */
     boolean hasStoredTurns() {
         return storedTurns > 0;
     }
@@ -202,7 +202,7 @@ final class TurnQueue {
                 search(turn);
             }
         } else if (stream.bookmark.beforeStartTime && stream.live && stream.holeEnd() == stream.bookmark.known) {
-            // Only the next message shows whether the missing ones are wanted.
+            // Report no gap yet: only the next message shows whether the missing ones precede the start time.
             end(turn);
         } else {
             stream.reportGapUpTo(holeEnd(turn));
@@ -213,7 +213,7 @@ final class TurnQueue {
         return Math.min(turn.upTo, turn.stream.holeEnd());
     }
 
-    /** Requests the messages of the next turns from one store, because a replay of many publishers changes stream with almost every message. */
+    /** Reads the next turns in one request, as many publishers make turns short. False if no store is responsive. */
     private boolean prefetch(Turn first) {
         first.prefetched = true;
         KnownStore store = context.responsiveStores(first.stream.bookmark.stream.topic()).stream()
@@ -223,7 +223,7 @@ final class TurnQueue {
             return false;
         }
         Set<MergedStream> early = new HashSet<>();
-        // Finding a start time is costly, and its result serves all turns of the stream.
+        // Request only one turn of a stream that must seek its start time: that is costly, and once is enough.
         List<Turn> batch = turns.stream()
                 .limit(StoreMessage.BATCH_MAX)
                 .filter(turn -> turn.equals(first) || (turn.stored && !turn.live && !turn.prefetched && !turn.isDone()))
@@ -305,7 +305,7 @@ final class TurnQueue {
         cancelled = true;
     }
 
-    /** Delivers all that is buffered and in order, regardless of credit. */
+    /** Delivers all buffered messages that follow without a hole, ignoring the listener's byte limit. */
     void flush() {
         for (Turn turn : turns) {
             boolean sending = true;

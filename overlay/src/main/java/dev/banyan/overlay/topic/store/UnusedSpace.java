@@ -10,9 +10,9 @@ import java.util.Set;
 
 /**
  * Overwrites the unused bytes of a database file, which SQLite's {@code secure_delete} does not fully cover: a row that moves to another page can leave a copy
- * behind, and release 0.2.0 left all deleted rows. {@code VACUUM} would stop the store and need twice its space. The layout is that of the <a
- * href="https://www.sqlite.org/fileformat2.html">SQLite file format</a>. Only bytes that SQLite never reads change, so a crash is harmless. Blocks; one thread
- * at a time.
+ * behind, and Banyan 0.2.0 did not overwrite deleted rows at all. {@code VACUUM} would block the store and need twice
+ * the file's size on disk. The layout is that of the <a href="https://www.sqlite.org/fileformat2.html">SQLite file
+ * format</a>. Only bytes that SQLite never reads change, so a crash is harmless. Blocks; one thread at a time.
  */
 final class UnusedSpace {
     /** The page number of SQLite's first pointer map. Each pointer map is followed by the pages whose types it lists. */
@@ -42,16 +42,16 @@ final class UnusedSpace {
     }
 
     /**
-     * Clears the pages of one pointer map, outside a transaction.
+     * Zeroes the unused bytes of the pages that one pointer map lists. Call outside a transaction.
      *
      * @param map {@link #FIRST_MAP_PAGE}, or an earlier result
-     * @return the next map; 0 at the end of the file
+     * @return the page number of the next map, or {@code map} if the checkpoint was blocked; 0 at the end of the file
      */
     static long clear(Sqlite sql, long map) throws SQLException {
         if (sql.queryLong("PRAGMA auto_vacuum") == 0) {
             throw new SQLException("cannot erase deleted messages, because auto_vacuum has been turned off");
         }
-        // The file is current only while the log is empty.
+        // The database file is up to date only while the write-ahead log is empty.
         if (sql.queryLong("PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
             return map;
         }
@@ -62,7 +62,7 @@ final class UnusedSpace {
         } catch (IOException e) {
             throw new SQLException("cannot erase deleted messages: " + e.getMessage(), e);
         } finally {
-            // A cached page would write its old bytes back.
+            // Drop SQLite's page cache, or it could write the erased bytes back.
             sql.executeScript("PRAGMA shrink_memory");
         }
     }
@@ -101,7 +101,7 @@ final class UnusedSpace {
         return trunks;
     }
 
-    /** Clears the gap between the cell pointers and the cells, and the freeblocks. A page that looks damaged is left for the salvage. */
+    /** Clears a page's unallocated region and freeblocks. Leaves a damaged page for {@link StoreSalvage}. */
     private void clearTreePage(long page, ByteBuffer content) throws IOException {
         // Clear interior pages too, because a root page keeps the rows that it had as a leaf.
         boolean isInterior = INTERIOR_TYPES.contains((int) content.get(0));

@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The updates of failed writes, which the next write includes. Beyond {@link #BYTES_MAX}, only the numbers of messages are kept. Not thread-safe. */
+/**
+ * Holds the updates of failed writes, to be retried with the next write. Beyond {@link #BYTES_MAX}, messages are
+ * dropped, and only each stream's last number, time and closed flag are kept. Not thread-safe.
+ */
 final class UnwrittenUpdates {
     static final int STREAMS_MAX = 4096;
     static final int BYTES_MAX = 4 << 20;
     private static final int CHUNK_OVERHEAD_BYTES = 1024;
 
-    /** States that a stream's messages up to a number had reached the store at a stamp, so that a later purge covers them. */
+    /** Messages up to {@code last} arrived by {@code stamp}, so a later purge applies to them once written. */
     record Arrival(StreamKey stream, long last, long stamp) {}
 
     private final List<Arrival> arrivals = new ArrayList<>();

@@ -14,8 +14,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes from the responses of stores all messages of restricted topics that a permitted publisher has not signed. A store that returns a forged message
- * then looks like one that lacks it, so the caller turns to the other stores.
+ * Filters the responses of stores: on a topic with restricted publishers, keeps only the messages that a permitted
+ * publisher has signed. A store that returns a forged message then looks like one that lacks it, so the caller turns to
+ * the other stores.
  */
 final class VerifyingClient implements StoreClient {
     /** The number of messages that are read beyond a range in search of the signature of its last messages. */
@@ -104,7 +105,7 @@ final class VerifyingClient implements StoreClient {
         private StoreMessage.@Nullable Content firstResponse;
         private long storedMillis;
 
-        /** The last number that the store has returned; 0 if none. */
+        /** The last message number that the store has returned; 0 if none. */
         private long lastReceived;
 
         Verification(KnownStore store, StoreMessage.Read read) {
@@ -125,7 +126,7 @@ final class VerifyingClient implements StoreClient {
             });
         }
 
-        /** Returns when the chunk was stored; {@link Instant#MAX} if unknown, or if the store is remote and unlisted, and so does not sign. */
+        /** When the chunk was stored; {@link Instant#MAX} if unknown or from a remote store not listed as trusted. */
         private Instant storedAt() {
             String topic = read.stream().topic();
             boolean trusted = store.node().equals(host.node())
@@ -157,7 +158,7 @@ final class VerifyingClient implements StoreClient {
             firstResponse = firstResponse == null ? content : firstResponse;
             for (Chunk chunk : content.chunks()) {
                 if (chunk.first() > lastReceived) {
-                    // Restarting the reader would drop its held messages, although their signature can follow a hole.
+                    // Restarting the reader would drop the messages that await a signature, which may follow a gap.
                     if (reader.heldCount() == 0) {
                         reader.restartAfter(chunk.first() - 1);
                     }
@@ -166,8 +167,8 @@ final class VerifyingClient implements StoreClient {
                     lastReceived = chunk.last();
                 }
             }
-            // Treat old held messages at the end of the stream as unsigned. Otherwise every reader would wait for the
-            // signatures of messages that were published before the topic was restricted.
+            // Treat old messages that still lack a signature at the end of the stream as unsigned. Otherwise readers
+            // would wait for the signatures of messages that were published before the topic was restricted.
             if (lastReceived >= content.last()
                     && storedMillis > 0
                     && host.millis() - storedMillis

@@ -1,7 +1,7 @@
 /**
  * Durable topics: the stores, their repair, stored acknowledgements, and subscriptions that merge stored and live
- * messages. Decoding and recipients belong to the parent package. Unless a class says otherwise, it runs on <em>the
- * loop</em>, the serial executor {@link StoreHost#loop}. See also the glossary of {@link
+ * messages. The parent package decodes messages and selects recipients. Unless a class says otherwise, it runs on
+ * <em>the loop</em>, the serial executor {@link StoreHost#loop}. See also the glossary of {@link
  * dev.banyan.overlay.engine.live}.
  *
  * <h2>Glossary</h2>
@@ -10,7 +10,7 @@
  *       banyan.topic.stores} names it, <em>responsive</em> if it is online and not failing, and <em>awaited</em> until
  *       it has been offline or failing for {@code banyan.topic.store-wait}.
  *   <dt>Key <dd>A topic name, or a pattern encoded by {@code TopicFilter.key}. Idempotency keys are unrelated.
- *   <dt>Restricted topic <dd>A topic whose permitted publishers or stores are named in the configuration, and must sign.
+ *   <dt>Restricted topic <dd>A topic whose publishers or stores must be named in the configuration and must sign.
  *   <dt>Chunk <dd>Consecutive whole messages of one stream.
  *   <dt>Stamp, mark, log <dd>A stamp is a time of a store's logical clock. A mark states that a stream's messages up to
  *       a number existed at a stamp. The log is a store's sequence of marks, which defines the <em>stored order</em>.

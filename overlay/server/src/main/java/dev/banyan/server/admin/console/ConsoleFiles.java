@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Serves the console's files and its JavaScript libraries from the class path. They contain no data of the node. */
+/** Serves the web console's static files and JavaScript libraries from the class path. They contain no node data. */
 public final class ConsoleFiles extends AllDirectives {
     private static final String DIRECTORY = "dev/banyan/server/admin/console/";
     private static final ContentType HTML = ContentTypes.TEXT_HTML_UTF8;
@@ -72,7 +72,7 @@ public final class ConsoleFiles extends AllDirectives {
         addLibrary("uplot", "dist/uPlot.min.css", CSS);
     }
 
-    /** Adds a file of a WebJar. An application that embeds the node may not have the WebJar on its class path. */
+    /** Adds a file of a WebJar, unless the WebJar is missing, as it may be when an application embeds the node. */
     private void addLibrary(String name, String file, ContentType type) {
         version(name)
                 .ifPresent(version -> files.put(

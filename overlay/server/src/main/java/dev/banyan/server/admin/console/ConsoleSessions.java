@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The single-use login codes and the sessions of the console. Secrets have 256 random bits, and only their digests are
- * kept, in memory. Thread-safe.
+ * The single-use login codes and the sessions of the web console. Secrets have 256 random bits, and only their digests
+ * are kept, in memory. Thread-safe.
  */
 public final class ConsoleSessions {
     public static final Duration CODE_LIFETIME = Duration.ofMinutes(5);
@@ -46,14 +46,14 @@ public final class ConsoleSessions {
         }
     }
 
-    /** A session that has just begun. */
+    /** A session that has just begun; {@code proof} holds the credentials that its requests must present. */
     public record NewSession(Credentials proof, Scope scope) {}
 
     public ConsoleSessions() {
         this(System::nanoTime);
     }
 
-    /** @param nanoClock monotonic */
+    /** @param nanoClock a monotonic clock */
     ConsoleSessions(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         // Browsers send cookies to all ports of a host, so each node on the host needs a distinct cookie name.

@@ -31,7 +31,7 @@ public final class SessionKey {
     }
 
     private static boolean isSameOrigin(String origin, HttpRequest request) {
-        // A proxy may have terminated TLS.
+        // Accept either scheme, because a proxy may have terminated TLS.
         return header(request, "Host")
                 .filter(host -> origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host))
                 .isPresent();

@@ -47,7 +47,7 @@ final class ArchiveFiles {
     /** Limits the PAX attributes of one entry, because the tar library accumulates those of all global headers. */
     private static final int ATTRIBUTES_MAX = 64;
 
-    /** Bounds the heap of a parsed document. Even a manifest of the maximum size with only the shortest annotations has fewer tokens. */
+    /** Bounds the memory of a parsed document. A manifest has fewer tokens, even if full of tiny annotations. */
     private static final int JSON_TOKENS_MAX = ManifestTypes.BYTES_MAX / 4;
 
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
@@ -82,8 +82,8 @@ final class ArchiveFiles {
     /**
      * Reads an archive, which may be gzipped, into an empty directory.
      *
-     * @param bytesMax the limit of its uncompressed size
-     * @param diskClaim is charged for the files as they are written
+     * @param bytesMax the maximum uncompressed size of the archive
+     * @param diskClaim the disk space reservation to which the files are charged as they are written
      */
     static ArchiveFiles read(InputStream archive, Path directory, long bytesMax, SpaceClaim diskClaim)
             throws IOException {
@@ -98,7 +98,7 @@ final class ArchiveFiles {
         return files;
     }
 
-    /** Removes the gzip compression of an archive or layer, if it has one. */
+    /** Returns an archive or image layer, decompressed if it is gzipped, and limited to {@link #bytesMax}. */
     LimitedInput uncompressed(InputStream source) throws IOException {
         InputStream in = new BufferedInputStream(source, BUFFER_BYTES);
         String compression = compression(in);
@@ -185,7 +185,7 @@ final class ArchiveFiles {
         return String.join("/", parts);
     }
 
-    /** Stores the rest of a stream as a blob, which {@link #find} does not list. */
+    /** Stores the rest of a stream as a blob, without a name by which {@link #find} could return it. */
     Stored store(InputStream content) throws IOException {
         Path path = Scratch.createFile(directory, "blob", "");
         MessageDigest digest = Sha256.create();

@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads the images that podman, Jib and Docker before version 25 save. These have no OCI manifest, so one is generated from the unchanged
- * configuration and layers. Not thread-safe.
+ * Reads image archives saved by podman, Jib, or Docker before version 25. They have no OCI manifest, so one is
+ * generated from the unchanged configuration and layers. Not thread-safe.
  */
 final class DockerArchive {
     private static final Pattern SHA256_HEX = Pattern.compile("[0-9a-f]{64}");
@@ -34,7 +34,7 @@ final class DockerArchive {
 
     private final ArchiveFiles files;
 
-    /** Caches the uncompressed digests of gzipped layers, because images can share layers. */
+    /** The diff IDs (digests of the uncompressed data) of gzipped layers. Cached, as images can share layers. */
     private final Map<String, String> diffIds = new HashMap<>();
 
     DockerArchive(ArchiveFiles files) {

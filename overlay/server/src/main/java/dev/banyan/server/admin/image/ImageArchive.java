@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The images to push from an uploaded archive: one source for each tag, which refers to a verified OCI layout on disk.
+ * The images to push from an uploaded archive: for each tag, a source that refers to a verified OCI layout on disk.
  *
  * @param notes warnings for the user
  */
@@ -28,9 +28,9 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
      * Chooses, verifies and names the images.
      *
      * @param directory receives the layouts; must be on the same file system as {@code files}
-     * @param only the name or label of the image to push; empty for all
+     * @param only the name, ID or OCI {@code ref.name} label of the image to push; empty for all
      * @param tags the names to push under; empty to use the names in the archive
-     * @param addresses the addresses of the remote port, for {@link PushedName#withoutRemoteAddress}; empty for a local push
+     * @param addresses this node's remote API addresses, to be stripped from image names; empty for a local push
      */
     static ImageArchive of(ArchiveFiles files, Path directory, String only, List<String> tags, List<String> addresses)
             throws IOException {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class ManifestReader {
     private static final int DEPTH_MAX = 8;
 
-    /** Applies to all images of one reader together, because indexes can refer to the same manifest any number of times. */
+    /** Limits the manifests that one reader reads in total, because indexes can refer to one any number of times. */
     private static final int MANIFESTS_MAX = 4096;
 
     /** Finds a blob by the digest in its descriptor. The reader checks that the blob has this digest. */
@@ -49,7 +49,7 @@ final class ManifestReader {
         return read(manifest, 1, 0);
     }
 
-    /** @param outerBytes the size of the indexes that contain the manifest, which stay in memory meanwhile */
+    /** @param outerBytes the size of the enclosing indexes, which stay in memory while the manifest is read */
     private VerifiedImage read(ArchiveFiles.Stored manifest, int depth, long outerBytes) throws IOException {
         if (depth > DEPTH_MAX || ++manifestCount > MANIFESTS_MAX) {
             throw new IOException(

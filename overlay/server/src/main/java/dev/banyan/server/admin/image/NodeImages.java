@@ -55,8 +55,8 @@ public final class NodeImages implements ImageBackend {
         this.commands = commands;
         this.uploads = stateDirectory.resolve("image-uploads");
         RecursiveDelete.deleteOrWarn(uploads);
-        // The registry deletes its own uploads, but does not start if the remote port has been disabled since the last
-        // run.
+        // The registry deletes its own leftover uploads when it starts, but it does not start if the remote port has
+        // been disabled since the last run.
         RecursiveDelete.deleteOrWarn(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
     }
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Reads the images of an OCI layout, which Docker 25 and later also save. Manifests and blobs stay as they are. Not thread-safe. */
+/** Reads an OCI layout, as saved by Docker 25 and later, without converting manifests or blobs. Not thread-safe. */
 final class OciLayout {
     private final ArchiveFiles files;
     private final ManifestReader manifests;

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /** Decides from the members' states when an image push has ended, and whether it succeeded. A pure state machine; not thread-safe. */
 public final class PushProgress {
-    /** The time for which a member may be silent or lack the record of the push. */
+    /** How long a member may be SILENT (not responding) or BEHIND (without the replicated record of the push). */
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final SortedMap<String, PushReport.Member> members = new TreeMap<>();

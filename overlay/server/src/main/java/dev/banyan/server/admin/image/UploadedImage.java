@@ -31,7 +31,7 @@ public final class UploadedImage {
      * Verifies a manifest or index.
      *
      * @param blobs maps a digest to a verified file, if the client may refer to that blob
-     * @param reserveHeap receives the bytes of JSON that are about to be in memory at once, and throws to refuse them
+     * @param reserveHeap is called with the total size of the JSON that is about to be in memory; throws to refuse it
      * @throws MissingBlobException if the manifest refers to content that is not found
      * @throws IOException if the manifest is invalid
      */
@@ -75,13 +75,14 @@ public final class UploadedImage {
                 .map(subject -> subject.path("digest").asText());
     }
 
-    /** The digests of all its blobs and manifests. */
+    /** The digests of all the image's blobs and manifests. */
     public List<String> digests() {
         return image.blobs().stream().map(ArchiveFiles.Stored::digest).toList();
     }
 
     /**
-     * The platform that its configuration states, such as {@code linux-arm-v7}; {@code other} for an index or an artifact.
+     * The platform in the image's configuration, such as {@code linux-arm-v7}; {@code other} for an index or an
+     * artifact.
      *
      * @param reserveHeap as in {@link #verify}
      */
@@ -106,7 +107,7 @@ public final class UploadedImage {
     /**
      * Writes an OCI layout with only this image into a new directory.
      *
-     * @param diskClaim is charged for the blobs on other file systems, which cannot be linked
+     * @param diskClaim reserves space to copy the blobs on other file systems, which cannot be hard-linked
      */
     public void writeLayout(Path directory, SpaceClaim diskClaim) throws IOException {
         FileStore target = Files.getFileStore(Files.createDirectories(directory));

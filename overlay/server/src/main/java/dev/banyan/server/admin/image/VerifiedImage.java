@@ -22,10 +22,10 @@ import java.util.stream.Stream;
  * @param absentPlatforms the platforms that an index lists and the archive lacks
  */
 record VerifiedImage(ArchiveFiles.Stored manifest, Set<ArchiveFiles.Stored> blobs, Set<String> absentPlatforms) {
-    /** With fixed file times and modes, an image's layout has the same version ID on every node, so a further tag needs no transfer. */
+    /** Fixed times and modes give a layout the same version ID everywhere, so adding a tag needs no transfer. */
     private static final FileTime FIXED_FILE_TIME = FileTime.from(Instant.parse("2000-01-01T00:00:00Z"));
 
-    /** Writes an OCI layout with only this image and no name into a new directory. */
+    /** Writes an OCI layout into a new directory. It contains only this image, without a name or tag. */
     void writeLayout(Path directory) throws IOException {
         Path folder = Files.createDirectories(directory.resolve("blobs/sha256"));
         for (ArchiveFiles.Stored blob : blobs) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param answers responses by member; base64 if not UTF-8
  * @param without members that have no responder for the topic, or whose responder failed
  * @param silent members that did not respond in time
- * @param failures the cause for each failed responder; omitted if there are none
+ * @param failures why each failed responder failed, by member; omitted if there are none
  * @param error why the query failed; if set, all other fields are empty
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

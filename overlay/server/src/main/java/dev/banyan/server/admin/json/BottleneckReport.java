@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param bottleneck null if no member is known to be receiving
  */
 public record BottleneckReport(@Nullable Finding bottleneck) {
-    /** The components and the description of a {@link Bottleneck}. */
+    /** The JSON form of a {@link Bottleneck}, which documents the fields. */
     public record Finding(String member, String cause, String node, String peer, String limit, String description) {}
 
     public static BottleneckReport of(Optional<Bottleneck> result) {

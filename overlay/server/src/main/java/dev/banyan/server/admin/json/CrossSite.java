@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The number of bytes of a transfer that cross between sites.
  *
- * @param bytes the total; null until the members have been asked
+ * @param bytes the total; null until the members have been asked for their byte counts
  * @param bySite the bytes that entered each site, by its name; an empty name stands for the members without a site
  * @param unreported the number of members that did not report, whose share may be missing
  */
 public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, int unreported) {
-    /** The group has several sites, and the members have not been asked. */
+    /** The value for a group with several sites whose members have not yet been asked for their byte counts. */
     public static final CrossSite UNMEASURED = new CrossSite(null, new TreeMap<>(), 0);
 
     public CrossSite {
@@ -33,7 +33,7 @@ public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, in
      * Estimates the traffic from a dry run. A site receives as many bytes as its recipient that lacks the most. If all the
      * site's participants only dial out, they cannot relay to each other, and each receives its own copy.
      *
-     * @param sites by member name
+     * @param sites the site of each member, by member name
      * @param dialOut the names of the members that only dial out
      */
     public static CrossSite estimate(

@@ -3,7 +3,7 @@ package dev.banyan.server.admin.json;
 import java.util.List;
 
 /**
- * The environments in which a name is deployed.
+ * The environments of the deployment with this name.
  *
  * @param deployed whether {@link DeploymentHistory#deployed} is true in any environment
  * @param environments sorted, with {@code default} first; removed environments are listed only if no other remains

@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param counts the number of members in each state, in the order of the states
  * @param environment empty for the default environment
- * @param savings the traffic that was saved in distributing the version; only in the status of one deployment that has succeeded
- * @param hooks the hooks of the desired version, by their keys in the project file. This and {@code images} are set only in the status of one deployment
+ * @param savings the traffic that was saved in distributing the version; set only if a single deployment is queried,
+ *     and it has succeeded
+ * @param hooks the hooks of the desired version, by their keys in the project file. This and {@code images} are set
+ *     only if a single deployment is queried
  */
 public record DeploymentReport(
         String name,
@@ -114,7 +116,7 @@ public record DeploymentReport(
         return counts.getOrDefault(state, 0);
     }
 
-    /** The number of targets, whether they respond or not. */
+    /** The number of targets, whether they respond or not. Excludes the members in the state {@code REFUSED}. */
     public int targets() {
         return counts.values().stream().mapToInt(Integer::intValue).sum() - count(DeploymentStatus.MemberState.REFUSED);
     }

@@ -14,7 +14,7 @@ public final class FetchHeaders {
     /** Request: present if the client has the bytes before the requested offset, and verifies the digest of the whole content itself. */
     public static final String VERIFIES_DIGEST = "Banyan-Verifies-Digest";
 
-    /** Present if the content is too large for the cache, so that only the client can keep an interrupted download. */
+    /** Present if the content is too large for the cache, so that resuming a download depends on the client's copy. */
     public static final String SEGMENTED = "Banyan-Segmented";
 
     /** The cache entry that has the content. If present, the body consists of {@link dev.banyan.overlay.files.fetch.BlockChecksums}. */
@@ -31,7 +31,7 @@ public final class FetchHeaders {
 
     /** On failure: the origin's HTTP status code, or one of the values {@link #TIMEOUT}, {@link #CONTENT_CHANGED} and {@link #NO_RESPONSE}. */
     public static final String ORIGIN_STATUS = "Banyan-Origin";
-    /** On failure: the host behind a redirect that demands credentials. */
+    /** On failure: the host to which the origin redirected, if that host demands credentials. */
     public static final String LOGIN_HOST = "Banyan-Login-Host";
 
     public static final String TIMEOUT = "timeout";

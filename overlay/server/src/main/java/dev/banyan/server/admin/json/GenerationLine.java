@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One command in the history of a deployment; see {@link DeploymentGeneration}.
  *
- * @param state a {@link dev.banyan.overlay.DeploymentState}
+ * @param state the name of a {@link dev.banyan.overlay.DeploymentState}
  * @param created ISO 8601 in UTC
- * @param subject the remote client that gave the command; set only in a history and in the status of one deployment
+ * @param subject the remote client that gave the command; null except in a history or a single deployment's status
  * @param job the URL or ID of that client's CI job; null whenever {@code subject} is null
  */
 public record GenerationLine(

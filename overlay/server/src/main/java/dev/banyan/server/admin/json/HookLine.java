@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a member's hook, the command that runs after a file has been received ({@code banyan.receive.hook}).
  *
- * @param state RUNNING, WORKED or FAILED
+ * @param state RUNNING, WORKED (the hook succeeded) or FAILED
  * @param exitCode null while the hook runs, and if it was killed or could not start
  * @param output the last lines that the hook printed; without an exit code, the last line gives the cause
  */

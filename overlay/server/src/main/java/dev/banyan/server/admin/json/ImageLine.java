@@ -4,6 +4,7 @@ package dev.banyan.server.admin.json;
  * A pushed container image in a response. A push of several tags has one such record for each tag.
  *
  * @param tag empty for a manifest that was pushed by digest
+ * @param selector the labels of the members that receive the image; empty for all members
  * @param replaced whether the tag has been pushed again, so that this image is available only by digest
  * @param push the ID of the push
  */

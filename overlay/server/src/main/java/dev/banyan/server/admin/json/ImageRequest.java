@@ -11,6 +11,7 @@ import java.util.OptionalInt;
  * @param selector selects the target members; empty to inherit the selector of the last push
  * @param allMembers whether an empty selector means all members instead
  * @param keep the number of images to keep, or {@link #KEEP_ALL}; empty to inherit the value of the last push
+ * @param pin whether the pushed images are exempt from expiry
  * @param maxFailures the number of target members that may refuse the push
  */
 public record ImageRequest(
@@ -21,7 +22,7 @@ public record ImageRequest(
         OptionalInt keep,
         boolean pin,
         int maxFailures) {
-    /** The value of {@code keep} with which no push expires. */
+    /** The value of {@code keep} that disables the expiry of older images. */
     public static final int KEEP_ALL = -1;
 
     /** Returns a copy with the given selector. Here an empty selector means all members, and nothing is inherited. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * kinds.
  *
  * @param at ISO 8601 in UTC
- * @param from the previous parent, the neighbour that demoted this node, or the former driver of a rollout
+ * @param from the previous parent, the neighbour that demoted this node as slow, or the node that drove a rollout
  * @param to the new parent (equal to {@code from} if that parent has recovered), the child, the root, the slow neighbour or the new driver
  * @param cause a code such as PARENT_LOST
  * @param detail the reason as text; may be empty
@@ -33,8 +33,8 @@ public record JournalEntry(
      * Why a node chose its parent.
      *
      * @param basis the rule that decided; see {@link dev.banyan.overlay.PlaceReason}
-     * @param other the member that the basis refers to, if any
-     * @param costMillis delay from the root plus a fraction of the delay of the node's own link
+     * @param other the member to which that rule refers, if any
+     * @param costMillis the parent's cost: the delay from the root, plus a fraction of the last link's delay
      * @param turnedDown the rejected candidates, cheapest first
      */
     public record Reason(String basis, @Nullable String other, double costMillis, List<TurnedDown> turnedDown) {

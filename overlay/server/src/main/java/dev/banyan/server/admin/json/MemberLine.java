@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param role {@code core} or {@code edge}; null for a member that has just joined
  * @param site null if the member has none, or the node does not know it
  * @param version the version of Banyan that it runs; null if the node does not know it
- * @param reachability null for a member that has just joined
+ * @param reachability how other members can connect to it; null for a member that has just joined
  */
 public record MemberLine(
         String name,

@@ -12,12 +12,12 @@ public interface PinReport {
     /**
      * The result of pinning a set of files.
      *
-     * @param members the percentage of each member's cache that is pinned
+     * @param members by member name, the percentage of its cache that is pinned
      * @param skipped the number of files that are not pinned, because their origin refuses them or they cannot be shared
      */
     record Added(SortedMap<String, Integer> members, int skipped, List<String> unsupported, List<String> unreported) {}
 
-    /** The members that had a pin, which is now removed. */
+    /** The result of removing a pin. {@code removed} names the members that had the pin. */
     record Removed(List<String> removed, List<String> unsupported, List<String> unreported) {}
 
     /** The pins of each member. */

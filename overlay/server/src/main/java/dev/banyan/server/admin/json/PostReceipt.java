@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param number the sequence number of the last message
  * @param ack SENT, ALL or STORED
  * @param members with ALL, the least number of subscribing members that received one of the messages
- * @param departed members that were dropped meanwhile, and may lack messages
- * @param rootChanged whether the root changed, so that {@code departed} may be incomplete
+ * @param departed members that may lack messages, because they left, were evicted or were demoted
+ * @param rootChanged whether the tree's root may have changed, so that {@code departed} may be incomplete
  * @param copies with STORED, the minimum number of nodes that have stored the messages
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -23,9 +23,9 @@ public record PublishReport(
      *
      * @param number the message's sequence number, starting at 1
      * @param ack ALL or STORED
-     * @param members subscribing members that received it
-     * @param departed members that were dropped meanwhile
-     * @param rootChanged whether the root changed, so that {@code departed} may be incomplete
+     * @param members the number of subscribing members that received it; with STORED, of stored copies
+     * @param departed members that may lack it, because they left, were evicted or were demoted
+     * @param rootChanged whether the tree's root may have changed, so that {@code departed} may be incomplete
      * @param copies with STORED, the minimum number of nodes that have stored the message
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -41,8 +41,8 @@ public record PublishReport(
         }
 
         static OfMessage of(Receipt receipt, int requiredCopies) {
-            // If no copies were required, a SENT receipt counts members only on a durable topic, where they have stored
-            // the message.
+            // A SENT receipt has members only on a durable topic, where they are the nodes that have stored the
+            // message. It is then reported as STORED with one copy, even if no copies were required.
             int copies =
                     requiredCopies == 0 && receipt.ack() == Ack.SENT ? Math.min(1, receipt.members()) : requiredCopies;
             return new OfMessage(
@@ -59,9 +59,9 @@ public record PublishReport(
     }
 
     /**
-     * A member that was dropped before it acknowledged.
+     * A member that the publisher stopped waiting for before it acknowledged.
      *
-     * @param cause LEFT, STRUCK (evicted) or DEMOTED
+     * @param cause LEFT, STRUCK (evicted) or DEMOTED (too slow)
      */
     public record Departed(String member, String cause) {}
 

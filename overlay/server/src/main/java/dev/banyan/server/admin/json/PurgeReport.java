@@ -8,7 +8,10 @@ import java.util.Map;
  * The progress of deleting the stored messages of a durable topic; the JSON form of {@link PurgeResult}.
  *
  * @param requestedAt in ISO 8601
+ * @param matched false if no storing node knows a matching topic
  * @param complete whether {@code pending} is empty
+ * @param purged the storing nodes that have deleted the messages
+ * @param pending the other storing nodes, each with the reason for its delay
  */
 public record PurgeReport(
         String topic,

@@ -21,7 +21,7 @@ public record PushReport(
     /**
      * The state of the push on one target member.
      *
-     * @param state READY, FETCHING, BEHIND (lacks the record of the push), FAILED, REFUSED, SILENT or OFFLINE
+     * @param state READY, FETCHING, BEHIND (has not learned of the push), FAILED, REFUSED, SILENT or OFFLINE
      */
     public record Member(String name, String state, String detail) {}
 }

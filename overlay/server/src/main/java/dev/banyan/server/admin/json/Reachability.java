@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind {@value #NAT} for its local network only, {@value #OUTBOUND} for none, and otherwise {@value #DIRECT}
  * @param publicAddress the IP address of its NAT router; null unless the kind is {@value #NAT}
- * @param metered its value of {@code banyan.link.metered}
+ * @param metered whether its traffic is metered ({@code banyan.link.metered})
  * @param relay its nearest tree ancestor of kind {@value #DIRECT}, through which it receives from other networks; null if
- *     the member is of that kind itself or has no such ancestor, and in a report that has not queried the tree
+ *     the member is of that kind itself, has no such ancestor, or the report was made without querying the tree
  */
 public record Reachability(
         String kind,

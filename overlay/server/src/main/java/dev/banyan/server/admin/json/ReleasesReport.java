@@ -9,7 +9,7 @@ import java.util.List;
  * The versions of received directories on all members.
  *
  * @param versions sorted by member and directory
- * @param silent members that did not respond in time
+ * @param silent members that did not respond in time, or gave no usable response
  * @param members members that responded, with or without versions
  */
 public record ReleasesReport(List<Version> versions, List<String> silent, List<String> members) {

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of a transfer, as its source sees it.
  *
- * @param id source/incarnation/number
- * @param fileName the name under which recipients store it
- * @param members recipients known so far
+ * @param id the transfer's ID, as {@code source/incarnation/number}
+ * @param fileName the name under which recipients store the file
+ * @param members the number of recipients known so far
  * @param verified recipients that have the complete file
  * @param failed recipients that failed, left or crashed
- * @param verifiedBytes summed over all live recipients
+ * @param verifiedBytes the bytes received and verified, summed over all live recipients
  * @param bytesSent payload bytes that this node sent
  * @param seconds elapsed time; stops when {@code done}
  * @param done whether this report is final
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param unfinished up to 20 recipients that are still receiving, slowest first
  * @param missing once {@code done}: recipients that do not have the file, sorted by name
  * @param notes warnings, such as entries of a directory that were skipped
- * @param hooks null if no recipient runs a hook
+ * @param hooks the results of the hooks (programs that run after the file arrives); null if no recipient runs one
  * @param rehearsal the result of a dry run, once {@code done}; otherwise null
  * @param rollbackVersion the target version of a rollback; otherwise null
  * @param crossSite the traffic between sites (in a dry run, an estimate once {@code done}); null unless the group has several sites
@@ -80,7 +80,7 @@ public record SendReport(
      *
      * @param seconds estimated duration; null if there is neither a rate limit nor an earlier transfer to estimate from
      * @param lacking the bytes that each recipient would need, sorted by name
-     * @param older recipients that cannot report this, because they or a relay run an older version
+     * @param older recipients that cannot report the bytes that they need, because they or a relay run an older version
      */
     public record DryRun(@Nullable Double seconds, List<Shortfall> lacking, List<String> older) {
         public DryRun {
@@ -103,7 +103,7 @@ public record SendReport(
     }
 
     /**
-     * The numbers of recipients whose hook is running, has succeeded and has failed.
+     * The numbers of recipients whose hook is running, has succeeded ({@code worked}) and has failed.
      *
      * @param failures once {@code done}: the hooks that did not succeed, sorted by member
      */

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param number the message's sequence number at its publisher
  * @param publishedAt by the publisher's clock, ISO 8601 in UTC
  * @param value the message, if it is UTF-8
- * @param base64 the message, if it is not
+ * @param base64 the message in Base64, if it is not UTF-8
  * @param headers the message's headers as text, if it has any
  * @param from number of the first missing message
  * @param to number of the last missing message
  * @param cause SLOW, RELEASED or NO_ROOM for a gap, or INTERRUPTED for an empty gap that stands for an unknown loss; CLOSED or LOST for an ended publisher;
  *     for an error, REFUSED if a repetition would fail too, or REPLACED if another client has taken the durable name
- * @param topic set in a subscription to a pattern
+ * @param topic the topic's name; set only in a subscription to a pattern
  * @param ack in a durable subscription, the value that acknowledges this line and all earlier ones
  * @param sparesStored true for an interruption that cannot have lost any message that was acknowledged as stored
  */

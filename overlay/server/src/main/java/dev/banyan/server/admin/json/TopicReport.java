@@ -4,8 +4,8 @@ package dev.banyan.server.admin.json;
  * A topic as this node sees it. Only the root counts all members.
  *
  * @param publishers known open publishers
- * @param subscribers subscribing members in this node's subtree, including itself
- * @param messages published by the known publishers; decreases when a closed publisher is forgotten
- * @param behindBytes published but not yet acknowledged by all subscribers
+ * @param subscribers subscribing members in this node's subtree, including this node
+ * @param messages the number published by the known publishers; decreases when a closed publisher is forgotten
+ * @param behindBytes bytes published but not yet acknowledged by all subscribers
  */
 public record TopicReport(String topic, int publishers, int subscribers, long messages, long behindBytes) {}

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a transfer on one node.
  *
- * @param id source/incarnation/number
- * @param fileName the name under which recipients store it
- * @param fileBytes its size; while {@code growing}, the size known so far
+ * @param id the transfer's ID, as {@code source/incarnation/number}; an incarnation is one run of a node
+ * @param fileName the name under which recipients store the content
+ * @param fileBytes the content's size; while {@code growing}, the size known so far
  * @param verifiedBytes bytes that this node has verified, including resumed ones
  * @param resumedBytes bytes reused from an earlier incarnation or an earlier transfer
  * @param state SENDING, RECEIVING, COMPLETE, FAILED or ENDED
@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param limitBitsPerSecond each node's send limit for this transfer; 0 for none
  * @param links open bulk links
  * @param longestStallMillis longest time between two verified chunks
- * @param detail why it failed or was cancelled; otherwise empty
+ * @param detail why the transfer failed or was cancelled; otherwise empty
  * @param outcome COMPLETE, PARTIAL, NOBODY, CANCELLED or FAILED; null while undecided
  * @param receivers totals over all recipients; null unless this node is the source
- * @param growing whether it is a stream whose length this node does not know yet
- * @param rollback whether it is a rollback, which carries no content
- * @param hook this node's own hook; null if none runs. {@code state} and {@code outcome} describe the delivery only
+ * @param growing whether the content is a stream whose length this node does not know yet
+ * @param rollback whether the transfer is a rollback, which carries no content
+ * @param hook the state of this node's post-receive hook; null if none runs. It affects neither {@code state} nor
+ *     {@code outcome}
  * @param savings the bytes that this node did not have to receive; on the source, the sum over all recipients that have the file
  */
 public record TransferReport(

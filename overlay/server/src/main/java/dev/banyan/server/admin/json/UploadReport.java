@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of an upload or a preload. Exactly one field is set.
+ * The result of an upload, or of a preload into members' caches. Exactly one field is set.
  *
  * @param sent the progress of the transfer that was started
- * @param error why it failed
+ * @param error why the request failed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UploadReport(

@@ -7,14 +7,14 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's value in a state table. For a removed value, only {@code member} is set.
+ * One line of a JSON stream: a member's value in a state table. For a removed value, only {@code member} is set.
  *
  * @param value the value, if it is UTF-8
- * @param base64 the value, if it is not
+ * @param base64 the value in Base64, if it is not UTF-8
  * @param version increases with each write by the member
  * @param written the time of the write, by the member's clock, ISO 8601 in UTC
  * @param alive whether the member is currently in the group
- * @param error why the stream failed; the last line
+ * @param error why the stream failed; set only in its last line, which has no other field
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ValueLine(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Why a member has its position in the tree.
  *
  * @param change its last PARENT_CHANGED or ORPHANED event; null if it has never been attached
- * @param sites the sites of the member and of its candidates, by name; omits those without one
+ * @param sites the sites of the member and of its candidate parents, by member name; omits those without one
  */
 public record WhyReport(String member, @Nullable JournalEntry change, SortedMap<String, String> sites) {
     public WhyReport {

@@ -39,7 +39,10 @@ record BlobRequests(StagingArea staging) {
         return Code.BLOB_UNKNOWN.because(call.name() + " has no blob " + call.reference());
     }
 
-    /** Starts an upload, receives a whole blob, or mounts (reuses) one from any of the caller's repositories, ignoring {@code from}. */
+    /**
+     * Starts an upload, receives a whole blob, or mounts (reuses) a blob. A mount searches all of the caller's
+     * repositories, and ignores the query parameter {@code from}.
+     */
     void startUpload(RegistryCall call) throws IOException {
         String algorithm =
                 RegistryQuery.value(call.exchange(), "digest-algorithm").orElse("sha256");

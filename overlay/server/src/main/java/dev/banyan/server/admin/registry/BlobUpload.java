@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/** The upload of one blob into a file. One request writes at a time; any thread may ask for its state or end it. Blocking. */
+/** The upload of one blob into a file. Thread-safe, but only one request may write at a time. Blocking. */
 final class BlobUpload {
     private final StagingArea.Owner owner;
     private final Path file;

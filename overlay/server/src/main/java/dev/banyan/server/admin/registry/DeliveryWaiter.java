@@ -28,7 +28,7 @@ record DeliveryWaiter(ImageCommands commands) {
     private static final Duration POLL_MAX = Duration.ofMillis(500);
     private static final int NAMES_MAX = 5;
 
-    /** Returns when a pull from this node or from any running target finds the manifest. A later push may have moved the tag meanwhile. */
+    /** Waits until the images can be pulled here and on all running recipients. A later push may move their tag. */
     void awaitPullable(List<PushedImage> added) throws NoSpaceException, InterruptedException {
         List<String> outdated = await(commands.awaitPushesKnown());
         if (!outdated.isEmpty()) {
@@ -36,7 +36,7 @@ record DeliveryWaiter(ImageCommands commands) {
         }
     }
 
-    /** Waits for the members that run 0.3.0, which serve the previous image until they have stored the new one. */
+    /** Waits for the members that run Banyan 0.3.0, which serve the previous image until they store the new one. */
     private void awaitCopies(List<PushedImage> added, List<String> outdated)
             throws NoSpaceException, InterruptedException {
         PushProgress progress = new PushProgress();

@@ -38,7 +38,7 @@ record ImageRequests(ImageCommands commands) {
                 || commands.copyOf(image).blob(digest).isPresent();
     }
 
-    /** Whether HEAD must hide an image that targets only some of the caller's members. The client would otherwise skip its push. */
+    /** Whether HEAD must hide an image that misses some members of the caller's grant, so that the client pushes it. */
     private boolean needsPush(RegistryCall call, PushedImage image) {
         return call.exchange().isHead()
                 && call.content().caller().can(Verb.PUSH)

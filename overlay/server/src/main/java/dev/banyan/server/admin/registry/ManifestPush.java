@@ -31,7 +31,7 @@ import java.util.function.LongConsumer;
 /** Turns an uploaded manifest into a pushed image, and responds when the target members can serve it. Blocking; thread-safe. */
 record ManifestPush(
         ImageCommands commands, StagingArea staging, DeliveryWaiter delivery, DiskBudget budget, GrantShares memory) {
-    /** The bytes of JSON that the pushes under one access grant may hold in parsed form, which takes many times as much heap. */
+    /** The most bytes of JSON that one access grant's pushes may keep parsed. Parsing multiplies the heap needed. */
     static final long GRANT_JSON_BYTES_MAX = ManifestTypes.BYTES_MAX + (1 << 20);
 
     /** The limit for all grants together. */
@@ -74,7 +74,7 @@ record ManifestPush(
         call.respondCreated(RegistryPath.MANIFESTS, result.added().getFirst().digest());
     }
 
-    /** Raises the share of {@link #memory} that a request has reserved to at least {@code bytes}. */
+    /** Raises this request's reservation for parsed JSON to at least {@code bytes}; throws above a limit. */
     private void reserve(RegistryCall call, AtomicLong reserved, long bytes) {
         if (bytes > GRANT_JSON_BYTES_MAX) {
             throw Code.SIZE_INVALID.because("a manifest and the indexes that contain it can have up to "

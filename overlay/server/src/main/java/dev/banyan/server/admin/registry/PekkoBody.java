@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the entity of a Pekko request on a thread that may block. */
 final class PekkoBody implements RequestBody {
-    /** An unread body up to this size is discarded, so that the connection stays usable and the client sees the response. */
+    /** An unread body up to this size is drained, so the connection stays usable and the client sees the response. */
     private static final long DISCARDED_BYTES_MAX = 8 << 20;
 
     private final HttpEntity entity;
@@ -53,7 +53,7 @@ final class PekkoBody implements RequestBody {
         if (isComplete) {
             return Optional.empty();
         }
-        hasFailed = true;
+        hasFailed = true; // reset below if the read succeeds
         try {
             Optional<ByteString> part =
                     parts().pull().toCompletableFuture().get(stallTimeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -49,10 +49,10 @@ final class PekkoExchange implements Exchange {
     private @Nullable SourceQueueWithComplete<ByteString> responseQueue;
     private long remainingBytes;
 
-    /** Whether Pekko has begun to send the response body. Until then a disconnection goes unnoticed, so writes time out. */
+    /** Whether Pekko is sending the response body. Until then it reports no disconnect, so writes need a timeout. */
     private volatile boolean isSending;
 
-    /** @param stallTimeout how long the client may send nothing */
+    /** @param stallTimeout how long the client may send nothing, and a write may wait before {@link #isSending} */
     PekkoExchange(HttpRequest request, Materializer materializer, Duration stallTimeout) {
         this.request = request;
         this.materializer = materializer;
@@ -178,7 +178,7 @@ final class PekkoExchange implements Exchange {
     void finish() {
         IOException incomplete = new IOException("the response is incomplete");
         if (response.completeExceptionally(incomplete)) {
-            // After a response, Pekko itself ends the body when it closes the connection.
+            // No response was sent. After one, Pekko itself ends the request body when it closes the connection.
             body.close();
         }
         if (responseQueue != null && remainingBytes == 0) {

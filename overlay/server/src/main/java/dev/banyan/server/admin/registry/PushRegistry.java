@@ -24,7 +24,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The container registry on the remote port (OCI distribution API), to which clients push images. It lives as long as the node. Thread-safe. */
+/** The OCI registry on the remote admin port, to which clients push images. Lives as long as the node. Thread-safe. */
 public final class PushRegistry implements AutoCloseable {
     /** A request ends if its client sends nothing for this long. */
     static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
@@ -103,6 +103,7 @@ public final class PushRegistry implements AutoCloseable {
     /**
      * Serves an authorized request on a thread of the registry.
      *
+     * @param name the repository name in the path
      * @param reference the tag, digest or upload ID at the end of the path; empty if it has none
      */
     public Route serve(Operation operation, HttpRequest http, Caller caller, String name, String reference) {

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content, String name, String reference) {
 
-    /** Tags cannot contain a colon. */
+    /** Whether the reference is a digest. Unlike a tag, a digest contains a colon. */
     boolean isByDigest() {
         return reference.contains(":");
     }

@@ -2,7 +2,7 @@ package dev.banyan.server.admin.registry;
 
 import dev.banyan.server.mirror.common.Status;
 
-/** Refuses a registry request with an HTTP status and an OCI error code. The message is sent to the client. */
+/** The failure of a registry request, with an HTTP status and an OCI error code. The client sees the message. */
 final class RegistryException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final int MESSAGE_CHARS_MAX = 1000;

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs each registry request on a thread of its own, within a limit per access grant, so that no grant can take them all. Thread-safe. */
 final class RequestThreads implements AutoCloseable {
-    /** Allows for Jib, which uploads all layers of an image at once. */
+    /** High enough for the image builder Jib, which uploads all layers of an image at once. */
     static final int PER_GRANT_MAX = 128;
 
     static final int TOTAL_MAX = 384;
@@ -36,7 +36,7 @@ final class RequestThreads implements AutoCloseable {
         return true;
     }
 
-    /** Runs a task, which must not fail, at an interval until {@link #close}. */
+    /** Runs a task at an interval until {@link #close}. The task must not throw, or it is never run again. */
     void repeat(Duration interval, Runnable task) {
         var _ = timer.scheduleWithFixedDelay(task, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }

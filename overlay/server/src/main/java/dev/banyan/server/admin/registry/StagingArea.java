@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * access grant and repository, and none survives a restart. Blocking; thread-safe.
  */
 final class StagingArea {
-    /** A blob waits this long after the last request for it, and then for as long as a push to its repository continues. */
+    /** How long a blob is kept after its last request. An unfinished push to its repository extends this time. */
     static final Duration BLOB_TIMEOUT = Duration.ofHours(1);
 
     /** A blob that has become part of an image stays this long, for the concurrent pushes that have already found it here. */
@@ -116,7 +116,7 @@ final class StagingArea {
                 .orElseThrow(BlobUpload::unknownUpload);
     }
 
-    /** As {@link BlobUpload#append}. An upload that exceeds the size limit or the disk is cancelled. */
+    /** As {@link BlobUpload#append}. Cancels the upload if it is too large or cannot be written. */
     void append(BlobUpload upload, OptionalLong offset, RequestBody body) throws IOException {
         try {
             upload.append(offset, body, limits, budget);

@@ -19,14 +19,14 @@ import java.util.stream.Stream;
  * depends on content outside the caller's access grant. Blocking.
  */
 record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller, String repository) {
-    /** @param repair replaces or deletes the file; run it if the file is damaged */
+    /** A blob's file. If the file is damaged, run {@code repair}, which replaces or deletes it. */
     record Blob(Path file, Runnable repair) {}
 
     StagingArea.Owner owner() {
         return new StagingArea.Owner(caller.grant().name(), repository);
     }
 
-    /** The grant's selector; empty for all members. */
+    /** The label selector that limits the caller's grant to some members; empty for all members. */
     String selector() {
         return caller.grant().permissions().selector();
     }
@@ -47,7 +47,7 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
         return Selectors.implies(selector(), image.selector());
     }
 
-    /** A caller that may push can mount and refer to the blobs of all its repositories. */
+    /** Whether the caller may use the other repository's blobs here: it is this one, or the caller may push to it. */
     private boolean sharesBlobsWith(String other) {
         return other.equals(repository) || caller.can(Verb.PUSH, other);
     }

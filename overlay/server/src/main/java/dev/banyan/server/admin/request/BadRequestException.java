@@ -5,7 +5,7 @@ public final class BadRequestException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final int QUOTED_CHARS_MAX = 100;
 
-    /** The message names the field or parameter, and how to correct it. */
+    /** The message should name the invalid field or parameter, and say how to correct it. */
     public BadRequestException(String message) {
         super(message);
     }

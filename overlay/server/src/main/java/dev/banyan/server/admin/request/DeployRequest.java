@@ -15,7 +15,7 @@ public record DeployRequest(
                 RolloutFields.of(options), file.toString(), name, DirectoryFields.of(options.directory()), dryRun);
     }
 
-    /** Returns the validated path on the node. */
+    /** Returns {@code file}, validated as an absolute path on the node. */
     public Path path() {
         return RequestValues.absolutePath(file);
     }

@@ -35,6 +35,7 @@ public record DirectoryFields(
         return of(options.withExclude(List.of()).withInclude(List.of()).withExecutable(List.of()));
     }
 
+    /** Returns the options of an upload. Rejects patterns, because the client must apply them before it uploads. */
     DirectoryOptions uploadOptions() {
         if (exclude.isPresent() || include.isPresent()) {
             throw new BadRequestException(

@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
-/** The bodies of the requests that download a URL: for the client (fetch), or into the caches of members (preload). */
+/** Bodies of requests that download a URL: a fetch for the client, or a preload into the caches of members. */
 public final class DownloadBodies {
     private DownloadBodies() {}
 
@@ -19,7 +19,7 @@ public final class DownloadBodies {
                     + " \"headers\": {\"Authorization\": \"...\"}, \"limit\": \"40mbit\", \"onlyFromGroup\": true,"
                     + " \"position\": 0")
     public record FetchRequest(DownloadFields download, Optional<Boolean> onlyFromGroup, Optional<Long> position) {
-        /** Requests the content from a byte offset. */
+        /** Creates a request for the content from the byte offset {@code position} onwards. */
         public static FetchRequest of(URI uri, FetchOptions options, long position) {
             return new FetchRequest(
                     DownloadFields.of(uri, options), onlyIf(options.onlyFromGroup(), true), Optional.of(position));
@@ -35,7 +35,7 @@ public final class DownloadBodies {
             return download.options(getClass(), onlyFromGroup.orElse(false));
         }
 
-        /** Returns the validated offset of the first byte. */
+        /** Returns the validated {@code position}: the offset of the first byte to send. */
         public long offset() {
             long offset = position.orElse(0L);
             if (offset < 0) {
@@ -68,14 +68,14 @@ public final class DownloadBodies {
             return download.options(getClass(), false);
         }
 
-        /** Returns the validated recipients and limit of the transfer. */
+        /** Returns the validated recipients and rate limit of the transfer. */
         public SendOptions sendOptions() {
             RecipientFields named =
                     memberCount() > 0 ? new RecipientFields(Optional.empty(), recipients.where()) : recipients;
             return named.sendOptions(getClass()).withLimit(options().limitBitsPerSecond());
         }
 
-        /** Returns the number of recipients to choose at random; 0 for all that are selected. */
+        /** Returns the number of recipients to choose at random; 0 to use all selected members. */
         public int memberCount() {
             if (!(recipients.to().orElse(null) instanceof Number count)) {
                 return 0;

@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
 
-/** The request fields that describe a download from an origin server. See {@link FetchOptions}. */
+/** The request fields for a download from an origin server; {@code limit} is a rate. See {@link FetchOptions}. */
 public record DownloadFields(
         String url, Optional<String> digest, Optional<Map<String, String>> headers, Optional<String> limit) {
     static DownloadFields of(URI uri, FetchOptions options) {

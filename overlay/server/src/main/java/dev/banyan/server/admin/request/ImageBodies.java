@@ -4,7 +4,7 @@ import dev.banyan.overlay.Selector;
 import java.util.List;
 import java.util.Optional;
 
-/** The request bodies about pushed images. */
+/** The bodies of the requests that push and remove images. */
 public final class ImageBodies {
     private ImageBodies() {}
 

@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 public final class NodeBodies {
     private NodeBodies() {}
 
-    /** The body of {@code POST /v1/limits}. */
+    /** The body of {@code POST /v1/limits}. Each field is a rate; {@code source} limits this node's own sends. */
     @RequestBody(
             usage =
                     "send one or more of \"up\", \"down\", \"source\" and \"crossSite\", such as {\"up\": \"40mbit\"}; \"0\" means no limit")
@@ -35,13 +35,13 @@ public final class NodeBodies {
                     sourceRate.orElse(limits.sourceBitsPerSecond()));
         }
 
-        /** Returns the validated limit between sites; empty if it stays unchanged. */
+        /** Returns the validated limit on traffic between sites; empty if it stays unchanged. */
         public Optional<Long> crossSiteBitsPerSecond() {
             return crossSite.map(text -> RequestValues.parseRate("crossSite", text));
         }
     }
 
-    /** The body of {@code POST /v1/revocations}. */
+    /** The body of {@code POST /v1/revocations}. {@code record} is the content of an exported revocation file. */
     @RequestBody(usage = "send {\"record\": \"...\"} with the content of the file from 'banyan revoke --export'")
     public record RevokeRequest(String record) {}
 }

@@ -20,7 +20,7 @@ public final class QueryBodies {
             return Duration.ofMillis(withinMillis.orElse(WITHIN_MILLIS_DEFAULT));
         }
 
-        /** Returns the validated names and labels of the members to ask; empty for all members. */
+        /** Returns the members to ask, as validated names and label conditions; empty for all members. */
         public List<String> to() {
             List<String> names = recipients.names(getClass());
             return recipients.selector().map(where -> where.restrict(names)).orElse(names);

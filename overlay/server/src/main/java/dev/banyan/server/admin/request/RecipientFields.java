@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The request fields that select members. Without them, a request addresses all members.
  *
- * @param to a list of names and labels; in a preload, alternatively a number of members
+ * @param to a list of member names and labels; a cache preload request may give a number of members instead
  * @param where a selector that the members must also match
  */
 public record RecipientFields(Optional<Object> to, Optional<String> where) {

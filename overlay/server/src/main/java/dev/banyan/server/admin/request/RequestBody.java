@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a record as a request body. Its components are released JSON fields and must not be renamed.
+ * Marks a record as a request body. Its components are JSON fields of the public API, and must not be renamed.
  *
  * <ul>
  *   <li>An empty {@code Optional} is an absent field. New fields must be optional and empty unless they are used, because

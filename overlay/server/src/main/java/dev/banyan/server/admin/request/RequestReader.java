@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads {@link RequestBody} records. Unlike Jackson's data binding, it rejects nulls, coerces no types, and detects unknown
- * fields even if the record has nested field groups. Thread-safe.
+ * fields even if the record has nested records, whose fields are flattened into the same JSON object. Thread-safe.
  */
 public final class RequestReader {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
@@ -71,7 +71,7 @@ public final class RequestReader {
     }
 
     /**
-     * Parses a body. The record's conversions check the values.
+     * Parses a body. Checks only the names and types of its fields; the caller must validate their values.
      *
      * @throws BadRequestException if it is not a JSON object, or a field is unknown, missing or of the wrong type
      */

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** Parses values that occur in several bodies or query parameters. Invalid ones cause a {@link BadRequestException}. */
 public final class RequestValues {
-    /** The name of the field or parameter with a selector. */
+    /** The name of the field or parameter that holds a label selector. */
     public static final String WHERE = "where";
 
     private RequestValues() {}
@@ -32,7 +32,7 @@ public final class RequestValues {
         return names;
     }
 
-    /** Parses a limit, in bits per second. */
+    /** Parses a rate limit, and returns it in bits per second. */
     public static long parseRate(String field, String text) {
         try {
             return SendOptions.requireLimit(BitRate.parse(text).bitsPerSecond());

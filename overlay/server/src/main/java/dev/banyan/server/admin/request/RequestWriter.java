@@ -15,7 +15,7 @@ public final class RequestWriter {
 
     private RequestWriter() {}
 
-    /** Returns one line of JSON, with the fields in declaration order. */
+    /** Returns one line of JSON, in declaration order. Inlines record-valued fields, and omits absent ones. */
     public static String write(Record request) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {

@@ -8,7 +8,10 @@ import dev.banyan.overlay.Selector;
 import java.util.List;
 import java.util.Optional;
 
-/** The request fields for {@link DeployOptions} that deployments and promotions share. */
+/**
+ * The request fields for {@link DeployOptions} that deployments and promotions have in common. {@code where} is the
+ * selector. {@code shared} lists the paths whose data outlives a version, and {@code unshared} those to stop sharing.
+ */
 public record RolloutFields(
         Optional<String> where,
         Optional<Boolean> allMembers,
@@ -18,7 +21,7 @@ public record RolloutFields(
         List<String> shared,
         Optional<String> message,
         Optional<List<String>> unshared) {
-    /** Omits the options that are not set, so that the node can inherit them. */
+    /** Omits the options that are not set, so that they can be inherited from an earlier deployment. */
     static RolloutFields of(DeployOptions options) {
         return new RolloutFields(
                 options.selector().map(Selector::toString),

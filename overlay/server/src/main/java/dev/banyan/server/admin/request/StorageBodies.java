@@ -15,14 +15,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The request bodies about disk space and pins. */
+/** The request bodies about disk space and about pins, which exempt cached files from eviction. */
 public final class StorageBodies {
     private StorageBodies() {}
 
     /**
      * The body of {@code POST /v1/storage/prune}.
      *
-     * @param kinds absent for the kinds that the node would eventually delete anyway
+     * @param kinds the kinds of stored data to delete; if absent, those that the node would eventually delete anyway
      */
     @RequestBody(usage = "send {}, or for example {\"kinds\": [\"cache\", \"sent\"], \"dryRun\": true}")
     public record PruneRequest(Optional<List<String>> kinds, boolean dryRun) {

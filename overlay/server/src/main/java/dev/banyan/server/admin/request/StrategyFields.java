@@ -30,7 +30,7 @@ public record StrategyFields(Map<String, Object> values) {
         return new StrategyFields(values);
     }
 
-    /** Throws {@link IllegalArgumentException} for a value that is out of range. */
+    /** Overrides {@code base} with these fields. Throws {@link IllegalArgumentException} if one is out of range. */
     DeployOptions applyTo(DeployOptions base) {
         DeployOptions options = base;
         for (RolloutOption option : RolloutOption.values()) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The request bodies about transfers and sent directories. */
+/** The admin API's request bodies for sending, limiting a transfer, and rolling back a sent directory. */
 public final class TransferBodies {
     private TransferBodies() {}
 
@@ -42,7 +42,7 @@ public final class TransferBodies {
                     AllowField.of(options));
         }
 
-        /** Returns the validated path on the node. */
+        /** Returns {@code file}, validated as an absolute path. It refers to the node's file system. */
         public Path path() {
             return RequestValues.absolutePath(file);
         }
@@ -57,7 +57,7 @@ public final class TransferBodies {
         }
     }
 
-    /** The body of {@code POST /v1/send} on the remote port. Recipients store the content under the name of the upload. */
+    /** The body of {@code POST /v1/send} on the remote port. Sends an earlier upload under its own name. */
     @RequestBody(
             usage =
                     "send {\"upload\": ID}; optional fields: \"limit\": \"40mbit\", \"to\": [\"node-2\", \"node-3\"],"

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The body of {@code POST /v1/uploads}, which starts or resumes an upload to the remote port.
+ * The body of {@code POST /v1/uploads}, which starts or resumes a remote client's upload. {@code UploadDescription}
+ * explains the fields; {@code mode} and {@code modifiedNanos} are a plain file's permissions and modification time.
  *
  * @param purpose {@code deploy}, {@code send} or {@code push}
  * @param chunks the checksums of each chunk of the content, in Base64

@@ -1,6 +1,6 @@
 /**
  * The JSON request bodies of the admin API, one record each, grouped by feature. The CLI writes them; the routes read them and
- * convert them to library options. Conversions throw {@link BadRequestException} for invalid values. {@link
+ * convert them to library options. That conversion throws {@link BadRequestException} for invalid values. {@link
  * RequestBody} defines the mapping to JSON. Contains no HTTP code.
  */
 @org.jspecify.annotations.NullMarked

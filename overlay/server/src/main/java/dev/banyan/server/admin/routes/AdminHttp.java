@@ -62,7 +62,7 @@ final class AdminHttp {
     private final MasterServerTerminator terminators;
     private final Function<HttpRequest, CompletionStage<HttpResponse>> respond;
 
-    /** Lets a failure reach the handler before the cancellation that it causes. */
+    /** Delays stream cancellation, so that the handler sees a failure before the resulting cancellation. */
     private final Attributes delayedCancellation;
 
     /** @param tls creates the engine of each connection; empty for plain HTTP */
@@ -138,7 +138,7 @@ final class AdminHttp {
         return handler(connection.remoteAddress())
                 .join(exchanges.atop(protocol).atop(pings).atop(transport).atop(probe.observer()))
                 .watchTermination((running, closed) -> {
-                    // A WebSocket may be silent for hours, for example while its client reads a pipe.
+                    // A WebSocket has no idle timeout: it may be silent for hours, as when its client reads a pipe.
                     var _ = upgraded.thenRun(() -> gate.allowIdleUntil(connection.remoteAddress(), closed));
                     terminators.registerConnection(running.second(), system.executionContext());
                     closed.whenComplete((_, _) -> terminators.removeConnection(running.second()));

@@ -28,7 +28,7 @@ import org.apache.pekko.http.javadsl.model.headers.Authorization;
 import org.apache.pekko.http.javadsl.model.headers.HttpCredentials;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Serves the admin port: identifies the client's token, and offers it the routes whose {@link LocalRule} it satisfies. */
+/** Serves the admin port: authenticates a client, and offers it the routes whose access rule it satisfies. */
 final class AdminRoutes extends PortRoutes {
     final ConsoleSessions sessions;
     final PublishRoutes publishing;

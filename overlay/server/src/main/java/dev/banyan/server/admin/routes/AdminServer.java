@@ -66,7 +66,7 @@ public final class AdminServer {
         return http != null;
     }
 
-    /** Suspends timeouts while Pekko HTTP loads, because on a busy machine loading can outlast a client's request timeout. */
+    /** Serves a connection. Suspends timeouts while Pekko HTTP loads, which on a busy machine can outlast them. */
     private CompletionStage<Done> accept(Tcp.IncomingConnection connection, ActorSystem<?> system) {
         if (isLoaded()) {
             return serve(connection, system);
@@ -114,7 +114,7 @@ public final class AdminServer {
         return this;
     }
 
-    /** Drains the streams first, because stopping the server closes connections in mid-response and would cut off their ends. */
+    /** Lets streamed responses end first, because stopping the server would truncate them. */
     private synchronized CompletionStage<Done> drainAndStop() {
         return http == null
                 ? stop(SHUTDOWN_GRACE)
@@ -126,7 +126,7 @@ public final class AdminServer {
      *
      * @param system runs the server, which stops with it
      * @param sessions may be carried over from the node's previous server, as may {@code topics}
-     * @param backend its stages must complete within {@code banyan.admin.request-timeout}
+     * @param backend the stages that it returns must complete within {@code banyan.admin.request-timeout}
      */
     public static CompletionStage<AdminServer> start(
             ActorSystem<?> system,

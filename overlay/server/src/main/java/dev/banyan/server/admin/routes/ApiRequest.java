@@ -16,8 +16,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * A request that matches an {@link ApiRoute}. A handler that takes this type can serve both ports. A handler that accepts a path on
- * the node or a URL to fetch must take a {@link LocalRequest}, so that the compiler keeps it off the remote port.
+ * A request that matches an {@link ApiRoute}. A handler that takes this type can serve the admin port and the remote
+ * port. A handler that accepts a file path on the node or a URL to fetch must take a {@link LocalRequest}, so that the
+ * compiler keeps it off the remote port.
  */
 abstract class ApiRequest {
     final HttpRequest http;
@@ -45,7 +46,7 @@ abstract class ApiRequest {
         return Objects.requireNonNull(variables.get(name), name);
     }
 
-    /** Returns the variable <code>{name}</code>. */
+    /** Returns the value of the path variable <code>{name}</code>. */
     String name() {
         return variable("name");
     }
@@ -59,7 +60,7 @@ abstract class ApiRequest {
         route.parameters.ifPresent(known -> query().requireKnown(known));
     }
 
-    /** Reads the body into memory, and then continues. Pekko enforces the size limit of {@link HttpSettings}. */
+    /** Buffers the body, then runs {@code next}. The size limit is the route's, or else {@link HttpSettings}'s. */
     Route readBodyThen(Supplier<Route> next) {
         HttpEntity entity =
                 route.bodyBytesMax.<HttpEntity>map(http.entity()::withSizeLimit).orElse(http.entity());

@@ -54,7 +54,7 @@ final class ApiRoute {
     /** The accepted query parameters. An empty {@code Optional} accepts all, and an empty list none. */
     Optional<List<String>> parameters = Optional.of(List.of());
 
-    /** The action's name in the audit log of the remote port; empty if only refusals are recorded. */
+    /** The action's name in the audit log of the remote port; empty if only refused requests are logged. */
     Optional<String> auditAction = Optional.empty();
 
     /** If present, overrides {@code banyan.admin.request-limit}. */

@@ -26,7 +26,7 @@ final class BrowserAccess {
         this.tokens = tokens;
     }
 
-    /** Returns the permissions of the topic token in the request's header or URL. */
+    /** Returns the permissions of the request's topic token. A token in the URL must also allow the origin. */
     Optional<TopicAccess> topicAccess(HttpRequest request) {
         return hasUrlToken(request)
                 ? request.getUri()
@@ -47,7 +47,7 @@ final class BrowserAccess {
                 && AdminRoutes.bearerToken(request).isEmpty();
     }
 
-    /** Removes the token before anything can quote the URL. */
+    /** Removes the token from the URL, so that it cannot appear in a log or an error message. */
     static HttpRequest withoutUrlToken(HttpRequest request) {
         return hasUrlToken(request)
                 ? request.withUri(request.getUri()
@@ -89,7 +89,7 @@ final class BrowserAccess {
         if (allowed.isEmpty()) {
             return response;
         }
-        // A page must be able to tell a revoked token from a network error.
+        // The 401 for an unknown token is readable, so that a page can tell a revoked token from a network error.
         boolean isReadable = AdminRoutes.bearerToken(request)
                 .map(presented -> tokens.find(presented)
                         .map(access ->

@@ -18,11 +18,12 @@ final class ChunkSplitter {
     private static final int LINE_BYTES_MAX = 16 * 1024;
 
     private static final Pattern SIZE = Pattern.compile("0*(\\p{XDigit}{1,15})[ \\t]*(?:;.*)?\r\n");
+    /** Matches a Content-Length, chunked encoding, or unexpected framing (WebSocket, folded line, other values). */
     private static final Pattern FRAMING = Pattern.compile("(?is)content-length:\\s*(?<length>\\d{1,18})\\s*"
             + "|(?<chunked>transfer-encoding:\\s*chunked\\s*)"
             + "|(?:content-length|transfer-encoding|sec-websocket-key|[ \\t]).*");
 
-    /** The kind of the next line. The end of a chunk is an empty line. */
+    /** The kinds of line in a request. {@code CHUNK_END} is the empty line after a chunk's data. */
     private enum Line {
         HEADER,
         SIZE,
@@ -92,7 +93,7 @@ final class ChunkSplitter {
         }
     }
 
-    /** A request with both Content-Length and Transfer-Encoding needs no care: Pekko refuses it and closes the connection. */
+    /** Need not handle Content-Length together with Transfer-Encoding: Pekko refuses that and disconnects. */
     private void readHeader(String line, boolean isEmpty) {
         Matcher field = FRAMING.matcher(line);
         if (isEmpty) {

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Pekko HTTP's log for admin connections. Pekko logs an error whenever a response body fails, but failing the body is the
- * only way to abort a response that has begun. Only unexpected causes remain errors.
+ * only way to abort a response that has begun. This log therefore reports expected causes at INFO level.
  */
 final class ConnectionLog extends BusLogging {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);

@@ -33,7 +33,7 @@ final class DeferredResponses {
         this.keepAliveInterval = keepAlive.compareTo(KEEP_ALIVE_MAX) < 0 ? keepAlive : KEEP_ALIVE_MAX;
     }
 
-    /** Starts the work unless the limit on streams is reached, and responds as {@link #responseFor} does, without a request timeout. */
+    /** Starts work unless too many streams are open. Responds like {@link #responseFor}, without request timeout. */
     Route start(Supplier<CompletionStage<?>> work, StatusCode status, Function<Throwable, HttpResponse> errorResponse) {
         return streams.ifBelowLimit(
                 () -> withoutRequestTimeout(() -> completeWithFuture(responseFor(work.get(), status, errorResponse))));
@@ -45,8 +45,8 @@ final class DeferredResponses {
     }
 
     /**
-     * Returns an ordinary response if the result arrives soon. Otherwise the response has status 202, starts with empty
-     * lines and ends with the result or an error.
+     * Returns an ordinary response if the result arrives within one keep-alive interval. Otherwise the response has
+     * status 202, starts with empty lines and ends with the result or an error.
      *
      * @param status for an early result
      * @param errorResponse maps an early failure to a response

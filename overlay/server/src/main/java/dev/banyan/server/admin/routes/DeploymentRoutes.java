@@ -35,7 +35,7 @@ final class DeploymentRoutes {
     static final String GENERATION = "generation";
     static final String ENVIRONMENT = "environment";
 
-    /** Starts a command on the deployment in the request's path. The same commands serve both ports. */
+    /** Starts a command on the deployment in the request's path. Used by both the admin and the remote port. */
     @FunctionalInterface
     interface Command {
         CompletionStage<?> start(Deployments view, ApiRequest request);
@@ -78,6 +78,7 @@ final class DeploymentRoutes {
                 .orElseGet(() -> view.status(request.name()));
     }
 
+    /** Builds a report with the requesters, the applications and, after a success, the bytes saved. */
     static CompletionStage<DeploymentReport> detailedReport(Deployments deployments, DeploymentStatus status) {
         Deployments own = deployments.environment(Environments.displayName(status.environment()));
         Map<String, Requester> requesters = own.requesters(status.plainName());

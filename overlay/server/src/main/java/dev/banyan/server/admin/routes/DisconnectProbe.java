@@ -26,7 +26,7 @@ import org.apache.pekko.util.ByteString;
  * therefore writes a few keep-alives when the input ends. Thread-safe.
  */
 final class DisconnectProbe {
-    /** The delay before each keep-alive. The later ones allow for the round trip of the reset. */
+    /** The delay before each keep-alive. The longer delays allow for the round trip of the reset. */
     private static final List<Duration> DELAYS =
             List.of(Duration.ZERO, Duration.ofMillis(10), Duration.ofMillis(100), Duration.ofSeconds(1));
 
@@ -46,7 +46,7 @@ final class DisconnectProbe {
                 outputEnded.raiseOnTermination().addAttributes(CANCEL_AT_ONCE), inputEnded.raiseOnTermination());
     }
 
-    /** Returns the response with the keep-alives added, or unchanged if its format has none. */
+    /** Makes a response write keep-alives when the input ends, and end with the output, if its format has them. */
     HttpResponse withProbes(HttpResponse response) {
         ResponseEntity entity = response.entity();
         ByteString keepAlive =
@@ -66,7 +66,7 @@ final class DisconnectProbe {
         return response.withEntity(HttpEntities.create(entity.getContentType(), body));
     }
 
-    /** The end of one direction of the connection. */
+    /** Signals the end of one direction of the connection. */
     private static final class Signal {
         /** Replaced for each response, because a shared future would retain all earlier responses of the connection. */
         private CompletableFuture<Done> raised = new CompletableFuture<>();

@@ -26,6 +26,7 @@ final class DurableSession {
 
     static final String REPLACED_MESSAGE = "another client has subscribed with the same durable name";
 
+    /** Replaces the payload of a remembered message, because acknowledging it does not need the payload. */
     private static final byte[] NO_VALUE = {};
 
     private final String ackPrefix =
@@ -36,6 +37,7 @@ final class DurableSession {
     private final String topic;
     private Consumer<Delivery<?>> markProcessed = _ -> {};
     private Runnable cancelSubscription = () -> {};
+    /** Incomplete while the newest line is held back because too many lines are unacknowledged. */
     private CompletableFuture<Done> windowOpen = CompletableFuture.completedFuture(Done.getInstance());
     private CompletionStage<Done> outcome = ended;
     private long sentLines;
@@ -122,7 +124,7 @@ final class DurableSession {
         return ended.thenCompose(_ -> result);
     }
 
-    /** Ends the session in favour of a new one, since a broken connection can go unnoticed for long. */
+    /** Fails the session so that a new one can take its durable name; its connection may have broken unnoticed. */
     CompletionStage<Done> abortAsReplaced() {
         killSwitch.abort(new OverlayException(REPLACED_MESSAGE));
         return ended;

@@ -41,7 +41,7 @@ final class ErrorResponses {
 
     static final String RESTARTING = "the node is stopping or rebuilding its control plane; retry later";
 
-    /** Matches messages, because Pekko has no exception type for the use of a terminating ActorSystem. */
+    /** Matches exception messages, because Pekko has no exception type for using a terminating ActorSystem. */
     private static final Pattern TERMINATING =
             Pattern.compile("while terminating|materializer has been shutdown|after timer shutdown");
 
@@ -107,7 +107,7 @@ final class ErrorResponses {
                 StatusCodes.SERVICE_UNAVAILABLE, "the request failed; check the node's log, or retry later");
     }
 
-    /** Whether the cause is the end of the server's ActorSystem, which is part of every shutdown and every rebuild of the control plane. */
+    /** Whether the failure is due to the ActorSystem terminating, as in a shutdown or a control plane rebuild. */
     static boolean isShutdown(Throwable failure) {
         Throwable cause = unwrap(failure);
         return cause instanceof AbruptStreamTerminationException

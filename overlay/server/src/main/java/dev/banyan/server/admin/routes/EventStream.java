@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one subscription as Server-Sent Events. The data of an event is one line of JSON, so no message can alter the
- * framing. Only heartbeats have an event name, so a client's default handler gets the notices of gaps as well as the messages.
+ * framing. Only heartbeats have an event name, so a client's default handler gets both messages and gap notices.
  */
 final class EventStream {
     /** A comment, which clients ignore. */
@@ -96,7 +96,9 @@ final class EventStream {
                 .prepend(Source.single(head));
     }
 
-    /** Builds the response. Adds its own keep-alives, because those of {@link #body} are late while many subscribers are busy. */
+    /**
+     * Builds the response. Adds keep-alive comments, because the heartbeats of {@link #body} can be late under load.
+     */
     static HttpResponse response(Source<ByteString, NotUsed> chunks, Duration keepAlive) {
         Source<ByteString, NotUsed> body = chunks.keepAlive(keepAlive.plusSeconds(1), () -> KEEP_ALIVE);
         return Responses.uncached(HttpResponse.create()
@@ -118,7 +120,7 @@ final class EventStream {
         } else if (resumePoint != null && type.equals(TopicLine.READY)) {
             resumePoint.onReady(Instant.now());
         }
-        // Some clients adopt an ID before the event is complete, so the ID follows the data.
+        // Write the ID after the data, because some clients store an ID before the event is complete.
         return ByteString.fromString("data: ")
                 .concat(ByteString.fromArrayUnsafe(Responses.toJson(event.line())))
                 .concat(Reconnection.markerIdOf(event.line(), wasReplaced, Instant.now())
@@ -130,8 +132,8 @@ final class EventStream {
         if (resumePoint != null) {
             resumePoint.tick(Instant.now());
         }
-        // Some libraries discard the ID of an event without data. The event name keeps heartbeats out of their message
-        // handlers.
+        // Some EventSource libraries discard the ID of an event without data, so send them data. The event name keeps
+        // the heartbeat out of their message handlers.
         boolean needsData = isEventSource && resumePoint != null && !sendsLastValues;
         return ByteString.fromString(needsData ? "event: heartbeat\ndata: {\"type\":\"heartbeat\"}" : ":")
                 .concat(endOfEvent());

@@ -40,11 +40,11 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Handles {@code /v1/fetch}, which streams a download to the client, and {@code /v1/preload}. A download whose source stalls is
- * closed like any idle connection; the client then resumes it.
+ * Handles {@code /v1/fetch}, which streams a download to the client, and {@code /v1/preload}. If a download stalls, the
+ * idle timeout closes its connection; the client then resumes the download.
  */
 final class FetchRoutes {
-    /** Below this size, sending the bytes is as fast as having the client find them in the cache. */
+    /** From this size, a client that can read the cache file gets only checksums. Below it, sending is as fast. */
     private static final long CACHE_READ_BYTES_MIN = 8 << 20;
 
     private static final Pattern OUTPUT_FILE = Pattern.compile("(?s)/(.*/)?\\.banyan-[0-9a-f]+\\.part");
@@ -72,7 +72,7 @@ final class FetchRoutes {
                 }));
     }
 
-    /** The header is a hint, so a path that is invalid on this node does not fail the download. */
+    /** Parses the path of the client's output file. It is only a hint, so an invalid path is ignored. */
     private static Optional<Path> outputFile(String header) {
         try {
             return Optional.of(URLDecoder.decode(header, StandardCharsets.UTF_8))
@@ -83,7 +83,7 @@ final class FetchRoutes {
         }
     }
 
-    /** Responds once the transfer has started, which can take as long as a download by another member. */
+    /** Responds once the transfer has started, which may have to wait for another member's download. */
     static Route preload(LocalRequest request) {
         PreloadRequest body = request.body(PreloadRequest.class);
         FetchOptions options = body.options();
@@ -100,7 +100,7 @@ final class FetchRoutes {
                         FetchRoutes::errorResponse);
     }
 
-    /** Status 411 tells the client to download the content itself, and status 502 tells it that it may retry. */
+    /** Status 411 tells the client to download the content itself, and status 502 that it may retry. */
     private static HttpResponse errorResponse(Throwable failure) {
         Throwable cause = ErrorResponses.unwrap(failure);
         String message = String.valueOf(cause.getMessage());

@@ -30,12 +30,15 @@ final class HostRule {
         return !name.isEmpty() && (name.equals("localhost") || name.equals(configuredHost));
     }
 
-    /** Whether other machines can reach the port. They may then send health probes with any host name, as they can with an IP address. */
+    /**
+     * Whether other machines can reach the port. If so, the caller serves health probes whatever their {@code Host},
+     * because anyone could send them to the IP address instead.
+     */
     boolean isOpenToNetwork() {
         return !boundAddress.isLoopbackAddress();
     }
 
-    /** An IP address cannot be rebound, so a port that listens on all addresses accepts any of them. */
+    /** DNS rebinding needs a name, so a port that listens on all addresses may accept any IP address. */
     private boolean allows(InetAddress address) {
         return address.isLoopbackAddress() || address.equals(boundAddress) || boundAddress.isAnyLocalAddress();
     }

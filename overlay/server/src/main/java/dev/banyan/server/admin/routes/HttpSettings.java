@@ -30,7 +30,7 @@ final class HttpSettings {
                         "request-timeout",
                         millis(settings.requestTimeout()),
                         "idle-timeout",
-                        // The PortGate closes idle connections. Pekko would count a pause of this process as idle time.
+                        // PortGate closes idle connections instead, because Pekko counts a process pause as idle time.
                         "infinite",
                         "websocket.periodic-keep-alive-max-idle",
                         // WebSocketPings sends the keep-alives.
@@ -43,7 +43,7 @@ final class HttpSettings {
                         "parsing.illegal-header-warnings",
                         "off"))
                 .atPath("pekko.http.server")
-                // Browsers send the cookies of all ports of a host, and one that is malformed would hide the others.
+                // Browsers also send the cookies of other ports of this host, and a malformed one would hide ours.
                 .withValue("pekko.http.server.parsing.cookie-parsing-mode", ConfigValueFactory.fromAnyRef("raw"));
         return ServerSettings.create(ours.withFallback(config))
                 // Some monitoring tools use HEAD.

@@ -48,7 +48,7 @@ final class IdempotencyKeys<R> {
      *
      * @param fingerprint identifies the content of the request
      * @param request may fail only if it had no effect, because a failure frees the key
-     * @param markRepeated marks the result that a repetition gets
+     * @param markRepeated converts the first request's result into the response to a repeated request
      * @throws RefusedException if the key belongs to other content, or the table is full
      */
     CompletionStage<R> executeOnce(
@@ -78,7 +78,7 @@ final class IdempotencyKeys<R> {
                 "this Idempotency-Key was used with another topic, parameter, message or header; repeat the first request unchanged, or use a new key for a new message");
     }
 
-    /** Prefixes the key with its token's namespace, so that the keys of different tokens cannot collide. */
+    /** Prefixes the key with the namespace of the sender's access token, so that tokens' keys cannot collide. */
     static String qualified(TopicAccess sender, String key) {
         return sender.namespace() + "\n" + key;
     }

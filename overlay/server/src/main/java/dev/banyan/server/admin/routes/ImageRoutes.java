@@ -125,7 +125,7 @@ final class ImageRoutes {
         return request.backend().images().status(request.variable("push"), by.equals("digest"));
     }
 
-    /** @param limit the selector that restricts the removal; see {@link ImageBackend#remove} */
+    /** @param limit restricts the removal to the client's grant; see {@link ImageBackend#remove} */
     static Route remove(ApiRequest request, String limit, Consumer<CompletionStage<?>> onStart) {
         RemoveImageRequest body = request.body(RemoveImageRequest.class);
         if (body.allTags() && body.image().matches(".*:[^/]*")) {

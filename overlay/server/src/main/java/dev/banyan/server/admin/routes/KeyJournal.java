@@ -54,7 +54,7 @@ final class KeyJournal {
     /**
      * One line. The last line of a key supersedes the earlier ones.
      *
-     * @param key a hash of the key and its token's name
+     * @param key a hash of the idempotency key and the name of the client's access token
      * @param receipt the body of a response with status 200
      */
     record Entry(
@@ -97,7 +97,7 @@ final class KeyJournal {
                 () -> {
                     Optional<Entry> entry =
                             Optional.ofNullable(restored().get(key)).filter(this::isRestorable);
-                    // Restart the window, so that a client that retries while a store is offline does not lose its key.
+                    // Keep the restored keys for another window, for clients that retry while a topic store is offline.
                     entry.ifPresent(_ -> restoredSinceNanos = nanoClock.getAsLong());
                     return entry;
                 },
@@ -126,7 +126,7 @@ final class KeyJournal {
     }
 
     private static void read(Path path, Map<String, Entry> entries) {
-        // Unlike Files.newBufferedReader, this does not fail on a torn character.
+        // Unlike Files.newBufferedReader, this does not fail on a partly written UTF-8 character.
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(Files.newInputStream(path), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -142,7 +142,7 @@ final class KeyJournal {
         }
     }
 
-    /** A line is torn only if its sync never returned, so its request has not published. */
+    /** Ignores a torn line. That is safe: a request publishes only after its BEGUN line has been synced. */
     private static Optional<Entry> parse(String line) {
         try {
             return line.isEmpty()
@@ -190,7 +190,7 @@ final class KeyJournal {
         }
     }
 
-    /** The line break comes first, so that a torn line does not spoil the next. */
+    /** The line break comes first, so that the entry is never appended to a torn line. */
     private void encode(Entry entry) {
         unwritten.write('\n');
         unwritten.writeBytes(Responses.toJson(entry));

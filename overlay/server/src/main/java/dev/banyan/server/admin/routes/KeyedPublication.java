@@ -35,20 +35,20 @@ import org.apache.pekko.stream.javadsl.Source;
  * also written to the {@link KeyJournal}. After a restart, either the journal has the receipt or a replay shows what was published.
  */
 final class KeyedPublication {
-    /** The value of this header is a hash of the key and the content, a dot, and the index of the message in its request. */
+    /** The value of this header is {@link #storedKey}, a dot, and the index of the message in its request. */
     static final String KEY_HEADER_NAME = DurableTopics.KEY_HEADER;
 
     private static final int HASH_BYTES = 16;
 
-    /** Allows for a step of the clock. Shorter than {@link IdempotencyKeys#WINDOW}, so that an earlier use of the key is not found. */
+    /** Allows for a clock step. Shorter than {@link IdempotencyKeys#WINDOW}, to skip expired uses of the key. */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
     /**
      * A keyed request.
      *
-     * @param key the key with its token's namespace
+     * @param key the idempotency key, prefixed with the namespace of the client's token
      * @param fingerprint a digest of the whole request
-     * @param content a digest of the messages and their recipients, so that a retry with a longer timeout does not count as a new request
+     * @param content a digest of the messages and recipients only, so that a retry may change its timeout
      */
     record Request(
             String key, String fingerprint, String content, PublishTarget target, List<PostedMessage> messages) {}
@@ -67,7 +67,7 @@ final class KeyedPublication {
     private final PublishTarget target;
     private final String hash;
 
-    /** The hash that the messages carry. It covers the content too, because clients of other nodes may reuse the key for other messages. */
+    /** Carried by the messages. Covers the content, as clients of other nodes may reuse the key for other messages. */
     private final String storedKey;
 
     private final Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish;
@@ -108,7 +108,7 @@ final class KeyedPublication {
                         system.executionContext());
     }
 
-    /** If a repeated request first timed out, checks whether the stores have synced its messages since, which saves the client a duplicate. */
+    /** Turns a repeated timeout response into success if the messages are now stored, to avoid a duplicate. */
     CompletionStage<HttpResponse> confirmIfTimedOut(Result first) {
         if (!first.isRepeated()
                 || !first.response().status().equals(StatusCodes.GATEWAY_TIMEOUT)
@@ -133,7 +133,7 @@ final class KeyedPublication {
                                 system.executionContext());
     }
 
-    /** Publishes, unless the stores know that some node has already published under this key. */
+    /** Claims the key at the stores and publishes, unless some node has already published under the key. */
     private CompletionStage<HttpResponse> publishIfClaimed() {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         return replayOrElse(
@@ -185,8 +185,8 @@ final class KeyedPublication {
         // members.
         boolean isSelective = !target.options().receivers().isEmpty();
         String receipt = entry.receipt();
-        // Do not trust the receipt of a message that was only sent, because the message may have been lost in the
-        // restart.
+        // If no confirmation was requested, the message may have been lost in the restart despite its receipt. Such a
+        // receipt is used only if the message cannot be looked up.
         if (receipt != null && (target.wantsConfirmation() || isSelective)) {
             return replayed(Responses.of(
                     StatusCodes.OK, ContentTypes.APPLICATION_JSON, receipt.getBytes(StandardCharsets.UTF_8)));

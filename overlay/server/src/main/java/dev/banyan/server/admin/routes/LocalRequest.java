@@ -32,7 +32,7 @@ final class LocalRequest extends ApiRequest {
         return true;
     }
 
-    /** Returns the client's permissions for topics. Only a topic token and the admin token have any. */
+    /** Returns the client's topic permissions. Throws unless the client sent a topic token or the admin token. */
     TopicAccess topicAccess() {
         return topics.orElseThrow();
     }

@@ -67,7 +67,7 @@ final class NodeRoutes {
 
     static Route members(ApiRequest request) {
         AdminBackend backend = request.backend();
-        // A node that has left the group cannot measure, but can still list the members.
+        // A node that has left the group cannot measure round trips, but can still list the members.
         CompletionStage<SortedMap<String, RoundTrip>> roundTrips =
                 backend.roundTrips().exceptionally(_ -> new TreeMap<>());
         return onSuccess(roundTrips, found -> {
@@ -93,7 +93,10 @@ final class NodeRoutes {
         });
     }
 
-    /** Whether the caller's selector covers the member. Unknown labels fail, because they would match every negated condition. */
+    /**
+     * Whether the caller's label selector, if any, matches the member. A member whose labels are unknown is hidden,
+     * because it would match every negated condition.
+     */
     private static boolean isVisibleTo(Caller caller, MemberLine member) {
         return caller.grantSelector().isEmpty() || (member.labelsKnown() && caller.includesMember(member.labels()));
     }

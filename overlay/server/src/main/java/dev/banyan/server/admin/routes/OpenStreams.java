@@ -72,7 +72,7 @@ final class OpenStreams extends AllDirectives {
                 "streams (subscriptions, publishers, uploads and downloads) is reached; close one, or raise banyan.admin.stream-limit");
     }
 
-    /** Creates a separate limit, whose error message ends with {@code refusalSuffix}. */
+    /** Creates an instance with its own limit. The error message at that limit ends with {@code refusalSuffix}. */
     OpenStreams(ActorSystem<?> system, AdminSettings settings, int limit, String refusalSuffix) {
         this.system = system;
         this.materializer = Materializer.matFromSystem(system);

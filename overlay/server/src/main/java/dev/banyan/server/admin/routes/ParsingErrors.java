@@ -8,8 +8,8 @@ import org.apache.pekko.http.scaladsl.model.StatusCode;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 
 /**
- * Responds to input that cannot be parsed as a request. Pekko instantiates it by name. It logs at debug level only,
- * because any local user can trigger it and the details may contain a token.
+ * Responds to input that cannot be parsed as a request. Pekko instantiates this class by name. Errors are logged at
+ * debug level only, because any local user can cause them and the details may contain a token.
  */
 final class ParsingErrors extends ParsingErrorHandler {
     @Override

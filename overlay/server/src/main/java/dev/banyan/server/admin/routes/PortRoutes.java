@@ -51,7 +51,7 @@ abstract class PortRoutes extends AllDirectives {
         return connection.flow();
     }
 
-    /** See {@link OpenStreams#drained}. */
+    /** Completes when no stream is open, or soon after the timeout; see {@link OpenStreams#drained}. */
     CompletableFuture<Done> streamsDrained(Duration timeout) {
         return streams.drained(timeout);
     }

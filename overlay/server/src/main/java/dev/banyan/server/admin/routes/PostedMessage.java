@@ -51,7 +51,7 @@ record PostedMessage(ByteString value, Headers headers) {
         return messages;
     }
 
-    /** Adds the trace context of the request, unless it is invalid or the sender has given the message one. */
+    /** Returns the message headers plus the request's trace context, unless that is invalid or they contain one. */
     private static Headers headersWithTrace(HttpRequest request) {
         Headers given = headersOf(request);
         String parent = joinedHeader(request, TRACE_PARENT);

@@ -45,7 +45,7 @@ final class PublishQueue {
     /**
      * Creates an empty queue.
      *
-     * @param overheadBytes the most bytes that the publisher adds to a message
+     * @param overheadBytes the maximum number of bytes that the publisher adds to a message
      * @param callbacks must not run a task on the calling thread
      */
     PublishQueue(
@@ -91,7 +91,7 @@ final class PublishQueue {
         }
     }
 
-    /** A failure ends the waiting batches too, which would otherwise time out one after the other. */
+    /** Frees the message's buffer space. A failure also fails the waiting batches, or each would time out in turn. */
     private synchronized void onReceiptOrFailure(int bytes, @Nullable Throwable failure) {
         unacknowledgedBytes -= bytes;
         while (failure != null && !waiting.isEmpty()) {

@@ -46,7 +46,7 @@ final class PublishRoutes extends AllDirectives {
     private static final int KEY_LENGTH_MAX = 255;
     private static final String REPLAYED_HEADER = "Idempotent-Replayed";
 
-    /** Maximum number of acknowledgements that are batched into one message. */
+    /** Maximum number of receipts in one WebSocket message to the client. */
     private static final int RECEIPTS_MAX = 256;
 
     private final ActorSystem<?> system;
@@ -188,7 +188,7 @@ final class PublishRoutes extends AllDirectives {
                         + " bytes, a quarter of banyan.live.window; split it, or send it as a file");
     }
 
-    /** Publishes each binary message of a WebSocket until the end marker. */
+    /** Publishes each binary message of a WebSocket until the client marks the end of its input. */
     Route publishOverSocket(LocalRequest request) {
         PublishTarget target = PublishTarget.of(request.variable("topic"), request.query());
         request.topicAccess().checkPublish(target.topic(), backend);

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The number of the last message that a subscriber has read from each publisher, encoded as text of bounded length for an event ID.
- * Closed publishers of one node with consecutive numbers share an entry. When there is no room, the entry that has been unchanged
- * for longest is dropped. Not thread-safe.
+ * The number of the last message that a subscriber has read from each publisher, encoded as text of bounded length for
+ * the ID of a server-sent event. Closed publishers of one node share an entry if their publisher numbers are
+ * consecutive. When there is no room, the entry that has been unchanged for longest is dropped. Not thread-safe.
  */
 final class PublisherPositions {
     private static final int LENGTH_MAX = 950;
@@ -26,12 +26,12 @@ final class PublisherPositions {
 
     private static final long BEYOND_ANY_MESSAGE = Long.MAX_VALUE / 2;
 
-    /** The cursor is encoded as an entry whose node name has this prefix, which no real name has. Nodes of 0.2.0 preserve such an entry. */
+    /** Marks the entry whose node name holds the cursor. No real name has it; 0.2.0 preserves such an entry. */
     private static final String CURSOR_PREFIX = "\0";
 
     private record Incarnation(String node, long number) {}
 
-    /** The publishers {@code first} to {@code last} of one incarnation. */
+    /** An entry: the position of the publishers numbered {@code first} to {@code last} of one run of a node. */
     private record Range(Incarnation owner, int first, int last, long position) {
         boolean contains(PublisherId publisher, int offset) {
             long number = (long) publisher.number() + offset;
@@ -98,7 +98,7 @@ final class PublisherPositions {
                 all.remove();
             }
         }
-        // Leaves room for the other entries.
+        // Limit the merged range to about half of PUBLISHERS_MAX, to leave room for the other entries.
         int kept = Math.max(first, last - PUBLISHERS_MAX / 2);
         incomplete |= kept > first;
         ranges.add(0, new Range(new Incarnation(publisher.node(), publisher.life()), kept, last, CLOSED));
@@ -121,7 +121,7 @@ final class PublisherPositions {
 
     /**
      * Drops the entries that do not fit, and encodes the rest. The text starts with the {@link #isIncomplete} flag. Each entry is
-     * {@code ~FIRST.FURTHER.POSITION.OWNER}, where FURTHER is {@code last - first}. An owner is {@code
+     * {@code ~FIRST.SPAN.POSITION.OWNER}, where SPAN is {@code last - first}. An owner is {@code
      * INCARNATION.NODE} the first time, and its index afterwards.
      */
     String encode() {
@@ -186,6 +186,7 @@ final class PublisherPositions {
         return Long.toString(number, RADIX);
     }
 
+    /** Parses a base-36 number, which must be between 0 and {@code max}. */
     static long number(String digits, long max) {
         long number = Long.parseLong(digits, RADIX);
         require(number >= 0 && number <= max);

@@ -94,7 +94,7 @@ final class QuestionRoutes extends AllDirectives {
             AutoCloseable answering = from.isPresent()
                     ? backend.questions(topic).answerLater(from.get(), responder)
                     : backend.questions(topic).answerLater(responder);
-            // The queue also ends if the response is never sent, at its subscription timeout or with the ActorSystem.
+            // Fires even if the response is never sent: the stream's subscription times out, or the ActorSystem stops.
             running.first().second().whenComplete((_, _) -> stopResponder(answering, responderQueries));
             Source<QuestionLine, NotUsed> lines =
                     running.second().via(left.flow()).watchTermination(streams::counted);
@@ -109,7 +109,7 @@ final class QuestionRoutes extends AllDirectives {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         long nowNanos = System.nanoTime();
         if (responderQueries.size() >= WAITING_MAX) {
-            // Skipped queries and lost responses would otherwise occupy their slots until the responder reconnects.
+            // Evict the oldest query if it is overdue; unanswered ones would otherwise stay until a reconnect.
             responderQueries.values().stream()
                     .max(Comparator.comparingLong(pending -> nowNanos - pending.askedNanos()))
                     .filter(oldest -> nowNanos - oldest.askedNanos() >= overdueAfter.toNanos())

@@ -19,8 +19,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Controls whether a client of Server-Sent Events reconnects. An {@code EventSource} reconnects after every response
- * with status 200, and after no other. An error that occurs after the status has been sent therefore gets an event ID, by which
- * the next request is recognized.
+ * with status 200, and after no other. An error that occurs after that status has been sent therefore gets a marker as
+ * its event ID. The client returns it in {@code Last-Event-ID}, so the node can reject the retry.
  */
 final class Reconnection {
     /** Clients wait a random time between this and three times this, so that they do not all reconnect at once. */
@@ -32,7 +32,7 @@ final class Reconnection {
     private static final Pattern REFUSED_ID = Pattern.compile("refused\\.([0-9]{1,12})");
     private static final String REPLACED_ID = "replaced";
 
-    /** Overwrites {@link #REPLACED_ID} once the client has regained its durable name. */
+    /** Overwrites {@link #REPLACED_ID} once the client has regained the name of its durable subscription. */
     private static final String RESTORED_ID = "restored";
 
     private Reconnection() {}
@@ -86,14 +86,14 @@ final class Reconnection {
         return Optional.empty();
     }
 
-    /** Whether another client has taken this client's durable name. */
+    /** Whether another client has taken over this client's durable subscription. */
     static boolean wasReplaced(HttpRequest request) {
         return request.getHeader("Last-Event-ID")
                 .filter(id -> id.value().equals(REPLACED_ID))
                 .isPresent();
     }
 
-    /** Returns the ID that marks a refusal, replacement or restoration, if any. A refusal comes first, so it overwrites no position. */
+    /** Returns the line's marker ID, if any. A refusal precedes all messages, so it overwrites no message's ID. */
     static Optional<String> markerIdOf(TopicLine line, boolean wasReplaced, Instant now) {
         if (TopicLine.REFUSED.equals(line.cause())) {
             return Optional.of("refused." + now.getEpochSecond());

@@ -25,10 +25,10 @@ final class RemoteConsoles {
     /** Browsers accept a {@code __Host-} cookie only over TLS, and not from another host of the domain. */
     private final String cookieName = "__Host-" + new ConsoleSessions().cookieName();
 
-    /** Oldest login first. */
+    /** Ordered by each caller's latest request for a login code, oldest first. */
     private final Map<Caller, ConsoleSessions> byCaller = new LinkedHashMap<>();
 
-    /** A session that has just begun. */
+    /** A new session. Its requests must carry both the cookie and the session key. */
     record Login(Caller caller, HttpCookie cookie, String key) {}
 
     synchronized String newCode(Caller caller) {
@@ -40,7 +40,10 @@ final class RemoteConsoles {
         return sessions.newCode(Scope.ALL);
     }
 
-    /** Evicts the oldest caller of the grant with the most callers, because a client can create callers at will by varying {@code Banyan-Job}. */
+    /**
+     * Evicts the oldest caller of the access grant that has the most callers. A client that creates many callers, by
+     * varying the {@code Banyan-Job} header, thus evicts those of its own grant.
+     */
     private void evict() {
         Map<String, List<Caller>> byGrant = byCaller.keySet().stream()
                 .collect(Collectors.groupingBy(

@@ -43,7 +43,7 @@ final class RemoteDeployments {
     static Route status(RemoteRequest request) {
         String name = request.name();
         Caller caller = request.caller();
-        // A generation identifies its environment, even one that has been removed.
+        // A generation in the query identifies its environment, even a removed one, so none is inferred.
         Deployments view =
                 request.query().text(GENERATION).isPresent() ? DeploymentRoutes.view(request) : view(request, true);
         return onSuccess(
@@ -86,7 +86,7 @@ final class RemoteDeployments {
                 .toList();
     }
 
-    /** Selects the environment named in the URL, or else the only one within the grant. Among several, a read uses the default environment. */
+    /** Uses the URL's environment, or else the only granted one. Among several, a read uses the default one. */
     private static Deployments view(RemoteRequest request, boolean isRead) {
         if (request.query().text(ENVIRONMENT).isPresent() || request.caller().hasAllEnvironments()) {
             return DeploymentRoutes.view(request);
@@ -127,7 +127,7 @@ final class RemoteDeployments {
         PromoteRequest promotion = request.body(PromoteRequest.class);
         request.caller().requireEnvironment(promotion.from());
         request.caller().requireImages(promotion.options());
-        // A grant that lists its environments may promote between them, although each has its own members.
+        // A grant that lists its environments may promote between them without covering the source's members.
         if (request.caller().hasAllEnvironments()) {
             requireCoveredSource(request, promotion);
         }

@@ -8,7 +8,7 @@ import dev.banyan.server.access.RemoteTls;
 import dev.banyan.server.admin.registry.PushRegistry;
 import dev.banyan.server.admin.upload.UploadCommands;
 
-/** The remote port's long-lived state. It outlives each {@link AdminServer}, which is replaced together with its ActorSystem. Thread-safe. */
+/** The remote admin port's state, kept when a new ActorSystem replaces the {@link AdminServer}. Thread-safe. */
 public final class RemoteGateway {
     private final RemoteSettings settings;
     private final RemoteTls tls;
@@ -20,7 +20,7 @@ public final class RemoteGateway {
     final TransferOwners transfers = new TransferOwners();
     final RequestKeys keys = new RequestKeys();
 
-    /** The commands and WebSocket uploads in progress. */
+    /** Counts and limits the running commands and WebSocket uploads of each access grant. */
     final GrantShares operations = new GrantShares(RemoteRoutes.OPERATIONS_PER_GRANT_MAX, Long.MAX_VALUE);
 
     public RemoteGateway(

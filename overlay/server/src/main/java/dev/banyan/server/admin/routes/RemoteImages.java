@@ -25,7 +25,7 @@ final class RemoteImages {
         return caller.can(Verb.READ, image.repository()) && caller.coversSelector(image.selector());
     }
 
-    /** Requires the grant to cover the push in the path. Refuses an unknown push in the same way as one outside the grant. */
+    /** Requires the grant to cover the push that the URL names. An unknown push gets the same refusal. */
     static void requireVisiblePush(RemoteRequest request) {
         List<ImageLine> images = request.backend().images().list().stream()
                 .filter(image -> image.push().equals(request.variable("push")))
@@ -65,7 +65,7 @@ final class RemoteImages {
         return ImageRoutes.pushOverSocket(request, RemoteWork.supervised(request, ImageRoutes.pushFlow(request, push)));
     }
 
-    /** Refuses a removal that would be partial, because it names pushes outside the grant too. */
+    /** Refuses a removal if it matches any image outside the grant, because it could then only be partial. */
     static void requireRemovable(RemoteRequest request) {
         RemoveImageRequest removal = request.body(RemoveImageRequest.class);
         PushedName name = name(removal.image());

@@ -27,7 +27,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.SetCookie;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Handles the logins on the remote port: OIDC sessions, and the console with its files. */
+/** Handles the logins on the remote port: OIDC sessions, and the web console with its files. */
 final class RemoteLogins {
     private record SessionStarted(String token, long expiresMillis) {}
 
@@ -41,7 +41,7 @@ final class RemoteLogins {
 
     static Route openSession(RemoteRequest request) {
         SessionRequest given = request.body(SessionRequest.class);
-        // The name goes into the audit log, and must not be a misplaced token.
+        // The grant's name is written to the audit log, so reject a secret token that was passed here by mistake.
         if (!Grant.isName(given.grant())) {
             throw new BadRequestException("'grant' must be the name of a grant, as 'banyan access list' shows it");
         }

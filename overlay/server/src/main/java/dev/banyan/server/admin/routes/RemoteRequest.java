@@ -81,7 +81,8 @@ final class RemoteRequest extends ApiRequest {
     }
 
     /**
-     * Requires the grant to allow the verb on the named resource, and adds the name to the request's entry in the audit log.
+     * Requires the caller's grant (its set of permissions) to allow the verb on the named resource, and adds the name
+     * to the request's entry in the audit log.
      *
      * @throws ForbiddenException if the grant does not allow it; thrown by a handler, it becomes status 403
      */
@@ -227,7 +228,7 @@ final class RemoteRequest extends ApiRequest {
         try {
             gateway().audit.append(part, entry);
         } catch (IOException e) {
-            // A full disk must not prevent a rollback. Anonymous clients must not be able to fill the node's log.
+            // Do not fail the request: a full disk must not block a rollback. Anonymous clients must not flood the log.
             if (part != AuditLog.Part.ANONYMOUS) {
                 LOG.warn("cannot write to the audit log ({}): {}", e.getMessage(), entry);
             }

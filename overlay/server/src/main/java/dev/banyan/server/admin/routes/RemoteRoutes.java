@@ -46,7 +46,7 @@ final class RemoteRoutes extends PortRoutes {
     /** The limit on authenticated connections. Further connections count as unauthenticated, and may be closed to make room. */
     static final int CONNECTIONS_MAX = 256;
 
-    /** The commands and WebSocket uploads that one grant may have in progress. */
+    /** The commands and WebSocket uploads that one grant (a client's access entry) may have in progress. */
     static final int OPERATIONS_PER_GRANT_MAX = 16;
 
     private static final int STREAMS_MAX = 64;
@@ -100,12 +100,12 @@ final class RemoteRoutes extends PortRoutes {
                         .seal(rejections, exceptions));
     }
 
-    /** Removes the names of stored content from disk-full errors, which any report can quote. The registry cleans its own errors. */
+    /** Hides the names of stored content in disk-full errors in JSON responses. The image registry hides its own. */
     private static HttpResponse withoutDiskUsage(HttpRequest http, HttpResponse response) {
         if (isRegistry(http) || !response.entity().getContentType().equals(ContentTypes.APPLICATION_JSON)) {
             return response;
         }
-        // A deferred response has its whole report in one part.
+        // A streamed (deferred) response sends its JSON in one chunk, so no error text spans two chunks.
         return response.entity() instanceof HttpEntity.Strict strict
                 ? response.withEntity(ContentTypes.APPLICATION_JSON, withoutUsage(strict.getData()))
                 : response.transformEntityDataBytes(Flow.<ByteString>create().map(RemoteRoutes::withoutUsage));

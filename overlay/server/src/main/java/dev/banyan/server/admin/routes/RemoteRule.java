@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The condition under which a handler runs on the remote port. Every rule but {@link #open} requires valid credentials.
+ * The authorization rule of a handler on the remote port. Every rule but {@link #open} requires valid credentials.
  *
  * @param condition throws a {@link ForbiddenException} to refuse the request
  */
@@ -19,7 +19,7 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
         return new RemoteRule(true, _ -> {});
     }
 
-    /** Needs a grant with any of the verbs. No resource name is checked, so the handler must confine its response to the grant. */
+    /** Needs any of the verbs. Checks no name, so the handler must omit what the caller's grant does not cover. */
     static RemoteRule can(Verb verb, Verb... alternatives) {
         return new RemoteRule(false, request -> {
             if (List.of(alternatives).stream().noneMatch(request.caller()::can)) {
@@ -28,7 +28,7 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
         });
     }
 
-    /** Needs the verb for the name in the path. */
+    /** Needs a grant that allows the verb (action) on the resource named in the path. */
     static RemoteRule named(Verb verb) {
         return named(verb, ApiRequest::name);
     }

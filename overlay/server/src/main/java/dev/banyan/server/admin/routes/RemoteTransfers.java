@@ -36,7 +36,7 @@ import org.apache.pekko.util.ByteString;
 final class RemoteTransfers {
     private RemoteTransfers() {}
 
-    /** Restricts the recipients to the grant. A named recipient outside the grant is refused, because dropping it would hide a partial delivery. */
+    /** Keeps only the recipients in the grant. Throws for a named one outside it, so that none is silently dropped. */
     static SendOptions restrictToGrant(RemoteRequest request, SendOptions options) {
         Caller caller = request.caller();
         Set<String> membersInGrant = membersInGrant(request);
@@ -77,7 +77,7 @@ final class RemoteTransfers {
         return ok(Map.of("transfers", own));
     }
 
-    /** Refuses an unknown transfer in the same way as another grant's transfer. */
+    /** Throws unless the caller's grant started the transfer. The error does not reveal whether the transfer exists. */
     static void requireOwnTransfer(RemoteRequest request) {
         if (!request.gateway().transfers.isOwner(request.caller(), id(request))) {
             throw new ForbiddenException(
@@ -117,7 +117,7 @@ final class RemoteTransfers {
         });
     }
 
-    /** Requires an explicit version, so that a repeated request cannot roll back a second step. */
+    /** Requires an explicit version, so that a repeated request cannot roll back a second time. */
     static Route rollback(RemoteRequest request) {
         String name = request.name();
         ReleaseRollbackRequest rollback = request.body(ReleaseRollbackRequest.class);

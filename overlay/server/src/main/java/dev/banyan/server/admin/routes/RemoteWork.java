@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class RemoteWork {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-    /** A local pipe may pause for hours, but a remote client must not hold disk space and a stream for that long. */
+    /** Unlike a local upload from a pipe, which may pause for hours, a remote one must not hold resources idle. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
     private RemoteWork() {}
@@ -35,7 +35,7 @@ final class RemoteWork {
         });
     }
 
-    /** Replaces a disk-full failure, whose message names the node's largest content, which may be outside the grant. */
+    /** Replaces a disk-full failure, because its message names stored content that the client may not see. */
     static Throwable redactDiskFull(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NoSpaceException) {

@@ -12,16 +12,16 @@ final class RequestKeys {
     /** Beyond this many, the oldest key is forgotten. */
     private static final int KEYS_MAX = 4096;
 
-    /** The digests of the arguments of {@link #bind}. The latest body is recognized even if its upload has been deleted since. */
+    /** A key's latest use. The body's digest identifies a repetition even after its upload has been deleted. */
     private record Use(String body, String meaning) {}
 
     private final Map<String, Use> uses = new LinkedHashMap<>();
 
     /**
-     * Returns the key under which the command takes effect once. The key includes a digest of {@code meaning}, so that
+     * Returns the key under which the command takes effect once. The key includes a digest of the command, so that
      * a different command is not mistaken for a repetition, even after a restart.
      *
-     * @param scope the caller, the target of the request and the client's key
+     * @param scope the caller, the target of the request and the idempotency key
      * @param meaning the command in canonical form, the same for all repetitions even if they name different uploads; must not block
      * @throws RefusedException if the key has been used for another command
      */

@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The position of a Server-Sent Events subscriber, encoded in the ID of each event. The node stores nothing, so an ID is valid on
- * every node and after a restart. Durable topics continue from a cursor, and other topics from a time. Where the ID cannot be exact,
- * messages are repeated, or an interruption is reported. Not thread-safe; has no clock.
+ * every node and after a restart. Durable topics continue from a cursor. Other topics continue from each publisher's
+ * last message read, or else from a time. Where the ID cannot be exact, messages are repeated, or an interruption is
+ * reported. Not thread-safe; has no clock.
  */
 final class ResumePoint {
     private static final String VERSION = "1";
     private static final long MICROS_PER_SECOND = 1_000_000;
     private static final long SECONDS_MAX = 1L << 40;
 
-    /** Messages of different publishers are unordered, so only this much time without a late message proves that there is no backlog. */
+    /** This long without a late message rules out a backlog. One timely message does not: publishers are unordered. */
     private static final Duration CATCH_UP_INTERVAL = Duration.ofSeconds(4);
 
     /** A message is late if it is older than this when it is delivered. */
@@ -81,6 +82,7 @@ final class ResumePoint {
 
     /** Encodes this position as an event ID of at most 1,024 characters that need no escaping. */
     String id() {
+        // Setting the cursor again makes it the newest entry, so that encode() does not drop it.
         positions.cursor().ifPresent(positions::cursor);
         long startMicros = start.getEpochSecond() * MICROS_PER_SECOND + start.getLong(ChronoField.MICRO_OF_SECOND);
         return String.join(
@@ -93,7 +95,10 @@ final class ResumePoint {
                 positions.encode());
     }
 
-    /** Returns the options that continue from here. A message can arrive late by as much as the retention, so publishers whose position was dropped are replayed that far back. */
+    /**
+     * Returns the options that continue from here. If the ID had no room for a publisher's position, that publisher is
+     * replayed from one retention period before {@link #caughtUpAt}, because a message can arrive that late.
+     */
     ListenOptions options(Duration retention) {
         ListenOptions options = ListenOptions.after(positions.toResumePositions(), resumedStart(retention));
         return positions.cursor().map(options::withCursor).orElse(options);
@@ -106,17 +111,19 @@ final class ResumePoint {
     }
 
     /**
-     * Continues on a new connection. Half of the retention is reserved for messages that were delayed when the old connection ended.
+     * Continues on a new connection. An absence of more than half of the retention counts as an interruption, because
+     * messages that were delayed when the old connection ended may have expired.
      *
-     * @return whether messages may have disappeared without a trace, which the subscriber must be told before it gets another ID
+     * @return whether messages may have been missed without a gap being reported; the subscriber must be told so before
+     *     it gets another ID
      */
     boolean resume(long currentRun, Instant now, Duration retention, Instant lastInterruption) {
         Instant informed = later(openedAt, caughtUpAt);
-        // A pending replay looks like an idle topic, so moving the start forward can skip unread stored messages.
+        // A later start can skip unread messages: caughtUpAt also advances while a replay has yet to begin.
         boolean interrupted = resumedStart(retention).isAfter(start)
                 || runId != currentRun
                 || !lastInterruption.isBefore(informed)
-                // The clock has been set back, so the time of the absence is unknown.
+                // The clock has been set back, so the length of the absence is unknown.
                 || informed.isAfter(now)
                 || informed.plus(retention.dividedBy(2)).isBefore(now);
         if (interrupted) {
@@ -132,7 +139,7 @@ final class ResumePoint {
         return positions.isOpen(publisher);
     }
 
-    /** Records a {@link dev.banyan.overlay.Subscription#cursor} that covers only what has been {@link #onDelivered}. */
+    /** Records a {@code Subscription.cursor}, which must cover only deliveries passed to {@link #onDelivered}. */
     void moveCursor(String cursor) {
         positions.cursor(cursor);
     }

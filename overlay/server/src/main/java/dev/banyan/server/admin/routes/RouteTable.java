@@ -232,7 +232,7 @@ final class RouteTable {
         post(UNKNOWN_COMMAND).accepts(ENVIRONMENT).local(ADMIN_TOKEN, _ -> reject());
     }
 
-    /** @param remoteView selects the environment of a remote request within its grant */
+    /** @param remoteView returns the API that runs a remote command, for an environment of the caller's grant */
     private static void command(
             String name,
             DeploymentRoutes.Command command,
@@ -315,6 +315,7 @@ final class RouteTable {
         return route(POST, path);
     }
 
+    /** Creates a route and adds it to the table; the caller then attaches its handlers. */
     private static ApiRoute route(HttpMethod method, String path) {
         ApiRoute route = new ApiRoute(method, path);
         ROUTES.add(route);
@@ -333,7 +334,7 @@ final class RouteTable {
         return ROUTES.stream().filter(route -> route.remote.isPresent());
     }
 
-    /** Returns the paths of the admin port as the manual lists them, by rule and without the console's internal ones. */
+    /** Returns the admin port's paths as the manual lists them: ordered by rule, without internal console paths. */
     static List<String> documentedPaths(HttpMethod method, LocalRule... rules) {
         return Stream.of(rules)
                 .flatMap(RouteTable::local)

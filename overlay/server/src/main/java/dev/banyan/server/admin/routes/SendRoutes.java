@@ -25,7 +25,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Starts the transfer of a file that is on the node, or that the client uploads. Uploads have no time limit, because piped input can
- * pause for hours. An upload is a request body, which needs much less CPU time, or a WebSocket, as browsers cannot stream a body.
+ * pause for hours. An upload arrives as a request body or over a WebSocket. The WebSocket needs much more CPU time, but
+ * browsers cannot stream a body.
  */
 final class SendRoutes {
     static final String NAME = "name";

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Divides a limited resource among tokens. One topic token may use a quarter, and all topic tokens together three quarters, so that
- * the admin token always has room. Not thread-safe.
+ * Divides a limited resource among API access tokens. One topic token may use a quarter, and all topic tokens together
+ * three quarters, so that the admin token always has room. Not thread-safe.
  */
 final class SharedBudget {
     private static final int SHARES = 4;
@@ -21,7 +21,10 @@ final class SharedBudget {
         this.limit = limit;
     }
 
-    /** Whether the sender may take the amount. Its first amount may exceed its share, and even the limit if nothing else is in use. */
+    /**
+     * Whether the token may take the amount. A token that uses nothing yet may exceed its quarter, and may even exceed
+     * the limit if nothing at all is in use.
+     */
     boolean hasRoom(TopicAccess sender, long amount) {
         long share = limit / SHARES;
         long own = used.getOrDefault(sender.namespace(), 0L);

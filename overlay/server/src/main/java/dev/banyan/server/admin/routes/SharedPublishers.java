@@ -19,12 +19,12 @@ import java.util.concurrent.TimeUnit;
  * other nodes. Thread-safe.
  */
 final class SharedPublishers {
-    /** Not below the number of concurrent requests, so that some publisher is always idle when the table is full. */
+    /** At least the limit on concurrent requests, so that a full table always has an idle publisher to close. */
     private static final int PUBLISHERS_MAX = PublishRoutes.REQUESTS_MAX;
 
     private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
-    /** The bytes charged per message on top of its size. This also bounds the number of pending receipts of small messages. */
+    /** Added to each message's size in the publish buffer, so that small messages' receipts are bounded too. */
     private static final int OVERHEAD_BYTES = 256;
 
     /** A direct executor would run callbacks under locks. */

@@ -14,7 +14,7 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
-/** Fails an upload if a part does not arrive in time after the node has asked for it. Pekko's {@code idleTimeout} counts back-pressure too. */
+/** Fails an upload if requested bytes do not arrive in time. Unlike {@code idleTimeout}, ignores back-pressure. */
 final class StallTimeout extends GraphStage<FlowShape<ByteString, ByteString>> {
     private static final String STALLED = "stalled";
 

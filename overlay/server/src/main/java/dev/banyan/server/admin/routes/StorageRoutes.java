@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /** Handles the requests about disk space and backups. Their responses are deferred, because they walk or copy files. */
 final class StorageRoutes {
-    /** The body limit of a pin request. It is high, because a pin lists all its files with their URLs and headers. */
+    /** The body limit of a request to pin cached files. It is high, because each file's URL and headers are listed. */
     static final long PIN_BYTES_MAX = 32 << 20;
 
     private StorageRoutes() {}

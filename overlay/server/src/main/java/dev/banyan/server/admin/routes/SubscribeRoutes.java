@@ -49,7 +49,7 @@ final class SubscribeRoutes extends AllDirectives {
     private static final String DISPATCHER = "pekko.actor.http-subscriber-dispatcher";
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** Messages wait this long for the {@code ready} line. After that, a node that is cut off sends the messages that it has. */
+    /** How long messages are held back for the {@code ready} line, which a node that is cut off cannot send. */
     private static final long READY_WAIT_MILLIS = 500;
 
     /** The failures that need a change of the request or the configuration. Matched by message, because they have no exception type. */
@@ -63,7 +63,7 @@ final class SubscribeRoutes extends AllDirectives {
     private final Duration keepAlive;
     private final long runId;
 
-    /** After a timeout or an early disconnection, the response is never sent. Its subscription must not go on acknowledging messages. */
+    /** Cancels a subscription whose response is never sent (timeout, disconnection), so it stops acknowledging. */
     private final Attributes cancelIfUnsent;
 
     private final DurableSessions sessions;
@@ -89,7 +89,7 @@ final class SubscribeRoutes extends AllDirectives {
         this.sessions = gateway.sessions;
     }
 
-    /** See {@link OpenStreams#drained}. */
+    /** Completes when all streams in {@link #subscribers} have ended and flushed, or soon after the timeout. */
     CompletableFuture<Done> drained(Duration timeout) {
         return subscribers.drained(timeout);
     }
@@ -128,7 +128,7 @@ final class SubscribeRoutes extends AllDirectives {
                 }));
     }
 
-    /** Advances the position of a durable subscription. */
+    /** Advances the position of a durable subscription. If asked, also ends its session and saves the position. */
     Route acknowledge(LocalRequest request) {
         String topic = request.variable("topic");
         String name = request.query()
@@ -163,7 +163,7 @@ final class SubscribeRoutes extends AllDirectives {
             access.checkMayBlock();
         }
         try {
-            // The name must be valid without its prefix too.
+            // The first call only validates the name without the client's namespace prefix.
             ListenOptions named = query.text(DURABLE)
                     .map(name -> options.withDurableName(name).withDurableName(access.namespace() + name))
                     .orElse(options);
@@ -210,7 +210,7 @@ final class SubscribeRoutes extends AllDirectives {
                 .map(matched -> SubscriptionEvent.of(matched.delivery(), matched.topic()));
     }
 
-    /** Ends the previous connection of a durable subscription. Refuses a client that was itself replaced, until its successor has gone. */
+    /** Ends the open session of the same durable name. Refuses instead if the caller was itself replaced. */
     private CompletionStage<Done> endPreviousSession(HttpRequest request, ListenOptions options, String topic) {
         Optional<DurableSession> previous = options.durableName().flatMap(name -> sessions.current(name, topic));
         if (previous.isPresent() && Reconnection.wasReplaced(request)) {
@@ -229,6 +229,7 @@ final class SubscribeRoutes extends AllDirectives {
         return SubscriptionEvent.of(TopicLine.error(message, cause));
     }
 
+    /** Adds the line that says the subscription is ready: before all messages, or among them if it is late. */
     private static Source<SubscriptionEvent, NotUsed> withReadyLine(
             Source<SubscriptionEvent, Subscription> source, OpenStreams limit) {
         CompletableFuture<List<SubscriptionEvent>> ready = new CompletableFuture<>();
@@ -251,7 +252,7 @@ final class SubscribeRoutes extends AllDirectives {
                 });
     }
 
-    /** Runs a subscription on the subscribers' threads. Its connection takes one chunk at a time, so chunks grow under load. */
+    /** Runs a subscription on {@link #DISPATCHER}, and batches its bytes while the connection is busy. */
     private Source<ByteString, NotUsed> runInChunks(Source<ByteString, NotUsed> encoded) {
         var chunks = encoded.batchWeighted(
                         CHUNK_BYTES, bytes -> (long) bytes.size(), bytes -> bytes, ByteString::concat)
@@ -259,7 +260,7 @@ final class SubscribeRoutes extends AllDirectives {
                 .toMat(Sink.<ByteString>asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.right())
                 .withAttributes(ActorAttributes.dispatcher(DISPATCHER).and(cancelIfUnsent))
                 .run(system);
-        // The buffer size is an attribute of the stage that follows the publisher.
+        // Buffer only one chunk. The identity map exists because the stage after the publisher sets the buffer size.
         return Source.fromPublisher(chunks).map(chunk -> chunk).addAttributes(Attributes.inputBuffer(1, 1));
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The state of a node's topic routes. It outlives an {@link AdminServer}, which stops with its ActorSystem. */
+/** State shared by the HTTP routes for topics. Outlives an {@link AdminServer}, which stops with its ActorSystem. */
 public final class TopicGateway {
     final TopicTokens tokens;
     final SharedPublishers publishers;
@@ -31,7 +31,7 @@ public final class TopicGateway {
         this.publishers = new SharedPublishers(backend.topics());
     }
 
-    /** The thread ends when it is idle. The requests in progress bound its queue. */
+    /** Its one thread ends when idle. Its queue needs no limit, because only requests in progress add tasks. */
     private static Executor diskThread() {
         return new ThreadPoolExecutor(
                 0,

@@ -22,7 +22,7 @@ final class TopicRoutes {
         return okWhenDone(request.backend().topics().durableTopics());
     }
 
-    /** Deletes the stored messages of a topic or pattern. Responds with 202 until every store has confirmed the purge. */
+    /** Deletes the stored messages of a topic or pattern. Responds with 202 if any store has yet to confirm. */
     static Route purge(LocalRequest request) {
         PurgeRequest body = request.body(PurgeRequest.class);
         if (!body.pattern() && body.topic().matches("(.*\\.)?[*>](\\..*)?")) {

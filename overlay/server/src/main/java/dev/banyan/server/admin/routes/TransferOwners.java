@@ -4,7 +4,7 @@ import dev.banyan.server.access.Caller;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Remembers which grant has started a transfer. Thread-safe. */
+/** Remembers the access grant of the caller that started each transfer. Thread-safe. */
 final class TransferOwners {
     /** Exceeds the number of transfers whose reports the node keeps. */
     private static final int TRANSFERS_MAX = 4096;

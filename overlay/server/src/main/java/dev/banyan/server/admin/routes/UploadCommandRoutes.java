@@ -29,7 +29,7 @@ final class UploadCommandRoutes {
         request.caller().requireImages(request.body(DeployUploadRequest.class).options());
     }
 
-    /** Identifies the request by the upload's digest instead of its ID, because a repetition may name another upload of the same content. */
+    /** Identifies the request by the upload's digest, not its ID, because a retry may upload the content again. */
     private static Requester requester(RemoteRequest request, String upload) {
         return request.requester(body -> body.replace(upload, "")
                 + request.gateway()
@@ -42,8 +42,8 @@ final class UploadCommandRoutes {
     static Route deploy(RemoteRequest request) {
         DeployUploadRequest body = request.body(DeployUploadRequest.class);
         DeployOptions options = body.options();
-        // Refuse a selector outside the grant early. The Deployments view checks it too, but only after the upload has
-        // been found.
+        // Throws if the selector exceeds the caller's grant. The Deployments view checks that too, but only after the
+        // upload has been found.
         request.caller().restrict(options.selector());
         Deployments view = DeploymentRoutes.view(request).onBehalfOf(requester(request, body.upload()));
         UploadCommands uploads = request.gateway().uploads;

@@ -42,7 +42,7 @@ final class UploadRoutes {
     /** The limit on the memory of all bodies that are being received or stored. */
     static final int BUFFERED_BYTES_MAX = 48 << 20;
 
-    /** Small bodies count as this size, because the work on each occupies a thread. */
+    /** A smaller body still reserves this much of the memory limit, because handling it occupies a thread. */
     private static final int RESERVED_BYTES_MIN = 1 << 20;
 
     private UploadRoutes() {}
@@ -53,7 +53,7 @@ final class UploadRoutes {
                     description(RequestReader.read(ByteBufUtil.getBytes(body), UploadRequest.class));
             Verb verb = UploadCommands.verb(description.purpose());
             request.caller().require(verb);
-            // The names of a push are only hints, and may include images of the archive that are not pushed.
+            // A push may list images that it does not push, so a list of several names is not authorized here.
             if (description.purpose() != Purpose.PUSH || description.names().size() == 1) {
                 description.names().forEach(name -> request.require(verb, name));
             }

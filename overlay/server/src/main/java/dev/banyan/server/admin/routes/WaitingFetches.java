@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Fetches that wait for their first byte. A client that loses its connection meanwhile repeats its request. Joining the
- * first fetch keeps a slow origin from starting over each time. Thread-safe.
+ * Fetches that wait for their first byte. A client that loses its connection meanwhile repeats its request. The
+ * repeated request joins the original fetch, so that a slow origin does not have to start over. Thread-safe.
  */
 final class WaitingFetches {
     /** The limit on waiting fetches. Further fetches still run, but a repeated request cannot join them. */

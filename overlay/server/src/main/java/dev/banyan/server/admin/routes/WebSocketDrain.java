@@ -16,9 +16,9 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 
 /**
  * Forwards the messages of a WebSocket. After downstream cancels, it discards them until the peer closes. Unread
- * messages would hide the peer's close from Pekko HTTP and make the kernel reset the connection, which can destroy the
- * final message on its way to the peer. Draining has a timeout, because Pekko HTTP starts waiting for the close only
- * after that message has been sent.
+ * messages would hide the peer's close from Pekko HTTP and make the kernel reset the connection, which can destroy
+ * this node's final message on its way to the peer. Draining needs its own timeout, because Pekko HTTP's close timeout
+ * starts only after that message has been sent.
  */
 final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
     private static final String TIMEOUT_TIMER = "end";

@@ -32,7 +32,7 @@ public final class ChunkBatch {
 
     private ChunkBatch() {}
 
-    /** The number of chunks in a batch with the given limit. */
+    /** The number of chunks in a batch of at most {@code contentBytes}; at least 1. */
     public static int chunksPerBatch(ChunkIndex index, int contentBytes) {
         return Math.max(1, Math.min(contentBytes, CONTENT_BYTES_MAX) / index.chunkBytes());
     }

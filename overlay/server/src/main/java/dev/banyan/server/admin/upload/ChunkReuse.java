@@ -15,7 +15,7 @@ final class ChunkReuse implements ChunkSearch.CandidateVerifier<IOException> {
     private final Upload upload;
     private int falseHits;
 
-    /** The buffer of the search, and the position of the last hit in it. */
+    /** The buffer that holds the last verified candidate, which starts at {@link #hitOffset}. */
     private byte[] searchBuffer = new byte[0];
 
     private int hitOffset;

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.util.zip.GZIPInputStream;
 
-/** Decompresses gzip streams that may have several members, as those of bgzip do. */
+/** Decompresses gzip data that may consist of several concatenated members (RFC 1952), as bgzip's output does. */
 public final class GzipMembers {
     private GzipMembers() {}
 

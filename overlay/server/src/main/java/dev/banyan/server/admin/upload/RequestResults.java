@@ -20,7 +20,7 @@ final class RequestResults<R> {
     /** Guarded by this object. */
     private final Map<Key, CompletableFuture<R>> results = new LinkedHashMap<>();
 
-    /** @param requestKey empty for a request that is never repeated */
+    /** @param requestKey the idempotency key; empty for a request that is never repeated */
     CompletionStage<R> executeOnce(Upload.Owner owner, String requestKey, Supplier<CompletionStage<R>> request) {
         if (requestKey.isEmpty()) {
             return request.get();

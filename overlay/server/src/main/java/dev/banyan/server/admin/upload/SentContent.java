@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Remembers which grant has sent which content, so that a grant limited to some members reuses chunks only from its own content. A client
- * could otherwise infer other content from the chunks that the node reports as missing. The node cannot compare the recipients with the
- * grant instead, because it does not record the recipients of a retained version. Thread-safe.
+ * Remembers which grant (a remote client's permissions) has sent which content, so that a grant limited to some members
+ * reuses chunks only from its own content. A client could otherwise infer other content from the chunks that the node
+ * reports as missing. Checking that the grant covers the earlier version's recipients is not possible, because the node
+ * does not record them. Thread-safe.
  */
 final class SentContent {
     /** Beyond this many, the oldest entry is evicted, and the next version of that content is uploaded completely. */
@@ -31,7 +32,7 @@ final class SentContent {
         return entries.contains(entry);
     }
 
-    /** Opens a base only if the caller's grant includes all members, or has sent this content. Blocks. */
+    /** Opens an earlier version if the caller's grant covers all members or has sent it; otherwise empty. Blocks. */
     Optional<SourceContent> openFor(Caller caller, UploadStore.Base base) throws IOException {
         Optional<SourceContent> content = base.open();
         if (content.isEmpty() || caller.grantSelector().isEmpty()) {

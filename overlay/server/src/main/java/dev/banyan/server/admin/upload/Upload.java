@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class Upload {
     private static final Logger LOG = LoggerFactory.getLogger(Upload.class);
 
-    /** The only caller who can see an upload. */
+    /** The only caller who can see an upload, identified by its access grant and its authenticated subject. */
     public record Owner(String grant, String subject) {}
 
     private final String id;
@@ -111,7 +111,7 @@ public final class Upload {
         }
     }
 
-    /** Stores the bytes at {@code from} if they have the digest of the chunk, and returns whether they matched. */
+    /** Stores the chunk that starts at {@code data[from]} if its digest matches, and returns whether it did. */
     boolean storeIfMatches(int chunk, byte[] data, int from) throws IOException {
         ChunkIndex index = description.index();
         if (!index.matches(chunk, data, from)) {

@@ -30,8 +30,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Begins uploads and executes the commands that use them, within the caller's grant. A command that succeeds deletes its upload, unless it is a dry run.
- * Thread-safe; no method blocks.
+ * Begins uploads and executes the commands that use them, within the permissions of the caller's grant. A command that
+ * succeeds deletes its upload, unless it is a dry run. Thread-safe; no method blocks.
  */
 public final class UploadCommands {
     /** The transfers and images of the node. The methods block. */
@@ -88,7 +88,7 @@ public final class UploadCommands {
         };
     }
 
-    /** See {@link UploadStore#begin}. Only content within the grant is searched, so the missing chunks reveal nothing else. */
+    /** Begins an upload. Reuses only content that the grant may read, so the missing chunks reveal no other content. */
     public CompletionStage<Upload> begin(Caller caller, UploadDescription description) {
         Verb verb = verb(description.purpose());
         List<UploadStore.Base> bases = description.names().stream()
@@ -105,8 +105,8 @@ public final class UploadCommands {
                         .map(base -> base::open);
             case PUSH ->
                 deployments.images(name, caller::coversSelector).stream().map(base -> base::open);
-            // Sent versions are retained by family, such as app-*.jar. A grant's pattern matches this literal text only
-            // if the pattern matches every name of the family.
+            // The last sent version may have any name of the family, such as app-*.jar. A grant matches that text only
+            // if it allows every name of the family.
             case SEND ->
                 caller.can(Verb.SEND, VersionedName.family(name))
                         ? Stream.of(() -> sent.openFor(caller, () -> node.lastSent(name)))
@@ -119,7 +119,7 @@ public final class UploadCommands {
         return store.get(owner(caller), id);
     }
 
-    /** See {@link Upload#append}. The result is {@link UploadStore#nextBatchBytes}. */
+    /** Appends a batch of chunks, and returns the maximum size of the client's next batch, in bytes. */
     public CompletionStage<Integer> append(Upload upload, InputStream batch) {
         return CompletableFuture.runAsync(() -> upload.append(batch), blocking).thenApply(_ -> store.nextBatchBytes());
     }

@@ -9,9 +9,9 @@ import java.util.List;
 /**
  * Describes an upload's content and purpose. The constructor throws {@link IllegalArgumentException} if the components are inconsistent.
  *
- * @param names the one name of a deployment or a transfer, or the repositories of an image archive as far as the client knows them
+ * @param names the name of the deployment or transfer; for a push, the archive's repositories that the client knows
  * @param manifestBytes the length of the manifest at the start of the content; 0 for a plain file
- * @param singleFile whether the manifest of a deployment wraps one file
+ * @param singleFile whether a deployment is a single file, wrapped in a manifest
  * @param metadata the file metadata, if the content is a plain file
  * @param notes the warnings from the client's scan of its files, which the command's report includes
  */
@@ -23,7 +23,7 @@ public record UploadDescription(
         boolean singleFile,
         FileMetadata metadata,
         List<String> notes) {
-    /** The most repositories of an image archive that are searched for chunks. */
+    /** The maximum number of repositories in a push. The node searches them for chunks that it already has. */
     public static final int NAMES_MAX = 8;
 
     private static final int NOTES_CHARS_MAX = 64 * 1024;
@@ -56,7 +56,7 @@ public record UploadDescription(
         }
     }
 
-    /** Identifies the content and its use. The digest does not cover the notes. */
+    /** Returns a digest of all components except the notes, which identifies the upload. */
     public String digest() {
         return Sha256.hex(List.of(purpose, names, index.digest(), manifestBytes, singleFile, metadata)
                 .toString());

@@ -14,7 +14,7 @@ public record UploadLimits(long bytesMax) {
     /** An upload is deleted after this time without a new chunk or a request that uses it. */
     public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
-    /** The number of uploads that one grant may have at a time. */
+    /** The number of uploads that one grant (a remote client's permissions) may have at a time. */
     public static final int PER_GRANT_MAX = 16;
 
     /** The number of uploads that all grants together may have at a time. */

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class UploadStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UploadStore.class);
 
-    /** The maximum number of the caller's other uploads that are searched for chunks. */
+    /** The maximum number of the caller's other uploads that are searched for reusable chunks. */
     private static final int PARTIAL_BASES_MAX = 2;
 
     /** An earlier version that the caller is allowed to read, and from which chunks are reused. */
@@ -44,7 +44,7 @@ public final class UploadStore implements AutoCloseable {
 
     private boolean isClosed;
 
-    /** @param directory an existing directory, on whose file system the unlinked files are created */
+    /** @param directory an existing directory, in which each upload gets an unlinked temporary file */
     public UploadStore(Path directory, UploadLimits limits, DiskBudget budget, LongSupplier nanoClock) {
         this.directory = directory;
         this.limits = limits;
@@ -53,8 +53,8 @@ public final class UploadStore implements AutoCloseable {
     }
 
     /**
-     * Resumes the caller's upload of the same content, or else reserves the space for a new one. Then copies the chunks that it finds in the bases and in
-     * the caller's other uploads of the same names.
+     * Resumes the caller's upload of the same content, or else reserves the space for a new one. Then fills in missing
+     * chunks from the bases, and from the caller's other uploads with the same {@link UploadDescription#names}.
      *
      * @throws UploadException if a limit is exceeded
      */
@@ -121,6 +121,7 @@ public final class UploadStore implements AutoCloseable {
         return upload;
     }
 
+    /** At a limit on uploads, deletes the longest-idle upload of this access grant, or throws. */
     private void makeRoom(String grant) {
         List<Upload> own = uploads.values().stream()
                 .filter(upload -> upload.owner().grant().equals(grant))
@@ -146,7 +147,7 @@ public final class UploadStore implements AutoCloseable {
         SpaceClaim diskClaim = budget.claim(directory.resolve(id), "the upload of " + description.label());
         try {
             diskClaim.resize(description.index().bytes());
-            // The size lets ScratchFile choose direct I/O. That suits a transfer, which reads whole chunks, but not
+            // Given a size, ScratchFile may use direct I/O. That suits a transfer, which reads whole chunks, but not
             // archives and deployments, which are read file by file.
             boolean isTransfer = description.purpose() == UploadDescription.Purpose.SEND;
             ScratchFile file = ScratchFile.create(
@@ -179,7 +180,7 @@ public final class UploadStore implements AutoCloseable {
         return uploads.size() > 1 ? ChunkBatch.BASIC_CONTENT_BYTES : ChunkBatch.CONTENT_BYTES_MAX;
     }
 
-    /** Deletes an upload. Content that is open stays readable. Idempotent. */
+    /** Deletes an upload. Readers that already have its content open can continue. Idempotent. */
     public void remove(Upload upload) {
         uploads.remove(upload.id());
         upload.discard();

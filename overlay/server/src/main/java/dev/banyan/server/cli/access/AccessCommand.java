@@ -39,7 +39,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan access}: manages the grants of a node's remote port. */
+/** {@code banyan access}: manages the grants (named sets of permissions) of a node's remote port. */
 @Command(
         name = "access",
         description = {

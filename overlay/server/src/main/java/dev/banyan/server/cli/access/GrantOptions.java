@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The command-line options that define a new grant. Invalid options cause an {@link IllegalArgumentException} or a usage error. */
+/** The CLI options of a new access grant. Invalid ones cause an {@link IllegalArgumentException} or a usage error. */
 final class GrantOptions {
 
     private static final Pattern NAME = Pattern.compile("[^\\p{Cntrl}]{1,255}");
@@ -135,7 +135,7 @@ final class GrantOptions {
         if (where.isEmpty() != allMembers) {
             throw new IllegalArgumentException("pass either --where, such as --where role=web, or --all-members");
         }
-        // DeployOptions rejects selectors that a deployment cannot record.
+        // DeployOptions is used only for validation: it rejects selectors that a deployment cannot store.
         return allMembers
                 ? ""
                 : DeployOptions.defaults()

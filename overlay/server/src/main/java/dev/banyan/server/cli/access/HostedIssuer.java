@@ -35,7 +35,7 @@ record HostedIssuer(String name, String url, List<String> ownerClaims) {
                             "job_namespace_path",
                             "job_namespace_id")));
 
-    /** Returns the URL for a short name, and any other text as it is. */
+    /** Returns the URL for a short name such as {@code github}; returns any other text unchanged. */
     static String urlOf(String issuer) {
         return ALL.stream()
                 .filter(hosted -> hosted.name.equals(issuer))

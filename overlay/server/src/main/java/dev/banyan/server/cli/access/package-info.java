@@ -1,4 +1,4 @@
-/** The command that manages the grants of the remote port. */
+/** {@code banyan access}: manages grants, the named sets of permissions for clients of the remote admin port. */
 @NullMarked
 package dev.banyan.server.cli.access;
 

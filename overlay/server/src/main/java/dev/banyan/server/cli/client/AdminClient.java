@@ -67,7 +67,7 @@ public final class AdminClient {
     }
 
     /**
-     * Limits how long a remote command uploads, waits for its turn, and retries.
+     * Limits the time that a command to a remote node spends on uploading, queueing and retrying.
      *
      * @param limit empty or zero for no limit; a command passes zero if it does not wait for its operation to finish
      */

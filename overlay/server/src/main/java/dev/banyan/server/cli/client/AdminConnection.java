@@ -71,7 +71,7 @@ abstract class AdminConnection {
         return readDeferred(send(target, null), type);
     }
 
-    /** As {@link #exchange}, but reports an unreachable node to the user. */
+    /** As {@link #exchange}, but throws {@link CommandFailedException} if the node is unreachable. */
     Response send(String target, @Nullable Object body) {
         try {
             return exchange(target, body);

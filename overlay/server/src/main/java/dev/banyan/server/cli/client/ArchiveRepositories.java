@@ -16,8 +16,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
- * Finds the repositories that an image archive is pushed to, so that the node can reuse chunks of their images. Unreadable parts of
- * the archive are ignored, because the node validates the archive.
+ * Finds the repositories that an image archive is pushed to, so that the node can reuse chunks of the images that it
+ * already has in them. Unreadable parts of the archive are ignored, because the node validates the archive.
  */
 final class ArchiveRepositories {
     private static final int JSON_BYTES_MAX = 4 << 20;

@@ -23,7 +23,7 @@ record CiJob(Map<String, String> environment) {
         return Optional.ofNullable(environment.get(name)).map(String::strip).filter(value -> !value.isEmpty());
     }
 
-    /** The URL or ID of the job, as the value of a header; empty outside CI. */
+    /** The URL or ID of the job, encoded and truncated for use in an HTTP header; empty outside CI. */
     Optional<String> urlOrId() {
         return variable("BANYAN_JOB")
                 .or(this::gitHubRunUrl)
@@ -43,6 +43,7 @@ record CiJob(Map<String, String> environment) {
     /**
      * Returns the job's OIDC ID token, which is a secret.
      *
+     * @param grant the name of the access grant that requires the token, for error messages
      * @throws IOException if GitHub does not respond or has a server error; a retry may succeed
      * @throws CommandFailedException if the job has no ID token
      */

@@ -95,6 +95,7 @@ public final class DeploymentClient {
                 PromoteRequest.of(from, version, options, true));
     }
 
+    /** Removes a remote node's address from the image names, because the node stores images without it. */
     private DeployOptions withImageNamesOnNode(DeployOptions options) {
         return options.images()
                 .filter(_ -> isRemote())
@@ -120,7 +121,7 @@ public final class DeploymentClient {
         return connection.get(path(name) + environmentQuery(), DeploymentReport.class);
     }
 
-    /** Returns the current state of the generation that {@code earlier} describes. */
+    /** Returns the current state of the generation (history entry) that {@code earlier} describes. */
     public DeploymentReport refresh(DeploymentReport earlier) {
         return connection.poll(
                 path(earlier.name()) + "?generation=" + earlier.generation().id(), DeploymentReport.class);

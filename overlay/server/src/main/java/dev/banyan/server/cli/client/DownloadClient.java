@@ -54,7 +54,7 @@ public final class DownloadClient {
                     connection.postStreaming("/v1/preload", request, AdminConnection.RESPONSE_TIMEOUT, Map.of());
             try (InputStream body = response.body()) {
                 int first = body.read();
-                if (first == '\n') {
+                if (first == '\n') { // the node sends newlines while it delays the JSON response
                     onWait.run();
                 }
                 String json = (char) first + new String(body.readAllBytes(), StandardCharsets.UTF_8);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpsEndpoint {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A node sends something at least every few seconds, but the request may wait in the buffers of a slow uplink. */
+    /** Generous: a node is never silent for more than a few seconds, but a slow uplink may delay the request. */
     static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     /** @param body empty for none */

@@ -70,7 +70,7 @@ public final class ImageClient {
                         PushReport.class);
     }
 
-    /** The name under which the node knows an image. */
+    /** Returns an image's name without the node's remote address, with which the user may have prefixed it. */
     public PushedName name(PushedName typed) {
         return connection.nameOnNode(typed);
     }

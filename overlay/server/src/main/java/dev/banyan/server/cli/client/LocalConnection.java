@@ -113,7 +113,7 @@ final class LocalConnection extends AdminConnection {
         http.setRequestMethod("POST");
         http.setRequestProperty("Content-Type", "application/json");
         http.setDoOutput(true);
-        // This also stops the JDK from silently repeating a POST that got no response.
+        // Streaming mode also stops the JDK from silently repeating a POST that got no response.
         http.setFixedLengthStreamingMode(json.length);
         try (OutputStream out = http.getOutputStream()) {
             out.write(json);
@@ -140,7 +140,7 @@ final class LocalConnection extends AdminConnection {
         }
     }
 
-    /** Uploads over a WebSocket, as a node of 0.3.0 requires. After a package upgrade, such a node runs until it is restarted. */
+    /** Uploads over a WebSocket to a node of version 0.3.0, which may still be running after a package upgrade. */
     private Object uploadOverWebSocket(String target, InputStream content, String errorPrefix) {
         record Result(
                 @Nullable SendReport sent,
@@ -194,7 +194,7 @@ final class LocalConnection extends AdminConnection {
                     int status = response.statusCode();
                     CommandFailedException rejection =
                             rejection(status, new String(body.readAllBytes(), StandardCharsets.UTF_8));
-                    // 401 is transient too, because a node that restarts replaces its token.
+                    // An IOException cause marks a failure as transient. 401 is, as a restart replaces the token.
                     throw status == HttpURLConnection.HTTP_UNAUTHORIZED
                                     || status >= HttpURLConnection.HTTP_INTERNAL_ERROR
                             ? new CommandFailedException(
@@ -300,7 +300,7 @@ final class LocalConnection extends AdminConnection {
         }
     }
 
-    /** Returns the admin token. If it is unreadable and the node is unreachable, reports the unreachable node as the likely cause. */
+    /** Returns the admin token. If it is unreadable, first checks for the likely cause: an unreachable node. */
     private String token() {
         if (token == null) {
             try {

@@ -24,7 +24,7 @@ public final class QueryClient {
     /**
      * Sends a query and collects the responses.
      *
-     * @param to names and labels of members; empty for all
+     * @param to the names and labels that select the members to ask; empty for all
      */
     public AnswersReport ask(String topic, String text, Duration timeout, List<String> to) {
         if (timeout.toMillis() > Integer.MAX_VALUE) {

@@ -128,7 +128,7 @@ final class RemoteConnection extends AdminConnection {
                 RequestWriter.write(body).getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Returns the first response that is neither a transient failure nor a request to wait. */
+    /** Returns the first response that is neither a transient failure nor a "busy" error. */
     Response send(HttpsEndpoint.Request request) {
         while (true) {
             Response response;

@@ -5,7 +5,7 @@ import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 
-/** A node that is reached through its remote port. See {@link AdminClient} for threads and errors. */
+/** A node that is reached through its remote (HTTPS) port. See {@link AdminClient} for threads and errors. */
 public final class RemoteNode {
     private final AccessToken token;
     private final RemoteConnection connection;
@@ -36,7 +36,7 @@ public final class RemoteNode {
         return new AdminClient(connection);
     }
 
-    /** Has the node verify the token, and returns a secret that the node accepts as a password: the token itself, or a session for an OIDC grant. */
+    /** Logs in, and returns a password that the node accepts: the access token, or an OIDC login's session token. */
     public String authenticate() {
         connection.authenticate();
         return connection.credential();

@@ -49,10 +49,10 @@ final class RemoteTransport {
     private final Consumer<String> notes;
     private final List<HttpsEndpoint> routes = new ArrayList<>();
 
-    /** The index of the route that has responded last. */
+    /** The index of the endpoint that responded most recently. */
     private volatile int preferred;
 
-    /** The session token of an OIDC grant. Guarded by this object. */
+    /** For an OIDC grant, the token that the node issued in exchange for the CI job's JWT. Guarded by this object. */
     private @Nullable String session;
 
     RemoteTransport(
@@ -91,12 +91,12 @@ final class RemoteTransport {
         }
     }
 
-    /** The {@code host:port} that has responded last, or the first address if none has responded. */
+    /** The {@code host:port} that responded most recently, or the first address if none has responded. */
     String address() {
         return routes.get(preferred).address();
     }
 
-    /** Returns the response, whatever its status. If a session cannot be created, returns the node's refusal of the session. */
+    /** Returns the response, whatever its status. Creates or renews the OIDC session, or returns the node's refusal. */
     Response send(HttpsEndpoint.Request request) throws IOException {
         for (boolean mayRenew = token.secret().isEmpty(); ; mayRenew = false) {
             Optional<Response> refusal = ensureSession();

@@ -20,7 +20,7 @@ final class RetryPolicy {
     /** A node that has restarted may not know a rollout until it has rejoined its group. */
     static final Duration REJOIN_TIMEOUT = Duration.ofMinutes(1);
 
-    /** The delay between attempts. Well below the time for which the node keeps a request's place in the queue. */
+    /** The delay between attempts. Short, so that a waiting request keeps its place in the node's queue. */
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private static final Duration FIRST_INTERVAL = Duration.ofMillis(200);
@@ -57,7 +57,7 @@ final class RetryPolicy {
         }
     }
 
-    /** The part of the limit that is left, which is negative once it has passed; empty without a limit. */
+    /** The time left until the limit, negative once the limit has passed; empty without a limit. */
     synchronized Optional<Duration> remaining() {
         return timeLimit.map(limit -> limit.minus(startNanos.map(this::since).orElse(Duration.ZERO)));
     }
@@ -108,7 +108,7 @@ final class RetryPolicy {
         return Optional.of(INTERVAL);
     }
 
-    /** Pauses and returns true if the node may still be rejoining its group after an outage. */
+    /** If the node may still be rejoining its group after an outage, pauses and returns true. */
     boolean awaitRejoin() {
         synchronized (this) {
             if (outageEndNanos

@@ -27,7 +27,7 @@ public record StoredLogin(Path file) {
         return new StoredLogin(directory.resolve("banyan").resolve("login.json"));
     }
 
-    /** Whether a token is stored. Never fails, because even local commands call this method. */
+    /** Whether a token is stored. Never fails, because even commands that need no token call this method. */
     public static boolean existsIn(Map<String, String> environment) {
         try {
             return Files.exists(locate(environment).file);

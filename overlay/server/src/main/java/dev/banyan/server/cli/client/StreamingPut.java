@@ -98,7 +98,7 @@ final class StreamingPut {
                 socket.getOutputStream().write(part, 0, CHUNK_HEADER_BYTES + count + 2);
             }
         } catch (IOException e) {
-            // The connection has ended. The reading thread finds the node's reason, or the same failure.
+            // The connection has ended. The reading thread gets the node's error response, or the same failure.
         }
     }
 

@@ -35,6 +35,7 @@ public final class TopicClient {
                 connection, target, messages, json -> publishResult(json, onAcknowledged), "publishing failed");
     }
 
+    /** Passes the report's receipts to the listener. Returns the report if it is the final one, otherwise null. */
     private static @Nullable PublishReport publishResult(String json, Consumer<PublishReport.OfMessage> onAcknowledged)
             throws IOException {
         PublishReport report = Json.read(json, PublishReport.class);

@@ -58,12 +58,12 @@ public final class TransferClient {
         return connection.get("/v1/transfers/" + id + "/members", TransferMembers.class);
     }
 
-    /** Measures what limits the transfer, which takes a few seconds. */
+    /** Measures what limits the transfer's speed, which takes a few seconds. */
     public BottleneckReport bottleneck(String id) {
         return connection.get("/v1/transfers/" + id + "/bottleneck", BottleneckReport.class);
     }
 
-    /** Asks the members over which links the content has flowed. */
+    /** Queries the members for the links that have carried the transfer's content. */
     public TransferLinks links(String id) {
         return connection.get("/v1/transfers/" + id + "/links", TransferLinks.class);
     }
@@ -153,7 +153,7 @@ public final class TransferClient {
         return connection.post("/v1/transfers/" + id + "/cancel", new EmptyRequest(), SendReport.class);
     }
 
-    /** Returns every member's versions of one directory, or of all directories. */
+    /** Returns the versions that each member stores of one directory, or of all directories. */
     public ReleasesReport releases(Optional<String> directory) {
         if (directory.isEmpty() && connection.remote().isPresent()) {
             throw new CommandFailedException("with an access token, name the directory: 'banyan release list NAME'");

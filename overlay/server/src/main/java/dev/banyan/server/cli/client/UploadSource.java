@@ -31,7 +31,7 @@ import java.util.zip.ZipException;
  * The local content of an upload. Files and directories are scanned exactly as a node scans those that it sends.
  *
  * @param manifestBytes the length of the directory manifest at the start of the content; 0 for a plain file
- * @param singleFile whether the manifest wraps one file
+ * @param singleFile whether the content is a single file, packaged as a directory for a deployment
  * @param notes warnings for the user
  */
 record UploadSource(SourceContent content, long manifestBytes, boolean singleFile, List<String> notes)
@@ -85,7 +85,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
         return new UploadSource(scanned.content(), scanned.header().manifestBytes(), singleFile, scanned.notes());
     }
 
-    /** Opens an image archive. Gzip compression is removed, because it would hide the layers that the node already has. */
+    /** Opens an image archive, and decompresses gzip so that layers that the node has can be recognized. */
     static UploadSource archive(String name, ImageClient.Archive archive) throws IOException {
         UploadSource raw = archive.file().isPresent()
                 ? new UploadSource(SourceFile.open(archive.file().get(), FileOpener.SYSTEM), 0, false, List.of())

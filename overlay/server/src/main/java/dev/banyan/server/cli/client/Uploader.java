@@ -38,10 +38,10 @@ import java.util.function.Function;
 final class Uploader {
     private static final String UPLOADS = "/v1/uploads";
 
-    /** Concurrent requests hide the round-trip time. The JDK keeps five idle connections to a server. */
+    /** Concurrent requests hide the round-trip time. Fewer than the five connections that the JDK keeps alive. */
     private static final int REQUESTS_IN_FLIGHT = 4;
 
-    /** How often the upload is attempted. A node forgets an upload when it restarts, or when another job's command has used it. */
+    /** Uploads are retried, because a node loses one when it restarts or another client's command consumes it. */
     private static final int ATTEMPTS_MAX = 10;
 
     /** Without a terminal, only an upload of at least this size prints its progress. */
@@ -118,7 +118,7 @@ final class Uploader {
         }
     }
 
-    /** Parses the response. Adds the name of an archive to an error, because only the client knows the name. */
+    /** Parses the response. The error of a push gets the archive's name, which only the client knows. */
     private <T> T result(Response response, Class<T> type) {
         String error = RemoteConnection.Failure.in(response).error();
         if (purpose == Purpose.PUSH && error != null && response.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the final result
  */
 public final class WebSocketUpload<R> implements WebSocket.Listener {
-    /** An upper bound on the message size of any node. */
+    /** An upper bound on the message size limit that any node can have. */
     public static final int MESSAGE_BYTES_MAX = 1 << 28;
 
     private static final long FINAL_REPORT_WAIT_MILLIS = 2000;

@@ -23,7 +23,7 @@ final class Confirmation {
                 && System.getenv().getOrDefault("CI", "").isEmpty();
     }
 
-    /** Throws {@link CommandFailedException} unless the operator agrees. */
+    /** Prints the warning and asks. Throws {@link CommandFailedException} unless the operator agrees. */
     void require(Console console, String warning) {
         console.note("banyan: " + warning);
         String answer = Objects.requireNonNull(System.console()).readLine("Continue? [y/N] ");

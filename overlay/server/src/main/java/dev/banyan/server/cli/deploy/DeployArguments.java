@@ -90,7 +90,7 @@ final class DeployArguments {
         }
     }
 
-    /** Checks the selector. Then shows the plan, or starts the rollout and follows it. */
+    /** Checks the selector. Then shows the plan in a dry run, or else starts the rollout and follows it. */
     void execute(
             Console console,
             RolloutMonitor monitor,
@@ -106,7 +106,7 @@ final class DeployArguments {
             monitor.show(request.plan().get());
             return;
         }
-        // A plan reads all files, so it is made only if the selector may change.
+        // A change of selector needs confirmation. Planning reads all files, so plan only if the selector may change.
         if ((allMembers || !where.isEmpty())
                 && confirmation.isNeeded(console)
                 && client.currentGeneration(name)
@@ -115,7 +115,7 @@ final class DeployArguments {
             request.plan().get().selectorChange().ifPresent(change -> {
                 confirmation.require(console, change);
                 monitor.suppressNote(change);
-                // The time that the operator has taken to answer does not count.
+                // Restart the timeout, so that the time that the operator took to answer does not count.
                 admin.setWaitLimit(wait.limit());
             });
         }

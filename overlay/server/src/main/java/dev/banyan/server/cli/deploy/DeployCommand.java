@@ -91,7 +91,7 @@ public final class DeployCommand implements Runnable {
         Path path = path(project.flatMap(ProjectFile::path));
         String deploymentName =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
-        // Without --name, the project's name must not be applied to a path that may belong to something else.
+        // Without --name, the project file supplies the name. Refuse if FILE may not be that project's content.
         boolean isAmbiguous = name == null
                 && (!path.endsWith(deploymentName)
                         || project.flatMap(ProjectFile::path)

@@ -147,14 +147,14 @@ public final class DeploymentCommand {
         report(named.name(), checks);
     }
 
-    /** Shows the named deployment in detail, or lists all deployments if the name is null. */
+    /** Shows one deployment in detail, or lists all if the name is null. Verifies or repairs first if requested. */
     private void report(@Nullable String name, CheckOptions checks) {
         DeploymentClient client = client();
         List<DeploymentReport> reports = (name == null ? client.list() : statuses(client, name))
                 .stream().map(report -> applyChecks(client, report, checks)).toList();
         if (json) {
-            // If the deployment has a default environment, print only that environment, for scripts that are unaware of
-            // environments.
+            // For a named deployment, print only its default environment (whose name is empty) if it has one, for
+            // scripts that are unaware of environments.
             console.printJson(
                     name == null
                                     || (reports.size() > 1

@@ -102,6 +102,7 @@ final class DeploymentText {
                 .toList();
     }
 
+    /** Describes a member's problem or warning; empty if it has none. */
     static String cause(Member member) {
         return member.state() == MemberState.BEHIND
                 ? "it has not received the record"
@@ -195,8 +196,8 @@ final class DeploymentText {
                 .limit(CAUSES_MAX)
                 .forEach(member -> lines.add(member.name() + ": " + cause(member)));
         lines.addAll(otherVersionNotes(report));
-        // One log is enough, because members usually fail alike. After a rollback, only the recorded failures have
-        // logs.
+        // Show only the first failure log, because members usually fail alike. After a rollback, the logs are no longer
+        // in the members' entries but only in report.failures().
         Stream.concat(
                         report.members().stream().map(member -> logLines(member.name(), member.output())),
                         report.failures().stream().map(failure -> logLines(failure.member(), failure.output())))

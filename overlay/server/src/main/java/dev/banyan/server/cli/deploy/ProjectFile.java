@@ -73,8 +73,8 @@ record ProjectFile(Path file, Config config) {
         }
 
         /**
-         * Returns the file of {@code --project}, or else searches for one. A file from the search must describe {@code name},
-         * unless {@code name} is null.
+         * Returns the file of {@code --project}, or else searches for one. A file from the search is ignored if {@code
+         * name} is not null and differs from the name in the file.
          */
         Optional<ProjectFile> find(@Nullable String name) {
             return given != null
@@ -90,7 +90,7 @@ record ProjectFile(Path file, Config config) {
      * same Git repository as {@code directory} and have the same owner.
      */
     static Optional<Path> search(Path directory) {
-        // Notepad appends ".txt" and Explorer hides it. Without the project file, its exclusions would not apply.
+        // Notepad appends ".txt" and Explorer hides it. Ignoring the file would deploy the files that it excludes.
         Path misnamed = directory.resolve(FILE_NAME + ".txt");
         if (Files.exists(misnamed) && Files.notExists(directory.resolve(FILE_NAME))) {
             throw new UsageException(misnamed + " is not read as a project file; rename it to " + FILE_NAME);
@@ -161,7 +161,7 @@ record ProjectFile(Path file, Config config) {
                 }
                 hooks.put(
                         hook, isList ? section.getStringList(key) : List.of("/bin/sh", "-ec", section.getString(key)));
-                DeployOptions.defaults().withHooks(hooks);
+                DeployOptions.defaults().withHooks(hooks); // only validates the hooks
             } catch (IllegalArgumentException e) {
                 throw new ConfigException.BadValue(
                         value.origin(), HOOKS + "." + key, String.valueOf(e.getMessage()), e);

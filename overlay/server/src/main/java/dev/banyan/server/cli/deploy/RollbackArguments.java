@@ -44,7 +44,7 @@ public final class RollbackArguments {
         return projects.name(typed);
     }
 
-    /** Whether the rollback concerns a deployment rather than a sent directory. A name can be both, on different members. */
+    /** Whether to roll back a deployment, not a sent directory. A name can be one or the other on each member. */
     public boolean appliesTo(AdminClient client, String name, TargetOptions targets) {
         if (!targets.to().isEmpty()) {
             if (environment != null || now) {

@@ -25,7 +25,7 @@ final class RolloutArguments {
 
     private RolloutArguments() {}
 
-    /** Creates a mixin in which the value of an option is null until it is given. */
+    /** Creates a picocli mixin with these options. An option that the user omits has the value null. */
     static CommandSpec mixin() {
         CommandSpec mixin = CommandSpec.create();
         for (RolloutOption option : RolloutOption.values()) {
@@ -46,7 +46,7 @@ final class RolloutArguments {
         return mixin;
     }
 
-    /** Applies the options of a {@link #mixin} that were given, or throws {@link IllegalArgumentException}. */
+    /** Returns {@code base} with the options that the user gave, or throws {@link IllegalArgumentException}. */
     static DeployOptions apply(CommandSpec mixin, DeployOptions base) {
         DeployOptions options = base;
         for (RolloutOption option : RolloutOption.values()) {

@@ -50,7 +50,7 @@ public final class RolloutMonitor {
     private long tallyNanos;
     private int wave;
 
-    /** False during a repair, whose reports describe a rollout that has ended. */
+    /** False during {@code deployment status --repair}, whose reports describe a rollout that has ended. */
     private boolean showsProgress;
 
     public RolloutMonitor(Console console, Signals signals, NodeOptions node, boolean json) {
@@ -143,7 +143,7 @@ public final class RolloutMonitor {
             try {
                 return client.refresh(report);
             } catch (CommandFailedException e) {
-                // A remote request has already been retried by the connection.
+                // Do not retry a request to a remote node, because the connection has already done so.
                 if (client.isRemote() || errors == ERRORS_MAX) {
                     throw new CommandFailedException(
                             e.getMessage()
@@ -155,6 +155,7 @@ public final class RolloutMonitor {
         }
     }
 
+    /** Prints the progress since the previous report. */
     private void show(DeploymentReport report) {
         if (!showsProgress) {
             return;
@@ -212,7 +213,7 @@ public final class RolloutMonitor {
         }
     }
 
-    /** Prints each distinct warning of the members in the state {@code CURRENT} once. */
+    /** Prints the warnings of the members that run the deployed version, each distinct warning once. */
     private void noteWarnings(DeploymentReport report) {
         report.membersIn(MemberState.CURRENT).stream()
                 .filter(member -> !member.detail().isEmpty())

@@ -38,7 +38,8 @@ final class CacheReader extends InputStream {
      * Opens a cache entry, which may still be growing.
      *
      * @param bytes the length of the whole content
-     * @param checksums {@link BlockChecksums} from the position on; closed together with the returned stream, or on failure
+     * @param checksums {@link BlockChecksums} starting at {@code position}; closed with the returned stream, or on
+     *     failure
      */
     static InputStream open(Path directory, String entry, long position, long bytes, InputStream checksums)
             throws IOException {
@@ -94,7 +95,7 @@ final class CacheReader extends InputStream {
         ByteBuffer block = ByteBuffer.wrap(into, offset, length);
         while (block.hasRemaining()) {
             if (file.read(block, position + block.position() - offset) < 0) {
-                // The node leaves holes instead of writing zeros, so a growing file can end before its verified part.
+                // The file is sparse: zeros are not written, so a growing file may end before a verified block does.
                 Arrays.fill(into, block.position(), block.limit(), (byte) 0);
                 break;
             }

@@ -13,7 +13,8 @@ interface ContentSource {
      * @param bytes the size of the whole content, or {@link dev.banyan.overlay.files.fetch.origin.OriginContent#UNKNOWN_LENGTH}
      * @param from where the content comes from, as the name of a {@link dev.banyan.overlay.FetchedContent.From}
      * @param version identifies the content: two responses with the same version are parts of the same content
-     * @param isSegmented whether the content is too large for the node's cache, so that only this command can keep an interrupted download
+     * @param isSegmented whether the content is too large for the node's cache, so that {@code get} must keep partial
+     *     downloads itself
      */
     record Opened(InputStream body, long bytes, String from, String version, boolean isSegmented) {}
 

@@ -59,7 +59,7 @@ final class ContentTarget implements AutoCloseable {
     /**
      * Like {@link #stdout}, but writes to a file. The new file inherits the permissions of a replaced file that this user owns.
      *
-     * @param isPrivate whether a new file is for this user alone
+     * @param isPrivate whether a new file is accessible only to its owner
      */
     static ContentTarget file(Path file, Optional<String> digest, boolean isPrivate) {
         FileNames.violation(String.valueOf(file.getFileName())).ifPresent(rule -> {
@@ -83,7 +83,7 @@ final class ContentTarget implements AutoCloseable {
                             && !Permissions.isReadableByAll(absolute));
             FileOutputStream out =
                     new FileOutputStream((isRestricted ? Permissions.createPrivateFile(tempFile) : tempFile).toFile());
-            // For a signal, which ends the process without close().
+            // A signal can end the process without a call to close().
             tempFile.toFile().deleteOnExit();
             return new ContentTarget(absolute, tempFile, out, digest);
         } catch (IOException e) {

@@ -134,7 +134,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
         }
     }
 
-    /** Returns the key that detects duplicates. Some file systems ignore case and Unicode normalization. */
+    /** Returns the key that detects duplicates. It ignores a name's case and Unicode form, as some file systems do. */
     private String key(Entry entry) {
         HttpUrl url = entry.url();
         return writesFiles
@@ -142,7 +142,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
                 : url.userInfo() + "@" + url.server() + url.target();
     }
 
-    /** Returns whether a repeated entry has a digest. Throws if the entry conflicts with the first entry that has the same key. */
+    /** Throws if two entries with the same key conflict. Otherwise returns whether the second has a digest. */
     private static boolean addsDigest(Entry first, Entry second) {
         if (!first.url().equals(second.url()) || !first.name().equals(second.name())) {
             throw invalid(second.line(), "line " + first.line() + " has the same output name; change it with out=NAME");

@@ -28,7 +28,7 @@ final class Downloader implements AutoCloseable {
     private final NodeOptions node;
     private final Netrc netrc;
     private final Duration timeout;
-    /** A shutdown hook that tells the user that the node continues the download. */
+    /** A shutdown hook that tells the user, if the command is interrupted, that the node continues the download. */
     private final Thread exitNotice;
 
     private final Set<ContentTarget> targetsServedByNode = ConcurrentHashMap.newKeySet();

@@ -127,12 +127,12 @@ public final class GetCommand implements Runnable {
      * The JSON result.
      *
      * @param file the absolute path; null for stdout
-     * @param from STORE, GROUP or ORIGIN; UNDECIDED if the node did not know when the response began; FILE if
-     *     the output file of a list entry already had its digest
+     * @param from the source: STORE (the node's cache), GROUP or ORIGIN; UNDECIDED if it was still unknown at the start
+     *     of the response; FILE if an output file of {@code -i} already existed with the expected digest
      */
     record Result(@Nullable String file, long bytes, double seconds, String from) {}
 
-    /** The JSON result for a repository. The counts include the selected files that the directory had already. */
+    /** The JSON result for a Hugging Face repository. The counts include selected files that were already present. */
     record HubResult(String directory, String commit, int files, long bytes) {}
 
     public GetCommand(Console console) {
@@ -193,7 +193,7 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    /** Content that needs credentials is kept private, because other users of this machine could not download it. */
+    /** If true, callers make the output private, because other local users could not download it themselves. */
     private static boolean hasCredentials(URI uri, FetchOptions options, Netrc netrc) {
         return !Credentials.areAbsent(
                 HttpUrl.of(uri), netrc.addLogin(uri, options).headers());

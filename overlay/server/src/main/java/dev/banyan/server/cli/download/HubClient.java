@@ -110,7 +110,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
                 0, HttpUrl.parse(url), digest.startsWith(Sha256.PREFIX) ? options.withDigest(digest) : options, path);
     }
 
-    /** Encodes like the hub's client, because the URL of a small file is part of its cache key. */
+    /** Encodes like the hub's own client, to share its cache entries: a small file's cache key includes the URL. */
     private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8)
                 .replace("+", "%20")

@@ -33,7 +33,8 @@ final class HubDirectory {
     /**
      * The content of {@code .banyan-hub/files.json}.
      *
-     * @param files the digests of the files that {@code get} has written, by path. No other file is ever deleted
+     * @param files the digests of the files that {@code banyan get} has written, by path. Other files are deleted only
+     *     to be replaced
      */
     record Contents(int format, String repository, String commit, Map<String, String> files) {}
 
@@ -77,7 +78,7 @@ final class HubDirectory {
             snapshot.selected()
                     .forEach(entry ->
                             files.put(entry.name(), snapshot.file(entry).digest()));
-            // With credentials, keep the record private: whoever knows a digest can get the content from the cache.
+            // If the download needs credentials, hide the digests: each gives access to the content in the cache.
             boolean isPrivate =
                     !snapshot.selected().getFirst().options().headers().isEmpty();
             (isPrivate ? AtomicFile.at(record).withPermissions("rw-------") : AtomicFile.at(record))
@@ -111,7 +112,7 @@ final class HubDirectory {
     /**
      * Downloads a selected file for staging, unless the file is already in place or was staged by an interrupted command. Thread-safe.
      *
-     * @param download writes the entry to a path, and checks the digest in its options
+     * @param download writes the file to the given path, and verifies it if the entry's options have a digest
      */
     void stage(DownloadList.Entry entry, Consumer<Path> download) {
         String digest = snapshot.file(entry).digest();

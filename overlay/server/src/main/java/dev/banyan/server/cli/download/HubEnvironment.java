@@ -33,11 +33,11 @@ record HubEnvironment(Map<String, String> variables) {
                     ? base
                     : mirrored.base() + base.substring(url.server().length());
         } catch (ConfigException | CommandFailedException e) {
-            return base; // There is no node.
+            return base; // No local node is configured, so the URL is not its mirror.
         }
     }
 
-    /** Adds the token, unless the options have credentials already. */
+    /** Adds the token, unless the options have credentials or the environment disables implicit tokens. */
     FetchOptions addToken(FetchOptions options) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(options.headers());

@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param selected the downloads of the requested files, with credentials; never empty
  */
 record HubSnapshot(HubReference reference, String commit, Map<String, File> files, List<DownloadList.Entry> selected) {
-    /** @param digest {@code sha256:HEX} for a file in large file storage, otherwise the name of its Git blob as {@code git:HEX} */
+    /** @param digest {@code sha256:HEX} for a file in Git LFS, otherwise {@code git:HEX}, the ID of its Git blob */
     record File(long bytes, String digest) {}
 
     /** Returns the size and digest of a selected file. */

@@ -43,7 +43,7 @@ final class ListDigests {
         return "sha256:" + digest.group(1).toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the digests in a URL's fragment and {@code checksum} parameter. The rest of the URL is left to the origin. */
+    /** Returns the digests in a URL's fragment and {@code checksum} parameter. Other parts are not parsed. */
     static List<String> ofUrl(String url) {
         String[] halves = url.split("#", 2);
         if (APPENDED.matcher(halves[0]).find()) {
@@ -64,7 +64,7 @@ final class ListDigests {
         return digests;
     }
 
-    /** Returns the digest with which a trailing comment starts, unless the comment is prose. */
+    /** Returns the digest if it is the whole trailing comment; empty for prose. Rejects other labelled digests. */
     static Optional<String> ofComment(String comment) {
         if (comment.isEmpty() || !IN_COMMENT.matcher(comment).lookingAt()) {
             return Optional.empty();
@@ -77,7 +77,7 @@ final class ListDigests {
         return Optional.of(parse(text));
     }
 
-    /** Rejects a digest that would become part of an unquoted name. */
+    /** Rejects an unquoted {@code out=} file name that contains a digest, which would go unchecked. */
     static void requireNoneIn(String name) {
         if (IN_NAME.matcher(name).find()) {
             throw new IllegalArgumentException(

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A line of a download list: {@code URL [sha256:HEX] [out=NAME] [# comment]}. A line that can be read in two ways is rejected.
+ * A line of a download list: {@code URL [sha256:HEX] [out=NAME] [# comment]}. Ambiguous lines are rejected.
  *
  * @param name the path below the output directory; empty if no file is written
  */
@@ -24,7 +24,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     private static final Pattern EXTENSION = Pattern.compile("\\.\\d?[A-Za-z]\\w{0,11}$");
     private static final Pattern SCHEME = Pattern.compile("(?i)([a-z0-9,;|])?https?://");
 
-    /** The options of aria2's lists. Other words with an equals sign, such as {@code lr=0.1}, are valid in file names. */
+    /** Other words with an equals sign, such as {@code lr=0.1}, are valid in file names, and do not match. */
     private static final Pattern ARIA2_OPTION = Pattern.compile(
             "(?i)\\h(?:out|dir|header|referer|split|continue|pause|timeout|gid|[a-z]*+-[a-z-]++)=|\\hhttps?://");
 
@@ -74,7 +74,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
                 writesFile ? name(url, fields) : "");
     }
 
-    /** The fields after the URL. */
+    /** The fields after the URL. {@code quoted} is whether the name was in quotes. */
     private record Fields(String digest, Optional<String> name, boolean quoted, String comment) {
         static final Fields NONE = new Fields("", Optional.empty(), false, "");
 

@@ -72,7 +72,7 @@ final class ListOptions {
                     "give either " + spec.positionalParameters().getFirst().paramLabel() + " or -i LIST");
         }
         String argument = given.matchedPositionalValue(0, "");
-        // Reject only files whose name suggests a list: any other argument may be an image that is named like a file.
+        // Reject only files whose name suggests a list: a container image may have the same name as a local file.
         if (LIST_FILE_NAME.matcher(argument).matches() && new File(argument).isFile()) {
             throw new UsageException("'" + argument + "' is a file; to read URLs from it, use -i " + argument);
         }

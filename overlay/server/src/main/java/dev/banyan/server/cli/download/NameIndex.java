@@ -15,7 +15,7 @@ final class NameIndex {
     private final int[] entries;
     private final IntFunction<String> names;
 
-    /** @param names returns the name of an entry that was added */
+    /** @param names returns the name of an added entry; an entry is an index in the list */
     NameIndex(int countMax, IntFunction<String> names) {
         this.hashes = new long[2 * countMax + 1];
         this.entries = new int[hashes.length];
@@ -38,7 +38,7 @@ final class NameIndex {
         return known;
     }
 
-    /** Returns an entry whose name is a directory in the path, or {@link #NONE}. */
+    /** Returns an entry whose name is an ancestor directory of the path, or {@link #NONE}. */
     int ancestorOf(String path) {
         long hash = FNV_BASIS;
         int found = NONE;

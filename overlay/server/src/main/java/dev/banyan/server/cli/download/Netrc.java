@@ -99,7 +99,7 @@ final class Netrc {
         return Optional.ofNullable(logins.get(host.toLowerCase(Locale.ROOT)));
     }
 
-    /** The options with the login for the URL's host, unless the URL or a header has credentials already. */
+    /** Adds the login for the URL's host, unless the URL is signed or it or a header already has credentials. */
     FetchOptions addLogin(URI uri, FetchOptions options) {
         HttpUrl url = HttpUrl.of(uri);
         Optional<String> login = login(url.bareHost());

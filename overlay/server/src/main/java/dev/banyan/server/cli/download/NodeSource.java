@@ -25,7 +25,7 @@ final class NodeSource implements ContentSource {
     private record ErrorBody(String error) {}
 
     /**
-     * Paths that the command and the node may both be able to read, so that the content need not pass through the socket.
+     * Paths that both the command and the node may have access to. If they do, the content bypasses the socket.
      *
      * @param cache the node's cache directory
      * @param output the file that the command writes
@@ -47,7 +47,7 @@ final class NodeSource implements ContentSource {
     /** The cache file is read directly at most once, so that a retry after a failed read uses the socket. */
     private boolean hasReadCache;
 
-    /** False while this command continues the partial file of an earlier command. */
+    /** False while resuming an earlier command's partial file; the command then verifies the digest itself. */
     private boolean hasRequestedFirstByte;
 
     NodeSource(Console console, AdminClient client, URI uri, FetchOptions options, Netrc netrc, LocalFiles files) {
@@ -119,7 +119,7 @@ final class NodeSource implements ContentSource {
         if (response.status() == HttpURLConnection.HTTP_LENGTH_REQUIRED) {
             return new NotSharedException(Json.read(body, ErrorBody.class).error());
         }
-        // The content has become shorter than what was received.
+        // The node rejects an offset beyond the end, so the content has shrunk since the earlier bytes arrived.
         boolean isBeyondEnd = position > 0 && response.status() == HttpURLConnection.HTTP_BAD_REQUEST;
         if (isBeyondEnd || origin.equals(FetchHeaders.CONTENT_CHANGED)) {
             return new ContentChangedException();

@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads content from its origin, without a node. */
+/** Downloads content directly from its origin server, without going through a node. */
 final class OriginSource implements ContentSource {
     private final OriginClient origin;
     private final OriginRequest request;
-    /** The content that the origin last described; null before its first response. */
+    /** The content's metadata, from the origin's response; null before the first response. */
     private @Nullable OriginContent content;
 
     OriginSource(OriginClient origin, OriginRequest request) {
@@ -46,7 +46,7 @@ final class OriginSource implements ContentSource {
     private Opened resume(long position) throws OriginException {
         OriginContent known = content;
         if (known == null) {
-            // A node or an earlier command supplied the first part.
+            // A node or an earlier command supplied the first part, so the metadata must be requested first.
             known = origin.check(request).discardBody();
             content = known;
         }

@@ -17,7 +17,8 @@ import java.util.Optional;
  * The output of an interrupted download, kept beside its target as {@code .banyan-HASH.partial} for the next command. A command claims and releases
  * the file by renaming it, so two commands never write to it at once.
  *
- * <p>Format 1: the content, then a line with {@code banyan partial 1}, the SHA-256 of the URL and the content's version.
+ * <p>Format 1: the content, then a line with {@code banyan partial 1}, the SHA-256 of the URL and the content's
+ * version, a string of 64 characters.
  */
 final class PartialFile {
     private static final int NAME_HASH_CHARS = 16;
@@ -37,7 +38,7 @@ final class PartialFile {
         return path;
     }
 
-    /** Turns a temporary file into the partial file. Syncs it first, because without a digest damage from a power loss would go unnoticed. */
+    /** Makes a temporary file the partial file. Syncs it first, so that a power loss cannot damage it unnoticed. */
     void keep(Path temporary, String version) throws IOException {
         try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.APPEND)) {
             Channels.newOutputStream(file).write((trailerStart + version).getBytes(StandardCharsets.US_ASCII));

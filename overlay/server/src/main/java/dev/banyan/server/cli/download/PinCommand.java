@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan pin}: lists and removes the pins that {@link PreloadCommand} has created on members. */
+/** {@code banyan pin}: lists and removes pins, which protect {@link PreloadCommand}'s content from eviction. */
 @Command(
         name = "pin",
         description = {

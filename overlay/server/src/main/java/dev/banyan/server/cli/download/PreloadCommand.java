@@ -140,9 +140,9 @@ public final class PreloadCommand implements Runnable {
     private final Lazy<SharingRules> sharing =
             new Lazy<>(() -> node.originSettings().http().sharing());
 
-    /** The number of arbitrary recipients, or 0 if they are named. */
+    /** The number of recipients if {@code --to} is a count; otherwise 0. */
     private int recipientCount;
-    /** The named recipients; empty for all. */
+    /** The recipients that were named, or chosen for a count; empty for all members, or if the node chooses. */
     private List<String> recipients = List.of();
 
     private long startNanos;
@@ -258,7 +258,7 @@ public final class PreloadCommand implements Runnable {
         });
     }
 
-    /** URLs whose queries select different content remain distinct when their secrets are removed. */
+    /** Removes credentials and signatures, and hashes the remaining query so that different URLs stay distinct. */
     private String urlWithoutSecrets(HttpUrl url) {
         return sharing.get().address(url);
     }
@@ -301,7 +301,7 @@ public final class PreloadCommand implements Runnable {
                             .anyMatch(pin -> pin.name().equals(name))
                     && storage.pin(incoming).isPresent();
         } catch (CommandFailedException e) {
-            // Pinning under the final name reports any cause other than a lack of room.
+            // Assume a lack of room. Any other error recurs when the caller pins under the final name.
             return false;
         }
     }
@@ -380,7 +380,7 @@ public final class PreloadCommand implements Runnable {
      * Starts a preload on the node.
      *
      * @param recipients the names and labels of the recipients; empty for all members
-     * @param recipientCount the number of arbitrary recipients, or 0 if they are named
+     * @param recipientCount the number of recipients for the node to choose; 0 to use {@code recipients}
      */
     static SendReport begin(
             Console console,

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ResumableDownload {
     private static final int BUFFER_BYTES = BlockChecksums.BLOCK_BYTES;
     private static final int RESTARTS_MAX = 3;
-    /** A request that fails after at least this time may have hit the node's idle timeout, which also runs while the origin is slow. */
+    /** A request that fails after this long may only have hit the node's idle timeout, due to a slow origin. */
     private static final Duration NODE_IDLE_TIMEOUT_MIN = Duration.ofSeconds(2);
 
     private final Console console;
@@ -72,8 +72,7 @@ final class ResumableDownload {
                     if (!resumed || target.matchesDigest() || !target.canRestart()) {
                         return from;
                     }
-                    // Without a digest, nothing proves that the bytes before and after the interruption belong to the
-                    // same content.
+                    // The digest does not match. The content may have changed during the interruption, so start again.
                     restart();
                 } catch (ContentSource.ContentChangedException e) {
                     restart();
@@ -126,8 +125,8 @@ final class ResumableDownload {
                 return directSource.apply("the node no longer responds");
             }
             if (lasted.compareTo(NODE_IDLE_TIMEOUT_MIN) >= 0) {
-                // Retry at once. The node times out requests to the origin itself, and reports that in a later
-                // response.
+                // Probably the node's idle timeout, so retry at once. The loop ends because the node has its own
+                // timeout for the origin, which a later response reports.
                 return source;
             }
         }

@@ -16,7 +16,7 @@ final class StorageText {
 
     private StorageText() {}
 
-    /** Formats the usage of one node: its entries, its total and its disks. */
+    /** Formats one node's usage: a row per kind and name of content, the total, and a line per disk. */
     static List<String> of(StorageUsage usage, int width) {
         List<String> lines =
                 new ArrayList<>(entryTable(usage.abbreviated(ENTRIES_MAX).entries(), width));
@@ -30,7 +30,7 @@ final class StorageText {
         return lines;
     }
 
-    /** Formats one row per member, least free space first, followed by the entries summed over all members. */
+    /** Formats a row per member, least free space first, then the group's totals per kind and name of content. */
     static List<String> of(SortedMap<String, StorageUsage> members, int width) {
         Table table = new Table()
                 .name("member")
@@ -97,7 +97,7 @@ final class StorageText {
         return lines;
     }
 
-    /** Replaces control characters, because these texts come from other members. */
+    /** Replaces control characters, because names and paths may come from other members. */
     static String printable(String text) {
         return text.replaceAll("\\p{Cc}", " ");
     }

@@ -53,7 +53,7 @@ public final class StoreCommand {
      * A cache entry in the JSON result.
      *
      * @param content the cache key: a digest, or a URL with its length and version
-     * @param usedSecondsAgo the time since the last use
+     * @param whole false if only part of the content is cached
      */
     record Entry(String name, String content, long bytes, boolean whole, long usedSecondsAgo) {}
 

@@ -8,9 +8,9 @@ import java.util.Map;
 /**
  * Commands that {@code banyan --help} lists under one heading.
  *
- * @param commands picocli command classes by command name, in the order of the help. The name is repeated here because reading
- *     the annotations of all classes would slow down every command.
- * @param prominence how the overview presents each command
+ * @param commands picocli command classes by command name, in the order of the help. The key duplicates the name in the
+ *     class's annotation, because reading all annotations would slow down every command.
+ * @param prominence how the one-screen overview of the help presents each command
  */
 public record CommandGroup(String heading, Map<String, Class<?>> commands, Map<String, Prominence> prominence) {
     /** How the one-screen overview presents a command: with its summary, by name only, or not at all. */

@@ -32,7 +32,7 @@ public final class CompletionScript {
     /** Returns the script for a command and all its subcommands. */
     public static String of(CommandLine command) {
         // Picocli names each array after the parameter label, so options that share a label overwrite each other.
-        // It uses each array once, in declaration order, so numbering declarations and uses keeps them paired.
+        // Number the arrays. Each is used once, in declaration order, so the n-th use gets the n-th array.
         Map<String, Integer> occurrences = new HashMap<>();
         String script = CANDIDATES
                 .matcher(AutoComplete.bash(command.getCommandName(), command))

@@ -81,7 +81,7 @@ public final class ManualPage {
         page.append(line).append('\n');
     }
 
-    /** Escapes text for roff, where a leading dot starts a request, and hyphens and quotes may become characters that a shell rejects. */
+    /** Escapes a leading dot (a roff command), and hyphens and quotes so that they can be pasted into a shell. */
     private static String escaped(String text) {
         String plain = text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
         return plain.startsWith(".") ? "\\&" + plain : plain;

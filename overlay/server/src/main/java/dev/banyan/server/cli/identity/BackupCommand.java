@@ -72,7 +72,9 @@ public final class BackupCommand implements Runnable {
         }
     }
 
-    /** Whether the file backs up the same issuer. If not, it may be the only copy of the real CA, as after a mistaken {@code init}. */
+    /**
+     * Whether the file backs up this issuer. If not, it may hold the only copy of a CA that was replaced by mistake.
+     */
     private boolean fileHasSameIssuer(IssuerBackup backup) {
         try (InputStream in = Files.newInputStream(file)) {
             return IssuerBackup.read(in).hasSameIssuer(backup);

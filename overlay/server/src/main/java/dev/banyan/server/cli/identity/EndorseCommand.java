@@ -22,7 +22,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan ca endorse}: signs the cluster's deployments and revocations with a new CA. Only a cluster without an issuer needs this. */
+/**
+ * {@code banyan ca endorse}: signs the cluster's deployments and revocations with a new CA. Needed only if the cluster
+ * has no issuer node, which would do this automatically.
+ */
 @Command(
         name = "endorse",
         description = {

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Chooses and stores the route of {@code banyan join} and the joined node: a direct connection, or a proxy. Blocking. */
+/** Chooses a direct or proxied route to the certificate issuer, and stores it for the joined node. Blocking. */
 final class JoinRoute {
     /** The description of the route without a proxy. */
     static final String DIRECT = "direct";
@@ -79,7 +79,7 @@ final class JoinRoute {
         return routes.size() == 1 ? ProxySettings.DIRECT : findWorkingRoute(issuer, routes, timeout);
     }
 
-    /** Returns the requested proxy. If it replaces a recorded proxy, the recorded no-proxy list is kept. */
+    /** Returns the requested proxy. If it replaces a stored proxy, the stored no-proxy list is kept. */
     private static ProxySettings replaceProxy(ProxySettings recorded, ProxySettings asked) {
         return recorded.proxy().isEmpty() ? asked : new ProxySettings(asked.proxy(), recorded.noProxy());
     }

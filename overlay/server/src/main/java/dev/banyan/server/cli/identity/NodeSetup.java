@@ -44,8 +44,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The steps that {@code banyan init} and {@code join} share: chooses the addresses and directories of a new node, and writes its
- * configuration file. An existing file is appended to, never replaced. Blocking.
+ * The steps that {@code banyan init} and {@code join} share: choosing the addresses and directories of a new node, and
+ * writing its configuration file. An existing file is appended to, never replaced. Blocking.
  */
 final class NodeSetup {
     private static final int LINK_PORT = 7360;
@@ -193,6 +193,7 @@ final class NodeSetup {
         return !advertised.isEmpty() || Hosts.isWildcard(host) || host.equals("127.0.0.1") ? advertised : host;
     }
 
+    /** Whether the node is already set up with an address that this machine no longer has. */
     private boolean hasLostAddress() {
         String host = configuredHost();
         return configHasIdentity() && host.equals(existing.getString("link.host")) && Hosts.isUnassignedAddress(host);
@@ -240,7 +241,7 @@ final class NodeSetup {
                 .config());
     }
 
-    /** Refuses options that a repeated command would otherwise ignore. */
+    /** On a node that is already set up, refuses options that differ from its settings and would be ignored. */
     void requireUnchanged() throws IOException {
         String name = identity().enrolmentSettings().getString("name");
         if (options.name != null && !options.name.equals(name)) {
@@ -346,7 +347,8 @@ final class NodeSetup {
         if (!isEdge) {
             lines.add(listenLine("control", controlSettings(link)));
         } else if (existing.getString("control.host").isEmpty()) {
-            // A reset has cleared control.host. An edge node does not use the setting, but it must be valid.
+            // 'banyan node reset' has cleared control.host. An edge node does not use the setting, but it must be
+            // valid.
             lines.add("control.host = " + quoted("127.0.0.1"));
         }
         return lines;

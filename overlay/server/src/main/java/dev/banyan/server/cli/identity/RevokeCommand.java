@@ -275,7 +275,7 @@ public final class RevokeCommand implements Runnable {
                     + e.getMessage());
         }
         Instant now = Instant.now();
-        // A known certificate is covered even if this clock has been set back.
+        // The cutoff is never before the enrolled certificate's start, in case this clock has been set back.
         long cutoffMillis = Math.max(
                 now.truncatedTo(ChronoUnit.SECONDS).toEpochMilli(),
                 enrolled.map(EnrolledNode::validFromMillis).orElse(0L));

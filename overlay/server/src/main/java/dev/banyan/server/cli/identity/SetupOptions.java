@@ -48,7 +48,7 @@ public final class SetupOptions {
     @Nullable
     Path directory;
 
-    /** Checks the names of {@code --deploy-from}. */
+    /** Checks that the values of {@code --deploy-from} are valid node names. */
     static void requireDeployers(List<String> names) {
         for (String name : names) {
             if (!NodeConfig.isNodeName(name)) {
@@ -65,7 +65,7 @@ public final class SetupOptions {
         }
     }
 
-    /** Checks the node name in an argument, if there is one. */
+    /** Checks that {@code name}, unless null, is a valid node name. The error mentions {@code argument}. */
     public static void requireNodeName(String argument, @Nullable String name) {
         if (name != null && !NodeConfig.isNodeName(name)) {
             throw CommandFailedException.usage(argument + NAME_RULE

@@ -51,7 +51,7 @@ public final class TokenCommand {
     private final NodeOptions node = new NodeOptions();
 
     /**
-     * A token in JSON.
+     * The description of a token, for JSON output and for a table row.
      *
      * @param expires the expiry time in ISO 8601; null for never
      * @param used the number of uses so far

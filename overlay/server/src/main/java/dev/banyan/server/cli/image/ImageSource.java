@@ -30,7 +30,10 @@ final class ImageSource {
 
     private ImageSource() {}
 
-    /** Opens the source. Throws {@link CommandFailedException} if the path is unreadable, or a directory but no OCI layout. */
+    /**
+     * Opens the source. Throws {@link CommandFailedException} if the path is unreadable, or is a directory that is not
+     * an OCI layout.
+     */
     static ImageClient.Archive of(Path path) {
         if (path.toString().equals("-")) {
             return new ImageClient.Archive(new Stdin(System.in), Optional.empty());
@@ -68,7 +71,7 @@ final class ImageSource {
                     continue;
                 }
                 entry.setSize(Files.size(file));
-                // The same layout gives the same archive, so that its upload can resume.
+                // A fixed time makes the archive reproducible, so that an interrupted upload can resume.
                 entry.setModTime(0);
                 byte[] header = new byte[RECORD_BYTES];
                 entry.writeEntryHeader(
@@ -91,7 +94,7 @@ final class ImageSource {
     }
 
     /** Opens each part when it is reached, and closes it at its end. */
-    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes nothing else
+    @SuppressWarnings("JdkObsolete") // SequenceInputStream requires an Enumeration
     private static InputStream concatenated(Iterator<Supplier<InputStream>> parts) {
         return new SequenceInputStream(new Enumeration<InputStream>() {
             @Override

@@ -180,7 +180,7 @@ public final class MemberListCommand implements Runnable {
             return "-";
         }
         String address = reachability.publicAddress();
-        // The name of a NAT site already has the address.
+        // The site of a member behind NAT may be named after the public address; do not print it twice.
         return reachability.kind()
                 + (address == null || member.hasNatSite() ? "" : " " + address)
                 + (reachability.relay() == null ? "" : " via " + reachability.relay())

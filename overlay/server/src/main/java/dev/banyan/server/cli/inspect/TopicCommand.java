@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan topic}: lists and purges topics. */
+/** {@code banyan topic}: lists and purges topics. A store is a node that stores durable topics. */
 @Command(
         name = "topic",
         description = {

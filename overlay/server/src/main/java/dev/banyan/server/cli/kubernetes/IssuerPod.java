@@ -37,7 +37,7 @@ final class IssuerPod {
     /** Makes one attempt to prepare the pod. Returns the reason why the pod must wait; empty if the node can start. */
     Optional<String> prepare() throws IOException {
         if (!pod.identity().hasCertificate()) {
-            // Creating a new CA here would silently replace the existing cluster.
+            // These are signs of an existing cluster, which a new CA would silently replace.
             if (pod.awaitsRestore()
                     || pod.hasOperatorToken()
                     || readSecret(pod.core()).caKeyId().isPresent()) {
@@ -73,10 +73,10 @@ final class IssuerPod {
 
     private void publishToken(Pod.Workload workload, boolean isCore) throws IOException {
         JoinSecret secret = readSecret(workload);
-        // A constant ID lets each token replace that of an earlier installation.
+        // The ID depends only on the Secret's name, so a new token replaces that of an earlier installation.
         String id = JoinToken.idOf(workload.secretName());
         Optional<JoinToken> token = secret.token();
-        // If the operator supplies the tokens, as earlier charts required, the issuer creates none.
+        // Create no token if the administrator supplies one (an "operator token"), as earlier Helm charts required.
         if (workload.hasOperatorToken()
                 || (pod.hasOperatorToken() && !pod.core().hasOperatorToken() && token.isEmpty())) {
             issuer.deleteToken(id);

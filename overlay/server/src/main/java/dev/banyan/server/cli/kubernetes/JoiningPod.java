@@ -16,7 +16,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/** Prepares a pod other than the issuer's: discards any identity left by another cluster, and enrols the node. Blocking. */
+/** Enrols a pod that is not the certificate issuer, after discarding any identity from another cluster. Blocking. */
 final class JoiningPod {
     /** The name of the file in {@link Pod#output} that passes the join token to the node. */
     static final String TOKEN_FILE = "join-token";
@@ -48,8 +48,8 @@ final class JoiningPod {
         JoinSecret secret = JoinSecret.read(api, pod.namespace(), name);
         boolean hasJoined = pod.identity().hasCertificate();
         if (secret.caKeyId().isEmpty()) {
-            // An upgrade restarts the issuer last, so the Secret may stay empty until then. A pod that has joined must
-            // not wait for that.
+            // An upgrade restarts the issuer last, so the Secret may stay empty until then. To avoid blocking the
+            // upgrade, a pod that has already joined proceeds if the issuer is running.
             if (!hasJoined || !isIssuerRunning()) {
                 return Optional.of("waiting for the pod " + pod.issuerPodName() + " to write the Secret " + name
                         + "; if that pod is ready, restart it");
@@ -74,7 +74,7 @@ final class JoiningPod {
         if (secret.isBound()) {
             return joiner.join(token.get());
         }
-        // An unbound token comes from an issuer that still runs 0.3.0, because an upgrade restarts it last.
+        // The token is not bound to a service account: the issuer, which an upgrade restarts last, still runs 0.3.0.
         SecretFiles.write(SecretFiles.Content.secret(
                 pod.output().resolve(TOKEN_FILE), token.get().text()));
         return Optional.empty();

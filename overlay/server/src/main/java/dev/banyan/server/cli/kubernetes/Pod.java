@@ -13,10 +13,10 @@ import java.nio.file.Path;
  * @param state the state directory
  * @param name the name of the Banyan node
  * @param machine the name of the Kubernetes node
- * @param siteLabel the label of the Kubernetes node that becomes the site; empty for none
- * @param operatorToken where the operator's own token Secret is mounted, if it exists
+ * @param siteLabel the label of the Kubernetes node whose value becomes the Banyan site; empty for none
+ * @param operatorToken the mount path of the join token Secret that the administrator may supply
  * @param output the directory that the init container shares with the node
- * @param awaitsRestore whether the issuer must not create a CA
+ * @param awaitsRestore whether the issuer (the core pod that holds the CA) awaits a restore instead of creating a CA
  */
 record Pod(
         Path config,
@@ -35,7 +35,7 @@ record Pod(
     /**
      * The StatefulSet of the core pods, or the DaemonSet of the edge pods.
      *
-     * @param hasOperatorToken whether the Helm values name a token Secret that the operator supplies
+     * @param hasOperatorToken whether the Helm values name a join token Secret that the administrator supplies
      */
     record Workload(String name, String serviceAccount, boolean hasOperatorToken) {
         static Workload from(Section section) {

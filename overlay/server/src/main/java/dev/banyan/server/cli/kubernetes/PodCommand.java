@@ -63,7 +63,7 @@ public final class PodCommand {
                 });
     }
 
-    /** Implements {@link JoiningPod.Joiner}. The timeout is short, so that a retry soon rereads the Secret and the service account token. */
+    /** Enrols the pod, or returns the error. The timeout is short, so that a retry soon rereads the tokens. */
     private static Optional<String> join(Pod pod, JoinToken token) throws IOException {
         OverlaySettings settings = NodeConfig.load(pod.config(), List.of("banyan.join.timeout=20s"))
                 .with(

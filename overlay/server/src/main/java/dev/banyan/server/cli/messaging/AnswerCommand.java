@@ -64,7 +64,7 @@ public final class AnswerCommand implements Runnable {
             description = "Kill the program if it runs longer than this (default: ${DEFAULT-VALUE}).")
     private Duration within = Duration.ZERO;
 
-    // The node splits the value at commas. Picocli would turn "," into an empty list, which would select the default.
+    // The node splits the value at commas: picocli would split "," into an empty list, which selects the default.
     @Option(
             names = "--from",
             paramLabel = "NODES",

@@ -114,7 +114,7 @@ public final class AskCommand implements Runnable {
             throw new CommandFailedException(explainNoResponses(report));
         }
         int responded = report.answers().size();
-        // Without a selection, the query is meant only for the members that have a responder.
+        // Without --to or --where, the query is meant only for the members that have a responder.
         int expected = targets.isGiven() ? asked : asked - withoutResponder.size();
         if (minMembers == null && responded < expected) {
             throw new CommandFailedException("only " + responded + " of " + expected
@@ -126,7 +126,7 @@ public final class AskCommand implements Runnable {
         }
     }
 
-    /** Returns a line for each member or, if there are too many members, for each distinct text, the most frequent first. */
+    /** Returns one line per member. If there are too many, groups members by text, the largest group first. */
     private static List<String> lines(SortedMap<String, String> byMember, String prefix, Listing listing) {
         List<String> lines = new ArrayList<>();
         if (!listing.shortens(byMember.size())) {

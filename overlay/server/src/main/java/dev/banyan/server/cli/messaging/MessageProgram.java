@@ -124,7 +124,7 @@ final class MessageProgram {
                             ? text.getBytes(StandardCharsets.UTF_8)
                             : Base64.getDecoder().decode(Objects.requireNonNullElse(message.base64(), "")));
         } catch (IOException e) {
-            // The command is not required to read the message; its exit code decides.
+            // The command is not required to read the message; only its exit code determines success.
         }
     }
 }

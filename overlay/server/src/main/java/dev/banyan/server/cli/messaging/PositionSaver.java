@@ -62,7 +62,7 @@ final class PositionSaver implements AutoCloseable {
         printed.lastReadAck().ifPresent(ack -> acknowledger.acknowledge(ack, true));
     }
 
-    /** Like {@link #end}, but tells the node even if no event was read, so that the last message does not count against a delivery limit. */
+    /** Like {@link #end}, but even if no event was read, so that the node does not count a failed delivery attempt. */
     synchronized void endWithoutDelivery() {
         isClosed = true;
         acknowledger.acknowledge(printed.lastReadAck().orElse(null), true);

@@ -23,7 +23,7 @@ final class PrintedEvents {
     /** Bounded, because the node limits the number of unacknowledged events. */
     private final Queue<Event> unread = new ArrayDeque<>();
 
-    /** Counts one byte per character, so it may be too low. That can only delay an acknowledgement, and thus repeat an event. */
+    /** One byte per character, so it may be too low. At worst, an event is acknowledged late and is redelivered. */
     private long printedBytes;
 
     private @Nullable String lastReadAck;
@@ -68,7 +68,7 @@ final class PrintedEvents {
         return unread.size() < before;
     }
 
-    /** Returns the {@code ack} value of the last event that has been read. */
+    /** Removes the events that have left the pipe, and returns the acknowledgement token of the last one so far. */
     synchronized Optional<String> lastReadAck() {
         removeReadEvents();
         return Optional.ofNullable(lastReadAck);

@@ -49,7 +49,7 @@ public final class PublishCommand implements Runnable {
     enum Acknowledgement {
         /** A message is acknowledged once it is sent. */
         sent,
-        /** A message is acknowledged once every subscribed member has received it. */
+        /** A message is acknowledged once every subscribing or selected member has received it. */
         all,
         /** A message is acknowledged once it is on disk. */
         stored
@@ -133,8 +133,8 @@ public final class PublishCommand implements Runnable {
         }
         Map<String, String> parameters = parameters();
         AdminClient client = node.client();
-        // Only prints the members that match now. The node receives the selector, not this list, so that later label
-        // changes apply.
+        // Called only to print the members that match now. The node is sent the selector instead of the returned list,
+        // so that later label changes apply.
         targets.members(console, client);
         PublishReport report = client.topics()
                 .publish(topic, path == null ? argumentOrStdin() : fileContent(path), parameters, this::printAck);

@@ -15,7 +15,7 @@ final class Resumption {
     private static final String DATA_PREFIX = "data: ";
     private static final String ID_PREFIX = "id: ";
 
-    /** The number of the last printed message of each publisher, the least recently used first. */
+    /** By publisher, the number of its last processed message; in least-recently-used order. */
     private final Map<String, Long> lastNumbers = new LinkedHashMap<>(16, 0.75f, true);
 
     private @Nullable String lastId;

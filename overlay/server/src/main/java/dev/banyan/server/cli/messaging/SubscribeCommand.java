@@ -62,9 +62,10 @@ public final class SubscribeCommand implements Runnable {
 
     private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(3);
 
-    /** How long to wait for a stalled reader of stdout before saving the position: when idle, and when the subscription ends. */
+    /** How long to wait for a stalled reader of stdout before saving the position, while no event arrives. */
     private static final Duration IDLE_STALL_TIMEOUT = Duration.ofMillis(3);
 
+    /** The same timeout at the end of the subscription, and always with --max-deliveries. */
     private static final Duration FINAL_STALL_TIMEOUT = Duration.ofSeconds(10);
 
     /** The wait before a reconnection doubles from RETRY_MIN to RETRY_MAX. */
@@ -175,7 +176,7 @@ public final class SubscribeCommand implements Runnable {
     private long lastEventNanos;
     private boolean ready;
 
-    /** Whether stored messages may still be outstanding. */
+    /** Whether the node may still be replaying stored messages. */
     private boolean isReplaying;
 
     private boolean delayExplained;
@@ -247,7 +248,7 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    /** With --durable alone, the first attempt is not retried, because its failure is more likely a mistake than a restart. */
+    /** With only --durable, reconnects once it has been ready: an earlier failure is probably a usage mistake. */
     private boolean shouldReconnect() {
         return reconnect || (durable != null && wasReady);
     }
@@ -295,6 +296,7 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
+    /** Whether a reconnection resumes from the last Server-Sent Events ID, for lack of a saved position. */
     private boolean usesEventIds() {
         return reconnect && durable == null;
     }
@@ -309,7 +311,7 @@ public final class SubscribeCommand implements Runnable {
             }
             Runnable onIdle = () -> {
                 explainDelay();
-                // With a delivery limit, nothing more arrives before the acknowledgement.
+                // With --max-deliveries, no message arrives until the last one is acknowledged, so wait longer.
                 printed.awaitReader(maxDeliveries == null ? IDLE_STALL_TIMEOUT : FINAL_STALL_TIMEOUT);
                 saver.save();
             };
@@ -381,12 +383,12 @@ public final class SubscribeCommand implements Runnable {
         return true;
     }
 
-    /** Whether a gap ends the command now. A durable replay first reads all consecutive gaps, so that they do not also fail the next run. */
+    /** Whether a gap ends the command now. A durable replay first reads adjacent gaps, or they would fail a rerun. */
     private boolean mustStopAtGap() {
         return lossCause != null && (durable == null || !isReplaying);
     }
 
-    /** Saves the position, and fails if messages were missing. */
+    /** Saves the position and ends the subscription. Throws if there was a gap that is not tolerated. */
     private void finish(PositionSaver saver) {
         isFinished = true;
         if (!console.outFailed() && !printed.awaitReader(FINAL_STALL_TIMEOUT)) {

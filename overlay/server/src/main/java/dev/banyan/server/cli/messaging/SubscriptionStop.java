@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Ends {@code subscribe} on a signal, after any running {@code --exec} command has finished and the position is saved. Merely dropping
- * the connection would repeat processed messages, and count against a delivery limit. Thread-safe.
+ * Ends {@code subscribe} on a signal, after any running {@code --exec} command has finished and the position is saved.
+ * Merely disconnecting would cause redeliveries, which count against a delivery limit. Thread-safe.
  */
 final class SubscriptionStop {
     /** A signal to the process group can end the command of {@code --exec} up to this long before this process handles the signal. */

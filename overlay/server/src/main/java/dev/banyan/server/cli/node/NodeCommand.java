@@ -117,7 +117,7 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
         this.afterStartGrace = afterStartGrace;
     }
 
-    /** Logs at info until the configuration has been read. */
+    /** Logs at info, and later at the configured level. Not called if {@code --log-level} was given. */
     @Override
     public void applyLogging() {
         usesConfiguredLogLevel = true;
@@ -218,7 +218,7 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
         try {
             return runner.start(settings, process);
         } catch (OverlayException | UnavailableSettingException e) {
-            // Exit with code 1: after code 2, systemd would not restart the node.
+            // Exit with code 1, not 2 (invalid configuration), after which systemd would not restart the node.
             throw new CommandFailedException(e);
         }
     }

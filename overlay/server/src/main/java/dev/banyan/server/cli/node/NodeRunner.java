@@ -43,7 +43,7 @@ interface NodeRunner {
         /** Returns why the node fails its health check; empty if it passes. Blocks. */
         Optional<String> healthProblem();
 
-        /** Returns the event loops without which the node does not work. Does not block. */
+        /** Returns the event loops that must stay responsive for the node to work. Does not block. */
         List<Executor> eventLoops();
 
         /** Completes when the node has stopped, for any reason. */

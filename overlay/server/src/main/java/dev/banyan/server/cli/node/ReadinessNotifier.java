@@ -20,9 +20,10 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * Notifies systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
  *
- * <p>A start fails if the node does not reach its cluster in time, so an active unit implies a connected node. A marker file in
- * the unit's runtime directory records the failure, and the next start waits longer, because a node whose seeds are down still serves its
- * cache. That wait is limited too, because commands and other units may be waiting for the start.
+ * <p>A start fails if the node does not reach its cluster in time, so an active unit implies a connected node. A marker
+ * file in the unit's runtime directory records the failure. The next start then waits longer before it fails, so that a
+ * node whose seeds are down keeps serving its cache. That wait is limited too, because commands and other units may be
+ * waiting for the start.
  */
 final class ReadinessNotifier {
     private static final String TIMEOUT_VARIABLE = "BANYAN_READY_TIMEOUT";
@@ -53,7 +54,7 @@ final class ReadinessNotifier {
         return environment.containsKey("NOTIFY_SOCKET");
     }
 
-    /** Returns when the node is ready or has ended, or throws a {@link CommandFailedException} if it is not ready in time. */
+    /** Blocks until the node is ready or has ended. Throws a {@link CommandFailedException} on timeout. */
     void awaitReady(NodeRunner.Running node, CompletableFuture<?> ended) {
         if (!hasNotifySocket()) {
             return;

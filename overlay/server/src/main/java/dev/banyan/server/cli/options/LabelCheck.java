@@ -12,14 +12,15 @@ import java.util.Map;
 
 /** Detects two mistakes in {@code --where}: a misspelled label, and a condition on a site that is inferred rather than set as a label. */
 public final class LabelCheck {
-    /** The member list shows a site column even if the site is inferred, so users may take an inferred site for a label. */
+    /** The name of the site label. Users may mistake an inferred site in the member list for this label. */
     private static final String SITE = "site";
 
     private LabelCheck() {}
 
     /**
-     * Checks a selector that the node stores and evaluates later. Only {@code !=} is checked for typos, which would select too many members. A
-     * remote client is not warned of unknown labels, because it may not see all members.
+     * Checks a selector that the node stores and evaluates later. Warns of unknown labels only if the selector uses
+     * {@code !=}, where a typo would select too many members, and only for a local client, because a remote one may not
+     * see all members.
      */
     public static void checkBeforeStoring(Selector selector, Console console, AdminClient client) {
         boolean checksSpelling = !client.isRemote() && selector.toString().contains("!=");

@@ -21,7 +21,10 @@ import java.util.Optional;
 public record NodeChoice(Path config, Map<String, String> environment) {
     private static final String TOKEN_SOURCE = "the token in " + AccessToken.VARIABLE;
 
-    /** Whether a node that this user can control has been set up here. A configuration file is no proof, because packages and checkouts include one. */
+    /**
+     * Whether this user can control a node on this machine: its state directory has files, or its configuration is
+     * invalid. A configuration file alone is no proof, because packages and checkouts include one.
+     */
     public boolean hasLocalNode() {
         if (!Files.isReadable(config)) {
             return false;

@@ -50,7 +50,7 @@ public final class NodeOptions {
                     "Override a setting of CONFIG. Pass the overrides that the node was started with." + " Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
-    /** Whether {@code --node} has overridden an access token, so that suggested commands need the option too. */
+    /** Whether the options select a local node although an access token is set; suggested commands must do so too. */
     private boolean overridesToken;
 
     /** Cached, so that a command uses only one connection and one session. */
@@ -83,7 +83,7 @@ public final class NodeOptions {
         return config;
     }
 
-    /** Selects the file that {@code --directory} implies. */
+    /** Selects the configuration file in a command's {@code --directory}, which excludes {@code --node}. */
     public void selectFile(Path file) {
         if (!isDefault()) {
             throw CommandFailedException.usage("pass either --directory or --node");

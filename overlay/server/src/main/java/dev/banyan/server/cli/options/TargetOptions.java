@@ -90,8 +90,8 @@ public final class TargetOptions {
     }
 
     /**
-     * As {@link #otherMembers(Console, AdminClient)}, but returns the criteria instead of the matching names, so that the node also counts the
-     * matching members that are down.
+     * As {@link #otherMembers(Console, AdminClient)}, but returns {@code --to} combined with {@code --where}
+     * instead of the matching names, so that the node also counts the matching members that are down.
      *
      * @param withSelf whether the request includes the node itself
      */
@@ -100,7 +100,7 @@ public final class TargetOptions {
         return where().map(selector -> selector.restrict(to())).orElse(to());
     }
 
-    /** As {@link #otherMembers(Console, AdminClient)}, for a command that interprets some values of {@code --to} itself. */
+    /** As {@link #otherMembers(Console, AdminClient)}, with the given entries in place of {@code --to}. */
     public List<String> otherMembers(List<String> listed, Console console, AdminClient client) {
         return choose(listed, console, client, false);
     }
@@ -131,7 +131,7 @@ public final class TargetOptions {
         } catch (OverlayException e) {
             throw new CommandFailedException(e);
         }
-        // The member list of a remote node already omits that node.
+        // A node that the client reaches remotely is not in the member list that it returns.
         if (!withSelf && !client.isRemote()) {
             String self = client.status().name();
             chosen.remove(self);

@@ -23,7 +23,7 @@ public final class WaitArguments {
         return detach;
     }
 
-    /** How long to wait; zero for not at all, empty for no limit. */
+    /** How long to wait; zero only with {@code --detach} (a timeout of 0 becomes 1 ms), empty for no limit. */
     public Optional<Duration> limit() {
         return detach
                 ? Optional.of(Duration.ZERO)

@@ -47,7 +47,7 @@ public record Listing(boolean shorten) {
         return List.copyOf(lines);
     }
 
-    /** Joins names with commas; see {@link Format#names}. */
+    /** Joins names with commas. If {@code shorten} is set, {@link Format#names} abbreviates a long list. */
     public String names(List<String> names) {
         return shorten ? Format.names(names) : String.join(", ", names);
     }

@@ -19,7 +19,7 @@ public final class Table {
      * A column.
      *
      * @param heading empty for none
-     * @param rank 0 if the column is required; otherwise, higher ranks are omitted first
+     * @param rank 0 if the column is required; otherwise, columns with higher ranks are omitted first
      * @param shortenable whether its cells may be shortened
      */
     private record Column(String heading, Align align, int rank, boolean shortenable) {}
@@ -92,6 +92,7 @@ public final class Table {
         return c.shortenable() ? Math.min(longest, nameWidth) : longest;
     }
 
+    /** Formats the headings and rows of the {@code shown} columns, with names shortened to {@code nameWidth}. */
     private List<String> text(List<Integer> shown, int nameWidth) {
         List<List<String>> texts = new ArrayList<>();
         if (columns.stream().anyMatch(c -> !c.heading().isEmpty())) {

@@ -15,7 +15,7 @@ public final class TreeDrawing {
     private final List<Line> rows = new ArrayList<>();
     private final TreeSet<String> drawn = new TreeSet<>();
 
-    /** @param branches the tree lines that are drawn before the label */
+    /** @param branches the indentation and branch glyphs that precede the label */
     private record Line(String branches, Row row) {}
 
     /** @param vertical the vertical line beside the descendants of a child that is not the last */

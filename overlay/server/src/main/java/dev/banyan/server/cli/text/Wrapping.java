@@ -41,7 +41,7 @@ public final class Wrapping {
         return lines;
     }
 
-    /** Fills lines of at most {@code width} characters, breaking only at spaces. A longer word gets a line of its own. */
+    /** Like {@link #lines}, but fills each line as far as possible, regardless of punctuation, and does not indent. */
     public static List<String> paragraph(String text, int width) {
         List<String> lines = new ArrayList<>();
         int start = 0;

@@ -62,7 +62,7 @@ final class DryRunMonitor {
         report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
         Listing listing = new Listing(console.outIsTerminal());
         if (listing.shortens(rows.size())) {
-            // Problems first.
+            // Move the rows with problems to the front, because the listing is truncated.
             Collections.rotate(rows, -dryRun.lacking().size());
             long current =
                     dryRun.lacking().stream().filter(lack -> lack.bytes() == 0).count();

@@ -50,7 +50,8 @@ final class FileReception {
      * @param group the group in which it is sent
      * @param fileName its name; empty for any
      * @param directory the target directory
-     * @param timeout the limit from the start of the node until the file is complete
+     * @param timeout the time limit, from the start of the node until the file is complete
+     * @param isEdge whether the node joins as an edge node instead of a core node
      */
     record Request(String group, Optional<String> fileName, Path directory, Duration timeout, boolean isEdge) {}
 
@@ -106,7 +107,7 @@ final class FileReception {
         }
     }
 
-    /** Updates the display. A stream shows only a byte count, because its size is unknown until it ends. */
+    /** Updates the display. Piped input shows only a byte count, because its size is unknown until it ends. */
     private static void showProgress(TransferStatus status, Progress progress) {
         if (status.growing()) {
             progress.setRemark(Format.bytes(status.verifiedBytes()) + " so far");
@@ -123,7 +124,7 @@ final class FileReception {
             throw new CommandFailedException("received the directory " + fileName + ", but " + target
                     + " already exists (--into); move it away and repeat the command");
         }
-        // Without --file, the sender chooses the name, so it must not be able to replace an existing file.
+        // Without --file, the sender chooses the name, and must not be able to replace an existing file.
         if (request.fileName().isEmpty() && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandFailedException("received " + fileName + ", but " + target
                     + " already exists; to replace it, repeat the command with --file " + ShellWord.of(fileName));
@@ -137,7 +138,7 @@ final class FileReception {
         }
     }
 
-    /** Waits until the cluster admits this node. Otherwise, the node would become the root of its own tree and wait in vain. */
+    /** Waits until the cluster admits this node. An isolated node would form its own tree and never get the file. */
     private void awaitAdmission() {
         long deadline = System.nanoTime() + Math.min(remainingNanos(), ADMISSION_TIMEOUT.toNanos());
         while (true) {

@@ -117,7 +117,7 @@ public final class ReleaseListCommand implements Runnable {
         }
     }
 
-    /** Prints the members whose current version is not the most common one, and those that lack the directory, other than its senders. */
+    /** Prints the members that are not on the most common version, and the non-senders that lack the directory. */
     private void noteDifferences(String directory, ReleasesReport report) {
         Map<String, List<String>> running = new TreeMap<>();
         Set<String> lacking = new TreeSet<>(report.members());

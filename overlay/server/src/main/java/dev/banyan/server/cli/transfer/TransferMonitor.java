@@ -24,11 +24,11 @@ import java.util.function.Supplier;
 public final class TransferMonitor {
     private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(200);
 
-    /** The poll interval is this plus the time waited / {@link #POLL_DIVISOR}, so that quick transfers are reported promptly. */
+    /** Short, to report quick transfers promptly. The interval grows by the elapsed time / {@link #POLL_DIVISOR}. */
     private static final long POLL_NANOS_MIN = 20_000_000;
 
     private static final int POLL_DIVISOR = 16;
-    /** Larger files are never sent inline with their announcement, regardless of banyan.bulk.inline-limit. */
+    /** The largest file that can travel inside a transfer's announcement, whatever banyan.bulk.inline-limit says. */
     private static final int INLINE_BYTES_MAX = 32 << 10;
 
     private static final int LISTED_FAILURES_MAX = 5;
@@ -231,7 +231,10 @@ public final class TransferMonitor {
                 .forEach(missing -> console.print("  " + missing));
     }
 
-    /** Whether all recipients reused their own copies. Even if the source sent nothing, peers or a patch may have supplied data. */
+    /**
+     * Whether all recipients reused their own copies. That the source sent nothing does not prove this, because peers
+     * or a patch may have supplied data.
+     */
     private static boolean allHadContent(SendReport report) {
         return report.bytesSent() == 0 && report.savings().reuseBytes() >= report.members() * report.fileBytes();
     }

@@ -9,10 +9,11 @@ final class AddressCheck {
     private AddressCheck() {}
 
     /**
-     * @param advertised the link address of the running node
+     * @param advertised the {@code host:port} that the running node tells other members to connect to
      * @param afterRestart where the node would listen if it started now
      * @param isAbsent tests whether the given host is not an address of this machine
-     * @param isFree tests whether the given address is unbound; a node that advertises a forwarded port still binds {@code afterRestart}
+     * @param isFree tests whether an address is unbound. If {@code afterRestart} is bound, the node is assumed to
+     *     listen there and to advertise a forwarded port
      */
     static Optional<Finding> run(
             String advertised,

@@ -30,6 +30,7 @@ final class ClusterCheck {
     private final OverlaySettings configured;
     private final NodeSettings settings;
     private final Machine machine;
+    /** Whether the node is running in a cluster with at least one other reachable member. */
     private final boolean isMember;
     private final String ownAddress;
     private final List<Finding> findings = new ArrayList<>();
@@ -49,7 +50,7 @@ final class ClusterCheck {
                 settings.control().advertisedAddress(settings.control().port());
     }
 
-    /** @param isOwnPortFree whether the node's control port is free, so that the probe can also test the return path */
+    /** @param isOwnPortFree whether the control port is free; if so, the probe also tests inbound connections */
     List<Finding> run(boolean isOwnPortFree) {
         List<String> seeds = new ArrayList<>(settings.seeds());
         boolean isSeed = seeds.remove(ownAddress);
@@ -65,7 +66,7 @@ final class ClusterCheck {
                     SeedProbe.run((isOwnPortFree ? configured : onAnyPort()).config(), seeds, machine::now);
             boolean answered = seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
             for (Diagnosis one : seen) {
-                // A seed founds the cluster if no other seed is running yet.
+                // If this node is a seed itself, the other seeds need not be running: it then founds the cluster.
                 boolean isHarmless = isMember || answered || (isSeed && one.outcome() == Outcome.NOBODY);
                 describeFault(one)
                         .ifPresent(text -> findings.add(
@@ -131,11 +132,11 @@ final class ClusterCheck {
             for (String seed : seeds) {
                 String address = hostOf(seed) + ":" + port;
                 if (address.equals(settings.link().listen().advertisedAddress(port))) {
-                    // The seed runs on this machine, where that port belongs to the examined node itself.
+                    // The seed runs on this machine, where that port belongs to this node, not to the seed.
                     continue;
                 }
                 InetSocketAddress link = DataAddress.parse(address);
-                // A plain TCP connection would bypass the proxy, so skip that test.
+                // Skip the TCP test if links use a proxy, because the test would connect directly.
                 Optional<Outcome> failure =
                         settings.link().proxy().proxyFor(link).isPresent()
                                 ? Optional.empty()

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Detects nodes of another cluster by opening a link. The link handshake reports the mismatch, whereas the control
- * channel ignores other clusters.
+ * channel silently ignores nodes of other clusters.
  */
 final class ClusterNameProbe implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -47,7 +47,7 @@ final class ClusterNameProbe implements AutoCloseable {
     /**
      * If the node at {@code link} belongs to another cluster, returns its reason for refusing the link.
      *
-     * @param node the control address of the probed node
+     * @param node the address of the probed node's control channel
      */
     Optional<String> clusterMismatch(InetSocketAddress link, String node) {
         CompletableFuture<LinkEnd> end = new CompletableFuture<>();

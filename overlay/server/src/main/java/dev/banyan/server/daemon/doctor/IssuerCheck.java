@@ -27,7 +27,7 @@ import java.util.Optional;
 final class IssuerCheck {
     private static final String CHECK = "issuer";
 
-    /** A renewal that is overdue by less is only a warning, because a few failed attempts are normal while the issuer restarts. */
+    /** A renewal overdue by less than this is only a warning, as failures are normal while the issuer restarts. */
     private static final Duration OVERDUE_TOLERANCE = Duration.ofHours(1);
 
     private IssuerCheck() {}
@@ -118,7 +118,7 @@ final class IssuerCheck {
                     "this issuer cannot reach its own address; if a router forwards that address, enable hairpin NAT on it so that machines on this network can join: "
                             + failure.getMessage());
         }
-        // A proxy that rejects this node rejects its links too.
+        // A permanent failure of kind RETRY means that a proxy rejects this node. That also blocks its transfers.
         return failure.kind() == EnrolResponse.Cause.RETRY && !failure.mayRetry()
                 ? Finding.problem(CHECK, String.valueOf(failure.getMessage()))
                 : Finding.warning(

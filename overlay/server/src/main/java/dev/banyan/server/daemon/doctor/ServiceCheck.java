@@ -102,8 +102,8 @@ public final class ServiceCheck {
     }
 
     /**
-     * Whether the file belongs to another user, and its mode denies {@code access}. Assumes that the user is in the file's group, unless
-     * that is root and only reading is tested: a write bit for group root is taken to be an ACL mask.
+     * Whether the file belongs to another user, and its mode denies {@code access}. The group bits count as the user's,
+     * except in a read test of a file with group root. In a write test they always count, as they may be an ACL mask.
      */
     private boolean isDenied(Path path, int access) {
         try {

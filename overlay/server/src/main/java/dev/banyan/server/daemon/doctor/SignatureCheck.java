@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** Reports rejected messages, and settings that leave a node open to forged messages. */
 public final class SignatureCheck {
-    /** The {@link Finding#check} of recommendations, which even healthy nodes can get. */
+    /** The {@link Finding#check} name of findings that are only advice, which even healthy nodes can get. */
     public static final String ADVICE = "security";
 
     private static final String NAME = "signatures";

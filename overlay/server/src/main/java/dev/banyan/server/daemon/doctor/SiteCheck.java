@@ -22,7 +22,7 @@ public final class SiteCheck {
         SortedMap<String, List<MemberLine>> sites = new TreeMap<>();
         members.stream()
                 .filter(MemberLine::labelsKnown)
-                // Sites inferred from a NAT address need no labels, and are no reason to label the other members.
+                // A site inferred from a NAT address needs no label, and must not cause warnings about other members.
                 .filter(member -> !member.hasNatSite())
                 .forEach(member -> sites.computeIfAbsent(
                                 Objects.requireNonNullElse(member.site(), ""), _ -> new ArrayList<>())

@@ -4,7 +4,7 @@ import dev.banyan.overlay.group.status.DurableStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports a store of durable topics that fails or has been damaged. */
+/** Reports if this node's store of durable topics is failing or has been damaged. */
 final class StoreCheck {
     private static final String NAME = "store";
 

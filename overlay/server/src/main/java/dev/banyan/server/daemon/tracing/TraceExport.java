@@ -12,7 +12,7 @@ import java.util.Map;
 public final class TraceExport implements AutoCloseable {
     private static final Map<String, String> DEFAULTS = Map.of("otel.service.name", "banyan");
 
-    /** Platforms set these variables for all processes, to values that may need libraries which a node lacks. */
+    /** These override the environment, whose platform-wide values may need libraries that a node lacks. */
     private static final Map<String, String> OVERRIDES = Map.of(
             "otel.exporter.otlp.traces.protocol", TracingSettings.PROTOCOL,
             "otel.propagators", "tracecontext",

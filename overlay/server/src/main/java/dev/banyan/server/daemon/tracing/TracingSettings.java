@@ -42,7 +42,7 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
         throw section.invalid("endpoint", "must be a URL such as \"http://127.0.0.1:4318\", was '" + text + "'");
     }
 
-    /** Returns whether the environment selects gRPC. That is no error, because a platform may set these variables for all processes. */
+    /** Warns and returns true if gRPC is selected. Not fatal, as a platform may set that for all its processes. */
     private static boolean warnIfGrpc(Map<String, String> environment) {
         String specific = environment.getOrDefault("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "");
         String protocol = specific.isBlank() ? environment.getOrDefault("OTEL_EXPORTER_OTLP_PROTOCOL", "") : specific;

@@ -46,7 +46,7 @@ public record CaDirectory(Path path) {
             alsoTrusted = List.copyOf(alsoTrusted);
         }
 
-        /** A request for a certificate that is valid for both roles. */
+        /** A request for a certificate that is valid for both the core and the edge role. */
         public Request(String node, Duration lifetime, Path into, List<Path> alsoTrusted, boolean replace) {
             this(node, lifetime, into, alsoTrusted, replace, false);
         }
@@ -55,7 +55,7 @@ public record CaDirectory(Path path) {
     /**
      * The files that were written for a node.
      *
-     * @param files the values for {@code banyan.security}
+     * @param files the paths to set in the node's {@code banyan.security} configuration
      */
     public record Issued(SecuritySettings.Files files, Instant validUntil) {}
 
@@ -133,7 +133,7 @@ public record CaDirectory(Path path) {
         return new RecordFiles(path.resolve("revocations.d"));
     }
 
-    /** Signs a revocation, and stores it so that later certificates for the name can be dated after its cutoff. */
+    /** Signs and stores a revocation, so that {@link #issue} can date new certificates after the revoked period. */
     public DurableRecord revoke(Revocation revocation) throws IOException {
         DurableRecord record = RecordSignatures.signRevocation(revocation, read().signer());
         revocations().write(record);

@@ -119,7 +119,7 @@ public record CertificateAuthority(Signer signer) {
         return signer.certificate();
     }
 
-    /** The start of validity of a certificate that is issued now: backdated, but after the cutoffs of the node's revocations. */
+    /** Returns a new certificate's start of validity: backdated, but not so far that a revocation would cover it. */
     public static Instant validFrom(Instant now, Duration lifetime, List<Revocation> revocations) {
         Instant backdated = now.minus(Collections.min(List.of(CLOCK_TOLERANCE, lifetime.dividedBy(LIFETIME_DIVISOR))));
         return revocations.stream()
@@ -179,7 +179,8 @@ public record CertificateAuthority(Signer signer) {
     }
 
     /**
-     * Issues a certificate for a TLS server. Never call this on a cluster's CA, where each host name would be a node name.
+     * Issues a certificate for a TLS server. Never call this on a cluster's CA: the holder could pose as a node with
+     * any of the host names.
      *
      * @param hosts host names and IP addresses, in addition to the node's name
      */

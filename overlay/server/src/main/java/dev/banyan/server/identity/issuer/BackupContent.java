@@ -21,7 +21,7 @@ import java.util.zip.GZIPOutputStream;
  *
  * @param stateDirectory the state directory from which the backup was taken
  * @param config the text of the node's configuration file
- * @param privateConfig whether that file was hidden from other users
+ * @param privateConfig whether that file was not world-readable
  * @param files the contents of the files, by path relative to the state directory
  * @param credentials the files that {@code banyan.security} names outside the identity directory, by setting
  */

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param validFromMillis the start of validity of its latest certificate, in epoch milliseconds
  * @param token the ID of the token with which it joined; empty if its certificate was imported
  * @param byName whether this machine, or an earlier one with the name, joined with a token that was made for exactly this name
+ * @param declaration the link address that the node last reported, and the names to which it grants permissions
  * @param first the certificate from which the machine's later ones descend by renewal
  */
 public record EnrolledNode(
@@ -64,7 +65,7 @@ public record EnrolledNode(
 
     /**
      * Returns the entry for a machine that renews a certificate whose key is not in the registry. If that certificate starts after
-     * the latest registered one, it is not known to descend from that one, so it becomes the {@link First}.
+     * the latest registered one, it may belong to a new machine, so it becomes the {@link First}.
      */
     EnrolledNode afterRenewalFrom(X509Certificate certificate) {
         if (First.of(certificate).validFromMillis() <= validFromMillis) {

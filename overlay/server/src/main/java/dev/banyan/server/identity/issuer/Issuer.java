@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * certificate in the registry of {@link EnrolledNode}s on disk before returning it. Thread-safe; blocking.
  */
 public final class Issuer {
-    /** The node on which the issuer runs. Called while a request is handled. */
+    /** The node on which the issuer runs. Its methods are called while a request is being handled. */
     public interface Host {
         String name();
 
@@ -58,7 +58,7 @@ public final class Issuer {
          */
         Optional<PodIdentity> podOf(String token) throws IOException;
 
-        /** The digests of a node's durable records, which stay valid if the node is revoked now. */
+        /** The digests of a node's replicated records. A revocation lists them, so that they stay valid. */
         List<String> recordDigestsOf(String name) throws IOException;
 
         /** Adds a signed record to the replicated records. It takes effect on this node before the method returns. */
@@ -68,7 +68,7 @@ public final class Issuer {
     private static final Logger LOG = LoggerFactory.getLogger(Issuer.class);
     private static final int EDGE_SEEDS_MAX = 7;
 
-    /** With this many revocations in the cluster, no machine can be replaced. The rest of the quota is reserved for operators. */
+    /** At this many revocations, replacements stop, to leave the rest of the CA's record quota to operators. */
     private static final int REPLACEMENTS_MAX = RecordTable.CA_QUOTA / 2;
 
     private final IssuerDirectory directory;
@@ -78,7 +78,7 @@ public final class Issuer {
     private final String keyId;
     private final RateLimit failures = new RateLimit(10, Duration.ofSeconds(6));
 
-    /** Each replacement adds a revocation that all nodes keep forever. */
+    /** Limits how often a token gives a name to a new machine, because each time adds a permanent revocation. */
     private final RateLimit replacements = new RateLimit(200, Duration.ofSeconds(2));
 
     /** By normalized name. Written under the lock of this object. */
@@ -108,7 +108,7 @@ public final class Issuer {
         }
     }
 
-    /** The names whose entry is damaged, and that no operator has revoked. Does not block. */
+    /** The names whose registry entry is damaged, and that no operator has revoked. Does not block. */
     List<String> damagedNames() {
         return damaged.keySet().stream()
                 .filter(name -> host.trust().revocationsOf(name).stream().allMatch(Revocation::replaced))
@@ -146,7 +146,7 @@ public final class Issuer {
                     "a request from " + from,
                     () -> denied("the request is malformed; use the same Banyan version as the issuer"));
         }
-        // The operator may have restored or deleted the files.
+        // Read damaged entries again, because the operator may have restored or deleted their files.
         damaged.keySet().forEach(this::load);
         EnrolRequest request = received.request();
         String description = (request.purpose() == EnrolRequest.Purpose.JOIN ? "the enrolment of " : "the renewal of ")
@@ -253,7 +253,7 @@ public final class Issuer {
             return ((JoinRules.Refuse) decision).response();
         }
         if (!token.listsExactly(name) && same.filter(this::isActive).isEmpty()) {
-            // A damaged entry might have declared this name as a permitted sender, which reserves the name.
+            // A name is reserved if some node permits it as a sender, and a damaged entry could hide that.
             for (String other : damaged.keySet()) {
                 requireIntact(other);
             }
@@ -319,7 +319,7 @@ public final class Issuer {
                 .findFirst();
     }
 
-    /** Revokes the name's former machine. The cutoff is as early as possible, so that the new certificate can still be backdated. */
+    /** Revokes the name's former machine with the earliest cutoff, so that the new certificate can be backdated. */
     private void revokeFormer(String name, Optional<EnrolledNode> former, Instant now) throws IOException {
         Instant backdated = CertificateAuthority.validFrom(now, settings.certificateLifetime(), List.of());
         Instant cutoff = former.map(
@@ -396,7 +396,7 @@ public final class Issuer {
         return chain;
     }
 
-    /** Deletes the tokens with which revoked machines have joined, on whichever node they were revoked. Returns the tokens' IDs. */
+    /** Deletes the join tokens of revoked machines, whichever node issued the revocation. Returns their IDs. */
     synchronized List<String> deleteTokensOfRevoked() throws IOException {
         List<String> deleted = new ArrayList<>();
         for (EnrolledNode node : nodes.values()) {
@@ -410,7 +410,7 @@ public final class Issuer {
         return deleted;
     }
 
-    /** Revokes the keys that machines have obtained between the signing of their revocation and its arrival here. */
+    /** Extends each revocation to any certificate that was renewed before the revocation reached the issuer. */
     synchronized void extendRevocations() throws IOException {
         for (EnrolledNode node : nodes.values()) {
             List<Revocation> known = host.trust().revocationsOf(node.name());

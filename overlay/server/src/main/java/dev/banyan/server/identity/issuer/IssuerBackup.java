@@ -59,7 +59,7 @@ public final class IssuerBackup {
                 System.currentTimeMillis(), state.toString(), RootAccess.read(config), isPrivate, files, credentials));
     }
 
-    /** Returns the files of {@code banyan.security} that are outside the identity directory, as after adopting a CA, by setting. */
+    /** Maps each credential setting to its file if that is outside the identity directory, as with an adopted CA. */
     private static Map<String, Path> credentialsOutside(Path config, Path state) {
         Section security = Section.at(NodeConfig.readWithoutJoinState(config), "banyan.security");
         Map<String, Path> files = new TreeMap<>();
@@ -117,7 +117,7 @@ public final class IssuerBackup {
      * Restores the issuer. Never replaces an issuer or an identity. Can be repeated after a crash; the identity is installed last.
      *
      * @param config the configuration file; restored only if it is missing, or is writable and describes no node yet
-     * @param withTokens whether to restore the join tokens, which may have been deleted or used up since
+     * @param withTokens whether to restore the join tokens, which may have been deleted or used up since the backup
      * @return the file to which the backup's configuration was written, if any
      */
     public Optional<Path> restore(Path config, Path stateDirectory, boolean withTokens) throws IOException {
@@ -148,6 +148,7 @@ public final class IssuerBackup {
         }
     }
 
+    /** Throws if an existing issuer or identity differs from the backup, apart from missing tokens. */
     private void requireNothingToLose(Path config, Path state) throws IOException {
         for (String entry : IRREPLACEABLE) {
             SortedMap<String, String> present = IssuerFiles.read(state, List.of(entry));
@@ -176,7 +177,7 @@ public final class IssuerBackup {
         IssuerFiles.verify(staging);
     }
 
-    /** Moves the staged files into place, but keeps existing ones, which may be newer. A repeated restore can add the tokens. */
+    /** Moves the staged files into place, but keeps existing ones, which may be newer. Also adds missing tokens. */
     private void install(Path staging, Path state) throws IOException {
         boolean hasIssuer = IssuerDirectory.in(state).exists();
         for (String name : content.files().keySet()) {

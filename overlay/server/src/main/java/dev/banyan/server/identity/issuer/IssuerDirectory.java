@@ -45,11 +45,12 @@ import java.util.regex.Pattern;
  * issuer.key                       the TLS key that tokens pin; written last
  * tokens/ID.json                   {@link TokenEntry}
  * uses/ID.json                     the number of machines that have joined with a token
- * kept/NAME.json                   the token that stays valid although this node is revoked
+ * kept/NAME.json                   the token that stays valid although node NAME is revoked
  * nodes/NAME.json                  {@link EnrolledNode}
  * </pre>
  *
- * <p>A JSON file ends with a {@link Checksum}. Reading a damaged file throws, because treating it as absent could grant a request that it would deny.
+ * <p>A JSON file ends with a {@link Checksum}. Reading a damaged file throws, because treating the file as absent could
+ * grant a request that its content would deny.
  */
 public record IssuerDirectory(Path path) {
     private static final int FORMAT = 1;
@@ -219,7 +220,7 @@ public record IssuerDirectory(Path path) {
         write("kept", CertificateNames.normalized(node.name()), new Kept(node.token()));
     }
 
-    /** Whether {@link #keepTokenOf} was called for this machine. */
+    /** Whether {@link #keepTokenOf} has marked this node's token. False if the mark is damaged. */
     boolean keepsTokenOf(EnrolledNode node) {
         try {
             return read(file("kept", CertificateNames.normalized(node.name())), Kept.class)
@@ -230,8 +231,9 @@ public record IssuerDirectory(Path path) {
     }
 
     /**
-     * Deletes the token with which a revoked node has joined, because its machine could join with it under another name. A token that is bound
-     * to pods admits the machine only under the revoked name, and stays. Returns whether a token was deleted.
+     * Deletes the token with which a revoked node has joined, because the machine could reuse the token under another
+     * name. A token that is bound to a Kubernetes service account is kept, as it admits the pod only under the revoked
+     * name. Returns whether a token was deleted.
      */
     public boolean deleteTokenOf(EnrolledNode node) throws IOException {
         return intactToken(node.token())
@@ -259,7 +261,7 @@ public record IssuerDirectory(Path path) {
         return names("nodes");
     }
 
-    /** The machine that has or last had a name, which must be a valid node name. */
+    /** The enrolment of the current or last holder of {@code name}, which must be a valid node name. */
     public Optional<EnrolledNode> node(String name) throws IOException {
         return read(file("nodes", CertificateNames.normalized(name)), EnrolledNode.class);
     }
@@ -319,8 +321,8 @@ public record IssuerDirectory(Path path) {
                 throw new IOException("it does not have format " + FORMAT);
             }
             if (type == EnrolledNode.class && fields instanceof ObjectNode node) {
-                // Earlier releases omit "first" and never replace a key. They ignore the field, so the format number is
-                // unchanged.
+                // Earlier releases omit "first" (the first certificate), but never replace a key, so the current one
+                // stands in. They also ignore the field when reading, so the format number is unchanged.
                 node.putIfAbsent("first", node.deepCopy().retain("keyId", "validFromMillis"));
             }
             if (fields.get("terms") instanceof ObjectNode terms) {

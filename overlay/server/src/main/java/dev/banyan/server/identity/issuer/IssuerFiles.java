@@ -25,7 +25,7 @@ final class IssuerFiles {
 
     private IssuerFiles() {}
 
-    /** Returns the files' texts by relative path. Reads until two passes agree, so that the snapshot is crash-consistent. */
+    /** Returns the texts by relative path. For crash consistency, rereads the directories until two passes agree. */
     static SortedMap<String, String> snapshot(Path state) throws IOException {
         SortedMap<String, String> last = read(state, DIRECTORIES);
         for (int i = 0; i < READS_MAX; i++) {

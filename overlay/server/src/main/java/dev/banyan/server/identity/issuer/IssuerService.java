@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link Issuer} on a node's link port, on a thread of its own that exits when idle. Thread-safe. */
+/** Serves the certificate {@link Issuer} on a node's link port, with one thread that exits when idle. Thread-safe. */
 public final class IssuerService implements EnrolmentPort, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerService.class);
 
@@ -145,7 +145,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                             () -> revocationTargets(started),
                             this::maintain);
             if (hasMoved) {
-                // Nodes of other groups would keep asking the former address.
+                // Contact all enrolled nodes: those of other groups would otherwise keep using the former address.
                 revocationTargets(started).forEach(target -> target.address().ifPresent(node.trust()::reconcileWith));
             }
 
@@ -265,7 +265,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /** Makes new nodes reject any further record that an expired certificate signs. Does nothing until a peer has sent its records. */
+    /** Makes new nodes reject further records of expired certificates. Skipped until a peer has sent its records. */
     private void cutOffExpired(NodeHost host, Signer authority) throws IOException {
         if (host.node().trust().records().received().isDone()) {
             Instant now = Instant.now();
@@ -292,7 +292,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /** Publishes the issuer's location, and returns whether it is new or was known only under a former CA. */
+    /** Publishes the issuer's location unless the current CA has already signed it. Returns whether it published. */
     private boolean publishLocation(NodeHost host, Signer authority) throws IOException {
         OverlayNode node = host.node();
         String author = RecordSignatures.authorOf(authority.certificate());

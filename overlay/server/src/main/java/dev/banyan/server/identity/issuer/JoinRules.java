@@ -22,7 +22,8 @@ final class JoinRules {
      *
      * @param enrolled the machine that has or last had the name
      * @param isMember whether a running member has the name
-     * @param reservedBy a node that grants this name a permission
+     * @param isIssuer whether the issuer itself has the name
+     * @param reservedBy a node that grants a permission to this name; only a token for exactly this name may take it
      */
     record NameState(
             String name,

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Restores the files of an {@link IssuerBackup} outside the state directory: the configuration and certificates. All methods block. */
+/** Restores the configuration and certificates of an {@link IssuerBackup}, outside the state directory. Blocking. */
 record RestoredConfig(Path file, Path state, BackupContent backup) {
-    /** Whether the file is missing, or is a writable one that describes no node, such as the package's default. */
+    /** Whether the file is missing, or is writable and sets no name or certificate, like the installed default. */
     boolean isReplaceable() throws IOException {
         if (Files.notExists(file)) {
             return true;
@@ -30,7 +30,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
                 && banyan.getString("security.certificate").isEmpty();
     }
 
-    /** Throws if the file names another node or cluster than the backup's identity. */
+    /** Throws if the configuration file names another node or cluster than the backup's identity. */
     void requireSameNode() throws IOException {
         Config banyan = NodeConfig.readWithoutJoinState(file).getConfig("banyan");
         Config saved = ConfigFactory.parseString(backup.files().getOrDefault("identity/enrolment.conf", ""));
@@ -44,7 +44,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
         }
     }
 
-    /** The backup's configuration for this state directory. A receive directory in its default place moves with the state directory. */
+    /** The backup's configuration, with the state directory and a default receive directory moved to the new place. */
     private String relocatedConfig() {
         Path former = Path.of(backup.stateDirectory());
         if (state.equals(former)) {
@@ -60,7 +60,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
         return ConfigUtil.quoteString(path.toString());
     }
 
-    /** Saves the backup's configuration beside a file that is kept, unless they are equal or the directory is read-only. Returns the copy. */
+    /** Saves the backup's configuration beside the existing one. Empty if equal, or if the directory is read-only. */
     Optional<Path> writeBeside() throws IOException {
         if (RootAccess.read(file).equals(relocatedConfig()) || !Files.isWritable(file.resolveSibling("."))) {
             return Optional.empty();
@@ -83,7 +83,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
                 created -> RootAccess.copyGroup(state, created));
     }
 
-    /** Restores those of the {@code credentials} that are missing. The map's keys are settings of {@code banyan.security}. */
+    /** Restores the missing files among {@code credentials}, which maps {@code banyan.security} settings to paths. */
     void writeMissingCredentials(Map<String, Path> credentials) throws IOException {
         for (Map.Entry<String, Path> credential : credentials.entrySet()) {
             if (Files.notExists(credential.getValue())) {

@@ -22,12 +22,12 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
      * The permissions of a token.
      *
      * @param uses the maximum number of machines; 0 for no limit
-     * @param core whether it enrols core nodes rather than edge nodes
+     * @param core whether the token enrols core nodes rather than edge nodes
      * @param names the allowed names in lower case, in which {@code *} matches any text; empty for all
-     * @param replace whether it may take the name of an enrolled node
+     * @param replace whether a joining machine may take the name of an enrolled node
      * @param deployers the nodes whose deployments the machines follow
-     * @param serviceAccount as {@code NAMESPACE:NAME}, if only the Kubernetes pods of this account may join, each under
-     *     its own name; otherwise empty
+     * @param serviceAccount a Kubernetes service account as {@code NAMESPACE:NAME}, or empty. If it is set, only pods
+     *     of that account may join, each under its own name
      */
     public record Terms(
             int uses,
@@ -68,7 +68,7 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
         return terms.names().isEmpty() || terms.names().stream().anyMatch(entry -> matches(entry, name));
     }
 
-    /** Whether one of the token's allowed names matches {@code name}, and is no broader than {@code pattern}. */
+    /** Whether {@code name} matches an entry of {@link Terms#names} that allows no name outside {@code pattern}. */
     boolean isLimitedTo(String pattern, String name) {
         NodeNames outer = new NodeNames(List.of(pattern));
         return terms.names().stream().anyMatch(entry -> matches(entry, name) && outer.contains(entry));

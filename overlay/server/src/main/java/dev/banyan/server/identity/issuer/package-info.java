@@ -1,8 +1,8 @@
 /**
  * The issuer: signs certificates for machines with a join token, and renews them.
  *
- * <p>It reads requests from the link port, and the token files that commands write. It produces certificates, revocations of replaced
- * machines, and the registry of enrolled nodes. The client side is in the library.
+ * <p>Its inputs are requests on the link port and the token files that commands write. It produces certificates,
+ * revocations of replaced machines, and the registry of enrolled nodes. The client is in {@code group.enrol}.
  */
 @NullMarked
 package dev.banyan.server.identity.issuer;

@@ -28,7 +28,7 @@ public final class ApiServerClient implements KubernetesApi {
     /** The volume of a core node's container, with only {@code ca.crt}. */
     private static final Path CA_VOLUME = Path.of("/var/run/banyan-api-ca");
 
-    /** Short, because the issuer handles no other request while it waits for the API server. */
+    /** Short, because the certificate issuer handles no other request while it waits for the API server. */
     private static final int TIMEOUT_MILLIS = 10_000;
 
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
@@ -98,7 +98,7 @@ public final class ApiServerClient implements KubernetesApi {
                 throw new UnauthorizedException(server + " does not accept the service account token");
             }
             if (connection.getResponseCode() != HttpsURLConnection.HTTP_OK) {
-                // The body may quote a Secret.
+                // Omit the response body, because it may quote a Kubernetes Secret.
                 throw new IOException(connection.getResponseCode() + " " + connection.getResponseMessage());
             }
             try (InputStream in = connection.getInputStream()) {

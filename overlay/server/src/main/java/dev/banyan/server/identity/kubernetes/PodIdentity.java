@@ -10,9 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The pod to which Kubernetes has issued a service account token. A kubelet obtains tokens only for the pods of its own machine.
+ * The pod to which Kubernetes has issued a service account token. The token also proves the machine, because a kubelet
+ * obtains tokens only for its own pods.
  *
  * @param serviceAccount as {@code NAMESPACE:NAME}
+ * @param name the name of the pod
  * @param machine the name of the pod's Kubernetes node
  */
 public record PodIdentity(String serviceAccount, String name, String machine) {

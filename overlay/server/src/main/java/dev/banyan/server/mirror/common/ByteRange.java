@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A range of bytes in a file, as an HTTP {@code Range} header requests it.
+ * A range of bytes in a file or blob, as an HTTP {@code Range} header requests it.
  *
  * @param from offset of the first byte
  * @param to offset after the last byte; at most {@code from} if the range cannot be satisfied

@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * The times until which a shared cache may use a response without its origin (RFC 9111; RFC 5861, section 4). Times are
- * milliseconds since the epoch.
+ * The times until which a shared cache may use a response without asking the origin server (RFC 9111; RFC 5861, section
+ * 4). Times are milliseconds since the epoch.
  *
  * @param generatedMillis when the response was generated, so that its age was 0
  * @param staleMillis when it becomes stale
- * @param expiryMillis from when it must not be used even during an outage
+ * @param expiryMillis from when it must not be used even if the origin server is down
  */
 public record Freshness(long generatedMillis, long staleMillis, long expiryMillis) {
     private static final Pattern SECONDS = Pattern.compile("\\d{1,12}");
@@ -25,7 +25,7 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
     private static final List<String> PROHIBITING = List.of("no-store", "private", "no-cache");
     private static final List<String> REVALIDATING = List.of("must-revalidate", "proxy-revalidate", "s-maxage");
 
-    /** RFC 9110, 15.1. A 304 counts like the response that it confirms. */
+    /** The heuristically cacheable statuses (RFC 9110, 15.1), and 304, which confirms a cached response. */
     private static final List<Integer> CACHEABLE_BY_DEFAULT = List.of(200, 203, 206, 301, 304, 308, 404, 410);
 
     private record ParsedDate(String text, Optional<Instant> date) {}
@@ -101,7 +101,7 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
         return nowMillis < staleMillis;
     }
 
-    /** Whether the response may be used during an outage. */
+    /** Whether the response may be used while the origin server is down. */
     public boolean isUsableAt(long nowMillis) {
         return nowMillis < expiryMillis;
     }

@@ -25,7 +25,7 @@ public final class Loopback {
         return AUTHORITY.matcher(authority).matches();
     }
 
-    /** Whether a node sent the request, which indicates a request loop. */
+    /** Whether a Banyan node sent the request, which means that a node's own download has looped back to a mirror. */
     public static boolean isFromNode(HttpExchange exchange) {
         return exchange.header("User-Agent").equals(Optional.of("banyan"));
     }

@@ -11,8 +11,8 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
- * The local users who may read content that is served without the origin checking the client's credentials. Root and the node's
- * user always may, because they can read that content on disk. All methods block.
+ * Decides which local users may read content that the mirror serves without an origin checking their credentials. Root
+ * and the node's user always may, because they can read that content on disk. All methods block.
  *
  * @param listed {@code banyan.mirror.users}: names, user IDs, or {@code *} for all
  */
@@ -31,7 +31,7 @@ public record MirrorUsers(List<String> listed) {
     /**
      * Returns the reason for refusing the client, or empty if it is allowed.
      *
-     * @param subject the subject of the message, such as "pushed images are"
+     * @param subject the first words of the returned reason, including the verb, such as "pushed images are"
      */
     public Optional<String> refusal(HttpExchange exchange, String subject) {
         return listed.contains("*") ? Optional.empty() : refusal(exchange.clientUid(), subject);
@@ -50,7 +50,7 @@ public record MirrorUsers(List<String> listed) {
                 : Optional.of(rule + "; add the user " + uid + " there, and restart the node");
     }
 
-    /** Names are resolved each time, because an account may be created after the node has started. */
+    /** Whether a name or user ID denotes {@code uid}. Not cached: an account may be created after start-up. */
     private static boolean hasUid(String user, String uid) {
         UserPrincipalLookupService accounts = FileSystems.getDefault().getUserPrincipalLookupService();
         try {

@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Selects the header fields that a mirror forwards. Drops cookies, and the fields that send Hugging Face clients to Xet storage. */
+/**
+ * Selects the header fields that a mirror forwards. Drops cookies, and the fields that would make Hugging Face clients
+ * bypass the mirror (Xet storage).
+ */
 public final class MirroredHeaders {
     /** The response header that reports where the node got the content. */
     public static final String SOURCE = "Banyan-From";
@@ -36,7 +39,7 @@ public final class MirroredHeaders {
                     "range|if-.*|cache-control|pragma|accept-encoding|via|content-.*",
                     // Fields that could change the method, the target or the client's address.
                     "forwarded|x-forwarded-.*|x-real-ip|x-original-.*|x-rewrite-url|x-(http-)?method(-override)?",
-                    // Fields that describe the client, and would prevent sharing.
+                    // Fields that describe the client. As selectors, they would keep clients from sharing a download.
                     "cookie|user-agent|referer|origin|from|date|dnt|priority|sec-.*|upgrade-insecure-requests",
                     "accept-(language|charset)|want-.*|cache-store|expires",
                     "npm-(auth-type|command|in-ci|scope|session)|pacote-.*|x-fetch-attempts|x-hf-download-counter",
@@ -95,8 +98,8 @@ public final class MirroredHeaders {
         for (String name : String.join(",", exchange.headers("Connection")).split(",", -1)) {
             selectors.remove(name.strip());
         }
-        // The node sends this value by default. As a selector, it could give the file a cache key that differs from
-        // that of a preload.
+        // The node sends "Accept: */*" by default. Selectors can be part of the cache key, so keeping this one could
+        // make the request miss a file that was preloaded without it.
         selectors.remove("Accept", "*/*");
         return selectors;
     }
@@ -117,7 +120,7 @@ public final class MirroredHeaders {
         return !NOT_SELECTORS.matcher(name).matches();
     }
 
-    /** Returns a mutable map of these request fields. */
+    /** Returns a mutable map of the named fields that the request contains. */
     public static Map<String, String> ofRequest(HttpExchange exchange, List<String> names) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (String name : names) {

@@ -31,7 +31,7 @@ public final class Status {
 
     private Status() {}
 
-    /** Whether the status says that the registry is down or overloaded. 501 Not Implemented is not an outage. */
+    /** Whether the status says that the server is down or overloaded. 501 Not Implemented is not an outage. */
     public static boolean isOutage(int status) {
         return ResponseHead.isTransient(status) && status != NOT_IMPLEMENTED;
     }

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * line of JSON, followed by the body unless the body has an entry of its own.
  *
  * @param url the URL that responded, without its query
- * @param contentKey the cache key of the body; empty if the body follows
+ * @param fields the HTTP header fields
+ * @param contentKey the cache key of the body; empty if the body follows the JSON line
  */
 public record StoredResponse(
         int format,
@@ -32,7 +33,7 @@ public record StoredResponse(
 
     private static final int FORMAT = 1;
 
-    /** Creates the record of a response that was received at this time, in milliseconds since the epoch. */
+    /** Creates the record of a response; {@code receivedMillis} is in milliseconds since the epoch. */
     public static StoredResponse of(ResponseHead head, long receivedMillis, Freshness freshness, String contentKey) {
         return new StoredResponse(
                 FORMAT, receivedMillis, freshness, head.url().toString(), head.status(), head.headers(), contentKey);
@@ -70,7 +71,7 @@ public record StoredResponse(
                 .array();
     }
 
-    /** The status and fields, with the current age. */
+    /** The status and header fields, with {@code Age} as of {@code nowMillis}. */
     public ResponseHead headAt(long nowMillis) {
         Map<String, List<String>> aged = new TreeMap<>(fields);
         aged.put("Age", List.of(Long.toString(freshness.ageSeconds(nowMillis))));

@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link StoredResponse}s in a node's cache. A failure to store one never fails a request. Blocking; thread-safe. */
+/**
+ * The origins' responses that a node caches to serve during an outage ({@link StoredResponse}). A failure to store one
+ * never fails a request. Blocking; thread-safe.
+ */
 public final class StoredResponses {
     private static final Logger LOG = LoggerFactory.getLogger(StoredResponses.class);
     private static final String KEY_PREFIX = "response ";
 
-    /** Ends the key of a withdrawal marker. No member requests such a key, so no relayed transfer can overwrite the marker. */
+    /** The key suffix of the tombstone of {@link #withdraw}. Members never request it, so no transfer overwrites it. */
     private static final String WITHDRAWAL_SUFFIX = " withdrawn";
 
-    /** Limits the stored responses. The cache limits only bytes, but the cost of eviction grows with the number of entries. */
+    /** Limits the number of responses. The cache limits only bytes, but eviction slows down with more entries. */
     private static final int COUNT_MAX = 10_000;
 
     private static final int WRITES_PER_TRIM = 500;
@@ -33,7 +36,7 @@ public final class StoredResponses {
     /** The size limit of a body that is stored with its response. */
     private static final int BODY_BYTES_MAX = 8 << 20;
 
-    /** The total size of the bodies that are buffered while they are received. */
+    /** The limit on the total size of the bodies that are buffered while they are received. */
     private static final int BUFFERED_BYTES_MAX = 16 << 20;
 
     private final Supplier<FetchRequests> downloads;

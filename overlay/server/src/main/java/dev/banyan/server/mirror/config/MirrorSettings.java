@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * @param http the origins of the HTTP mirror, by port
  * @param pushedNames the registries, namespaces and repositories in which pushed images take precedence
  * @param hostsDirectory containerd's {@code config_path}, whose certificates the node uses
- * @param publicMaxAge how long after its last check a public image is served during an outage; zero for never
- * @param publicTags whether {@code publicMaxAge} also applies to tags, whose records any member can forge
+ * @param publicMaxAge how long an image last found to be public is served during an outage; zero for never
+ * @param publicTags whether {@code publicMaxAge} also applies to tags, although any member can forge a tag's digest
  * @param users the local users, besides root and the node's user, who may read private content; {@code *} for all
  * @param contentStore containerd's content store, whose blobs the node offers to the group
  */
@@ -61,8 +61,8 @@ public record MirrorSettings(
             }
         }
         SortedMap<Integer, Registry> ports = byPort(section, "ports", "ghcr.io", Registry::parse);
-        // "http" may be absent, because a configuration may reset the section and list only the keys of an earlier
-        // release.
+        // "http" may be absent, because a configuration written for an older Banyan may replace the whole section,
+        // including its defaults.
         SortedMap<Integer, MirroredOrigin> http = section.has("http")
                 ? byPort(section, "http", "https://huggingface.co", MirroredOrigin::parse)
                 : new TreeMap<>();

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
  * A mirrored registry.
  *
  * @param name the registry part of image names: {@code docker.io}, {@code registry.local:5000}
- * @param base the URL of its server, without a trailing slash. The API is at {@code /v2} below it, unless the path already has that segment
+ * @param base the URL of its server, without a trailing slash. API URLs append {@code /v2}, unless its path already has
+ *     that segment
  */
 public record Registry(String name, URI base) {
     public static final String DOCKER_HUB = "docker.io";
@@ -69,7 +70,7 @@ public record Registry(String name, URI base) {
         return hasApiPath() ? base.resolve(base.getRawPath().substring(0, apiIndex()) + API + "/") : apiUrl(API + "/");
     }
 
-    /** The URL of an API path below {@code /extensions}, which is beside {@code /v2}. */
+    /** As {@link #apiUrl}, with {@code /extensions} inserted before {@code /v2}. */
     public URI extensionUrl(String path) {
         int api = pingUrl().toString().length() - (API + "/").length();
         return URI.create(new StringBuilder(apiUrl(path).toString())

@@ -18,11 +18,11 @@ import java.util.concurrent.TimeoutException;
  * the handler's thread only.
  */
 final class AwaitedRange extends BlockInputStream {
-    /** Well below the read timeouts of clients. */
+    /** The pause before each byte of the lead; well below the read timeouts of clients. */
     static final Duration BYTE_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * The number of bytes taken from the origin; enough for two hours. A range must be longer, so that its response is
+     * The size of the lead; enough for two hours of waiting. A range must be longer, so that its response is
      * still incomplete, and can be aborted, if these bytes differ from the shared download.
      */
     static final int LEAD_BYTES = 4096;
@@ -48,7 +48,7 @@ final class AwaitedRange extends BlockInputStream {
         this.origin = origin;
         this.interval = interval;
         this.arrival = new FutureTask<>(() -> MirroredResponse.peek(buffered, LEAD_BYTES));
-        // At most one such thread exists per handler. In the node's pool, these waits would starve other requests.
+        // Use a new thread, at most one per handler: in the node's pool, this long wait would starve other requests.
         Thread.ofPlatform().name("banyan-http-mirror-range").daemon().start(arrival);
     }
 
@@ -70,6 +70,7 @@ final class AwaitedRange extends BlockInputStream {
         return 1;
     }
 
+    /** Waits one interval for the shared download. On arrival, verifies and skips the bytes already returned. */
     private boolean awaitArrival() throws IOException {
         try {
             arrival.get(interval.toNanos(), TimeUnit.NANOSECONDS);

@@ -12,7 +12,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Rewrites the anchors of a package index in HTML (PEP 503) as a stream. All other bytes are preserved. Used for one page, by one thread. */
+/** Streams one page of a package index (PEP 503 HTML), and rewrites only its links. Not thread-safe. */
 final class HtmlIndex {
     /** A longer tag or comment is copied unchanged. */
     private static final int TAG_BYTES_MAX = 64 * 1024;

@@ -16,7 +16,11 @@ import java.util.function.Supplier;
  */
 public record HttpMirror(
         MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, StoredResponses stored) {
-    /** Trusts the digests that mirrored origins state, except for files larger than the cache, whose segments need the HTTP validator. */
+    /**
+     * Makes the shared origin client trust the digests that mirrored Hugging Face hubs state, and use them as cache
+     * keys. Files larger than the cache are excluded: they are fetched in segments, which need the HTTP validator
+     * instead.
+     */
     public HttpMirror {
         origins.origin()
                 .trustHubDigests(content -> content.bytes()

@@ -88,7 +88,7 @@ record HttpMirrorHandler(
         }
     }
 
-    /** Responds with 403 if the node has a client certificate for one of the servers, and the client's user may not use it. */
+    /** Sends 403 and returns true if a server would get a client certificate that the local user may not use. */
     boolean rejectIfForbidden(HttpExchange exchange, Stream<HttpUrl> servers) throws IOException {
         Optional<String> refusal = servers.anyMatch(resources::hasClientCertificate)
                 ? users.refusal(exchange, "an origin for which the node has a client certificate is")

@@ -18,10 +18,13 @@ import java.util.function.LongSupplier;
 final class HubHeadCache {
     private static final int ENTRIES_MAX = 4096;
 
-    /** How long a GET may reuse the preceding HEAD. Without the mirror, that GET would go to the signed CDN URL, not to the hub. */
+    /**
+     * How long a hub client's GET may reuse the redirect that its HEAD received. The hub need not be asked again:
+     * without the mirror, that GET would go straight to the signed CDN URL.
+     */
     private static final Duration SIGNED_URL_REUSE = Duration.ofSeconds(10);
 
-    /** The kind of request. The hub's client begins every download with HEAD, so revoking its access still stops its next download. */
+    /** A hub client starts each download with HEAD, so extra reuse for its GET does not delay a revocation. */
     enum RequestKind {
         HUB_CLIENT_HEAD,
         HUB_CLIENT_GET,
@@ -32,7 +35,7 @@ final class HubHeadCache {
         }
     }
 
-    /** @param answer completes empty unless the hub has allowed the request */
+    /** @param answer completes empty if the request fails or its response may not be reused */
     private record CachedHead(RequestKind step, long startNanos, CompletableFuture<Optional<OriginResponse>> answer) {}
 
     private final Duration lifetime;

@@ -8,13 +8,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.regex.Pattern;
 
-/** Removes the Xet hashes from file listings of the Hugging Face Hub. With them, clients would bypass the mirror and use Xet storage. */
+/** Removes Xet hashes from Hugging Face listings, so that clients use the mirror and not the hub's Xet storage. */
 final class HubListing {
     private static final Pattern PATH = Pattern.compile("/api/(models|datasets|spaces|kernels)/.+/tree/");
     private static final Pattern PATHS_INFO = Pattern.compile(
             "/api/((models|datasets|spaces|kernels)(/[\\w.-]+){1,2}/paths-info/[^/]+|buckets(/[\\w.-]+){2}/paths-info)");
 
-    /** Listings are paginated, so this is far more than a page. */
+    /** The size limit for one page of a listing; real pages are far smaller. */
     private static final int BYTES_MAX = 16 << 20;
 
     private HubListing() {}

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The Hugging Face Hub's redirect to its CDN. It has all the metadata that the hub's client reads from a HEAD request,
- * so that request need not wait for the CDN.
+ * Handles the Hugging Face Hub's redirect to its CDN. The redirect has all the metadata that the hub's client reads
+ * from the response to a HEAD request, so that request need not wait for the CDN.
  */
 final class HubRedirect {
     private HubRedirect() {}
@@ -40,7 +40,7 @@ final class HubRedirect {
                 && response.header("X-Linked-Size").orElse("").matches("\\d{1,18}");
     }
 
-    /** Responds with the file's metadata in place of the redirect's own. */
+    /** Sends status 200 with the file's size, and without the redirect's own ETag and Content-* headers. */
     static void send(OriginResponse redirect, MirroredResponse response) throws IOException {
         ResponseHead head = MirroredHeaders.ofResponse(redirect);
         Map<String, List<String>> fields = new TreeMap<>(head.headers());

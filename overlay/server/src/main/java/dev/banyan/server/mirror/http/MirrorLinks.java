@@ -22,7 +22,10 @@ final class MirrorLinks {
 
     private final int port;
 
-    /** The origins' base URLs by port, each with a trailing slash. This port comes first, because the client's login is valid for it. */
+    /**
+     * The origins' base URLs by port, each with a trailing slash. This port comes first, so that it is preferred if
+     * several origins match a link: the client's login is valid for this port.
+     */
     private final Map<Integer, HttpUrl> bases = new LinkedHashMap<>();
 
     private final String configHash;

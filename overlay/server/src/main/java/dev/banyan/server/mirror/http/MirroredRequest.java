@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves one request to the HTTP mirror. First <i>probes</i> the origin: requests the first byte with the client's credentials and
  * preconditions, to obtain the response header. The group supplies the body if it has that same version; otherwise the request is relayed
- * to the origin. For a file on a Hugging Face hub, a HEAD request replaces the probe. Used by the handler's thread only.
+ * to the origin. For a file on a Hugging Face hub, a HEAD request replaces the probe. If the origin is down, a stored
+ * response (the <i>outage copy</i>) is served. Used by the handler's thread only.
  */
 final class MirroredRequest {
     private static final Logger LOG = LoggerFactory.getLogger(MirroredRequest.class);
@@ -115,8 +116,8 @@ final class MirroredRequest {
     /** {@code npm ci} prefers abbreviated metadata, but also accepts the full form that {@code npm install} has requested. */
     private boolean serveFullMetadata() throws IOException {
         String accept = request.headers().getOrDefault("Accept", "");
-        // If this request has a stored entry that could not be served, the origin has denied access or forbidden
-        // caching.
+        // Do not fall back if this request has its own stored entry: that entry could not be served because the origin
+        // denied access or forbade caching.
         if (!accept.contains(PackageIndex.NPM_ABBREVIATED)
                 || !accept.contains(PackageIndex.NPM_FULL)
                 || mirror.stored().readLocal(request).isPresent()) {
@@ -133,7 +134,7 @@ final class MirroredRequest {
                 .orElse(true);
     }
 
-    /** A short range costs the origin no more than a probe. An index is much smaller when it is relayed with compression. */
+    /** False for a short range, which costs no more than a probe, and a package index, best relayed compressed. */
     private boolean isWorthProbing() {
         if (!exchange.method().equals("GET") || response.index().isPresent()) {
             return false;
@@ -217,8 +218,9 @@ final class MirroredRequest {
     }
 
     /**
-     * Describes the content that the response offers. A digest that a hub states becomes the cache key only for permitted users, or if a
-     * preload of the same commit has pinned the content, because anyone can create a repository that states the digest of private content.
+     * Describes the content that the response offers. Anyone can create a hub repository that claims the digest of
+     * private content. A hub's digest is therefore the cache key only for users who may read the cache, or if a preload
+     * of the same commit has pinned the content.
      */
     private OriginContent offered(OriginResponse answer) throws IOException {
         OriginContent plain = origin.contentOfferedBy(request, answer);
@@ -303,7 +305,7 @@ final class MirroredRequest {
     private RangeDemand.FileRequests recordDemand(String key, ByteRange range, long bytes) {
         String client = exchange.headers("User-Agent") + " at " + exchange.headers("Host");
         RangeDemand.FileRequests demand = DEMAND.of(client, key, bytes, System.nanoTime());
-        // Clients that seek, such as media players, request open ranges and abandon them.
+        // Do not count open-ended ranges: clients that seek, such as media players, abandon them.
         if (exchange.header("Range").isEmpty() || !readsToEnd()) {
             demand.add(range);
         }
@@ -326,7 +328,10 @@ final class MirroredRequest {
                 .isPresent();
     }
 
-    /** Whether to wait for the shared download. Not if the file exceeds the cache and has a digest, as it is then read from its start. */
+    /**
+     * Whether to wait for the shared download to reach the range. Not if the file exceeds the cache and has a digest,
+     * because such a file is read only from its start.
+     */
     private boolean isWorthAwaiting(OriginContent offered, ByteRange range, RangeDemand.FileRequests demand)
             throws InterruptedException {
         return range.bytes() >= AWAITED_BYTES_MIN
@@ -345,6 +350,7 @@ final class MirroredRequest {
         }
     }
 
+    /** Serves the body from the group. Sends nothing if that is not possible or not worthwhile. */
     private void serveShared(OriginResponse probe, OriginContent offered, String key) throws IOException {
         ResponseHead head = wholeFileHead(probe);
         long bytes = offered.representation().length().orElse(Long.MAX_VALUE);
@@ -355,7 +361,7 @@ final class MirroredRequest {
                 return;
             }
             FetchedContent content = fetch(offered);
-            // Content of unknown length comes from its cache entry or not at all.
+            // Content of unknown length needs no comparison, because it can come only from its own cache entry.
             boolean isOffered = offered.bytes() == OriginContent.UNKNOWN_LENGTH
                     || FetchResult.matches(content, offered.representation());
             if (content.bypassReason().isPresent() || !isOffered) {

@@ -34,7 +34,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
     Map<String, String> conditions() {
         Map<String, String> conditions = MirroredHeaders.ofRequest(exchange, MirroredHeaders.CONDITIONAL_FIELDS);
         if (index.isPresent()) {
-            // Only the entity tag's suffix shows that the client's copy has the current links.
+            // The client's copy has the current links only if its entity tag ends with our configuration hash.
             conditions.remove("If-Modified-Since");
             if (!conditions.getOrDefault("If-None-Match", "").contains(etagSuffix())) {
                 conditions.remove("If-None-Match");
@@ -64,7 +64,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
         send(head, content, offset, UnaryOperator.identity());
     }
 
-    /** Like {@link #send(ResponseHead, FetchedContent, long)}, and reads the content through a filter. */
+    /** Like {@link #send(ResponseHead, FetchedContent, long)}, but reads the content through a filter. */
     void send(ResponseHead head, FetchedContent content, long offset, UnaryOperator<InputStream> filter)
             throws IOException {
         long bytes = content.bytes() - offset;
@@ -76,7 +76,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             return;
         }
         try (InputStream body = new BufferedInputStream(filter.apply(content.stream(offset + range.from())))) {
-            // Until the status is sent, a failure can still be answered from another source.
+            // Read before sending the status, so that the caller can still use another source if reading fails.
             peek(body, 1);
             exchange.responseHeaders()
                     .set(MirroredHeaders.SOURCE, content.from().name());
@@ -138,8 +138,8 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
                     out,
                     (base, link) ->
                             PackageIndex.isRewrittenByClient(agent, link) ? link : links.translate(host, base, link));
-            // Decompression does not read to the end of the stream, but the page is stored only when that end is
-            // reached.
+            // The page is cached only once the body has been read to its end, and GZIPInputStream stops short of
+            // that end.
             if (body.read() >= 0) {
                 throw new IOException("the index " + head.url() + " continues after its compressed data");
             }

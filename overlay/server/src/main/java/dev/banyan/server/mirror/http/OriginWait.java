@@ -30,7 +30,7 @@ final class OriginWait {
     /** An older failure says nothing about the origin's present state. */
     private static final Duration FAILURE_MEMORY = Duration.ofMinutes(2);
 
-    /** Limits the overdue requests. Each holds a thread until it times out, even after its client has been served. */
+    /** Limits the requests that outlast the wait. Each holds a thread until it ends, even if its client was served. */
     private static final int OVERDUE_MAX = 16;
 
     /** At {@link #OVERDUE_MAX}, a request with a stored response goes to the origin only this often, to notice its recovery. */
@@ -53,7 +53,7 @@ final class OriginWait {
         this.threads = threads;
     }
 
-    /** Returns the origin's response; empty if the copy was served instead. */
+    /** Returns the origin's response; empty if {@code copy} has served the stored response instead. */
     Optional<OriginResponse> await(Call call, OutageCopy copy) throws IOException {
         boolean isAtLimit =
                 overdueCount.get() >= OVERDUE_MAX && System.nanoTime() - sentNanos < RETRY_INTERVAL.toNanos();

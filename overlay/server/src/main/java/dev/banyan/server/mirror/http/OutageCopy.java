@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** For one request without credentials, updates the {@link StoredResponse}, and serves it while the origin is unavailable. Blocking. */
+/** Maintains the {@link StoredResponse} of one anonymous request, and serves it during an origin outage. Blocking. */
 record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
     private static final Logger LOG = LoggerFactory.getLogger(OutageCopy.class);
 
@@ -40,10 +40,13 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     /** An unchanged response is not written more often than this. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
-    /** The query with which a hub's client lists a repository. */
+    /** The query string with which Hugging Face's client lists a repository. */
     private static final Pattern LISTING_FLAGS = Pattern.compile("(?i)((recursive|expand)=(true|false)&?){1,2}");
 
-    /** Returns empty if the request may have credentials: any query but the listing flags, or any unknown header field, can hold them. */
+    /**
+     * Returns empty if the node has no cache, or the request may carry credentials: a client certificate, a query other
+     * than {@link #LISTING_FLAGS}, or a header other than Accept.
+     */
     static Optional<OutageCopy> of(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
         boolean isAnonymous = request.url().query().stream().allMatch(LISTING_FLAGS.asMatchPredicate())
                 && request.headers().keySet().stream().allMatch("Accept"::equalsIgnoreCase)
@@ -57,12 +60,12 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         return mirror.stored().readLocal(request);
     }
 
-    /** Returns whether this URL was last served from the group. */
+    /** Whether the stored response's body is a file that the group shares, rather than stored inline. */
     boolean isOfSharedFile() {
         return readStored().filter(known -> !known.contentKey().isEmpty()).isPresent();
     }
 
-    /** Invalidates the stored response unless the origin's new response confirms it, or is an error that proves nothing. Thread-safe. */
+    /** Invalidates the stored response, unless {@code answer} confirms it or is inconclusive. Thread-safe. */
     void withdrawIfOutdated(OriginResponse answer) {
         int status = answer.status();
         if (ResponseHead.isTransient(status) || REQUEST_ERRORS.contains(status)) {
@@ -99,7 +102,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         return hasCertificate ? Freshness.UNUSABLE : Freshness.of(answer.responses(), now);
     }
 
-    /** Stores a successful response whose whole body the group has under this key. */
+    /** Stores the headers of a successful response, whose body is in the group's cache under {@code contentKey}. */
     void storeShared(OriginResponse answer, String contentKey) {
         prepareUpdate(answer, Status.OK, contentKey)
                 .ifPresent(update -> mirror.stored().put(request, update, new byte[0]));
@@ -107,7 +110,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
 
     /** Returns the body of a relayed response, which is stored as it is read. */
     InputStream storeWhileRelaying(OriginResponse answer, InputStream body) {
-        // A body that ends with its connection may be truncated.
+        // If only the closing of the connection ends the body, truncation cannot be detected.
         boolean hasEnd = answer.contentLength().isPresent()
                 || answer.header("Transfer-Encoding").isPresent();
         // Some servers send a range with the status 200 and no Content-Range.
@@ -118,6 +121,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
                 .orElse(body);
     }
 
+    /** Invalidates an outdated response, and returns the one to store; empty if none may or need be stored. */
     private Optional<StoredResponse> prepareUpdate(OriginResponse answer, int status, String contentKey) {
         withdrawIfOutdated(answer);
         long now = System.currentTimeMillis();

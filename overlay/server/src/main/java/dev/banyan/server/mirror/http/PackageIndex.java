@@ -24,7 +24,7 @@ enum PackageIndex {
     PYTHON,
     /** The metadata of an npm package, or of one version. */
     NPM,
-    /** See {@link HubListing}. */
+    /** A file listing of the Hugging Face Hub; see {@link HubListing}. */
     HUB;
 
     static final String NPM_ABBREVIATED = "application/vnd.npm.install-";
@@ -65,7 +65,7 @@ enum PackageIndex {
                 && NPM_7_OR_LATER.matcher(userAgent).lookingAt();
     }
 
-    /** Returns whether the response has a format of this index. */
+    /** Returns whether the response is complete and has a content type that this kind of index uses. */
     boolean hasFormatOf(ResponseHead response) {
         return response.isWhole() && (hasType(response, "json") || (this == PYTHON && hasType(response, "html")));
     }
@@ -86,7 +86,7 @@ enum PackageIndex {
         }
     }
 
-    /** The metadata of some packages has tens of megabytes, so it is streamed. */
+    /** Rewrites links while streaming, because the metadata of some packages has tens of megabytes. */
     private static void rewriteJson(InputStream body, OutputStream out, UnaryOperator<String> links)
             throws IOException {
         try (JsonParser parser = JSON.createParser(body);

@@ -18,13 +18,13 @@ final class RangeDemand {
     static final int FILES_MAX = 1024;
     static final Duration IDLE_MAX = Duration.ofMinutes(10);
 
-    /** A client counts as downloading a whole file once it has requested the first 1/16. Until then, the origin serves its ranges. */
+    /** A client that has requested the first 1/16 wants the whole file. Until then, the origin serves its ranges. */
     private static final int START_DIVISOR = 16;
 
     private static final long START_BYTES_MAX = 128L << 20;
     private static final int RANGES_AFTER_GAP_MAX = 128;
 
-    /** Parallel requests arrive in any order within this time. */
+    /** Requests that a client sends in parallel are expected to arrive, in any order, within this time. */
     private static final Duration ARRIVAL_SPREAD = Duration.ofMillis(500);
 
     /** The least recently requested comes first. */

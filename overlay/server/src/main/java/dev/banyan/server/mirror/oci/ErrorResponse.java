@@ -20,7 +20,7 @@ public final class ErrorResponse {
 
     private ErrorResponse() {}
 
-    /** Passes on the registry's failure with its status, Retry-After and challenges. Sends 503 if there was no error status. */
+    /** Forwards the registry's error status (503 if none), Retry-After and, unless redirected, WWW-Authenticate. */
     public static void send(Exchange exchange, OriginException failure, String message) throws IOException {
         if (failure.redirectTarget().isEmpty()) {
             exchange.responseHeaders().set("WWW-Authenticate", failure.challenges());
@@ -35,7 +35,7 @@ public final class ErrorResponse {
     public static void send(Exchange exchange, int status, String message) throws IOException {
         boolean isManifest = exchange.uri().getPath().matches(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
         String missing = isManifest ? "MANIFEST_UNKNOWN" : "BLOB_UNKNOWN";
-        // The specification prescribes its codes for the statuses below 500.
+        // Below status 500, the specification allows only its own codes, which do not include UNKNOWN.
         String other = status < Status.INTERNAL_SERVER_ERROR ? "UNSUPPORTED" : "UNKNOWN";
         send(exchange, status, status == Status.NOT_FOUND ? missing : CODES.getOrDefault(status, other), message);
     }

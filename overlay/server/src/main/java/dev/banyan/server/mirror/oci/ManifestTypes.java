@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The media types of manifests and indexes. */
+/** The media types of OCI and Docker image manifests, and of indexes, which list manifests. */
 public final class ManifestTypes {
     public static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
 
     public static final String OCI_INDEX = "application/vnd.oci.image.index.v1+json";
 
-    /** The size up to which the specification expects clients and registries to support manifests. */
+    /** The largest manifest that the OCI specification expects clients and registries to support. */
     public static final int BYTES_MAX = 4 << 20;
 
     private static final List<String> MANIFESTS =
@@ -24,7 +24,7 @@ public final class ManifestTypes {
 
     private ManifestTypes() {}
 
-    /** Whether a descriptor states the type of an index. */
+    /** Whether a descriptor's media type is that of an index. */
     public static boolean isIndex(JsonNode descriptor) {
         return INDEXES.contains(descriptor.path("mediaType").asText());
     }
@@ -37,8 +37,8 @@ public final class ManifestTypes {
     }
 
     /**
-     * Whether a descriptor states a type that is neither a manifest nor an index. Such an entry of an index must not
-     * cause an error.
+     * Whether a descriptor has a media type other than that of a manifest or an index. The OCI specification forbids
+     * treating such an entry of an index as an error.
      */
     public static boolean isOther(JsonNode descriptor) {
         String type = descriptor.path("mediaType").asText("");

@@ -44,7 +44,8 @@ public record Platform(String os, String osVersion, String architecture, String 
     }
 
     /**
-     * Reads {@code linux/arm64}, {@code linux/arm/v7} or {@code windows(10.0.17763)/amd64}. An architecture alone implies Linux, and a system alone this machine's architecture.
+     * Reads {@code linux/arm64}, {@code linux/arm/v7} or {@code windows(10.0.17763)/amd64}. An architecture alone
+     * implies Linux, and an OS alone implies this machine's architecture.
      *
      * @throws IllegalArgumentException if it is not a valid platform
      */
@@ -79,8 +80,8 @@ public record Platform(String os, String osVersion, String architecture, String 
     }
 
     /**
-     * Ranks an image for machines of this platform; the lowest number fits best, and empty means that it does not fit. A machine also runs
-     * earlier variants. If no variant was specified, a later variant is the last resort.
+     * Ranks an image for machines of this platform; the lowest number fits best, and empty means that it does not fit.
+     * Earlier variants also fit. If either side has no variant, any other variant fits as a last resort.
      */
     public OptionalInt distanceTo(Platform image) {
         if (!os.equals(image.os)

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads the query of a registry request, in which containerd names the upstream registry with the parameter {@code ns}. */
+/** Parses the query string of a registry request, in which containerd's {@code ns} names the upstream registry. */
 public final class RegistryQuery {
     private static final String NAMESPACE = "ns=";
 

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a blob of an image that this member has not stored yet: from the image's background download if that is
- * running or about to start, and otherwise through the group by digest. A large blob is never read both ways at once, so that
- * it crosses the member's link only once. If its source fails, the stream opens another. The caller verifies the digest.
- * Blocking; not thread-safe.
+ * running or about to start, and otherwise by fetching the blob from another member. A large blob is never read both
+ * ways at once, so that this member receives it only once. If its source fails, the stream opens another. The caller
+ * verifies the digest. Blocking; not thread-safe.
  */
 final class PendingBlob extends BlockInputStream {
-    /** How long a large blob waits for a background download to start. Clients wait 30 s for a response, so this is less. */
+    /** How long a large blob waits for a background download to start; below the clients' timeout of 30 s. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** How often one read may switch to another source before it fails. */
+    /** How many times one read may switch to another source before it fails. */
     private static final int SWITCHES_MAX = 3;
 
     private final PendingImages images;
@@ -53,8 +53,8 @@ final class PendingBlob extends BlockInputStream {
         }
         long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
         for (boolean waits = true; waits; LockSupport.parkNanos(waits ? POLL_INTERVAL.toNanos() : 0)) {
-            // Test this first: a download stops being expected when it starts, so the reverse order could miss the
-            // download.
+            // Call isExpected before isDownloadStarting: a download that starts between the two calls would
+            // otherwise be missed by both.
             waits = member.isExpected(repository, part.image()) && System.nanoTime() - deadlineNanos < 0;
             boolean isStarting = member.isDownloadStarting(repository);
             InputStream local = openLocal(true);

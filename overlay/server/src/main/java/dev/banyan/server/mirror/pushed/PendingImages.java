@@ -31,11 +31,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Fetches, through the group, the parts of pushed images that this member has not stored yet. A digest is fetched only if a manifest of such an image lists
- * it. Blocking; thread-safe.
+ * Fetches, through the group, the parts of pushed images that this member has not stored yet. A blob or manifest is
+ * fetched only if it belongs to such an image. Blocking; thread-safe.
  */
 public final class PendingImages {
-    /** The size from which a pull waits for the background download of a blob, and a download reuses a fetched blob. */
+    /** From this size on, a pull and the image's background download share a blob instead of both fetching it. */
     static final long LARGE_BYTES = TransferHeader.REUSE_BYTES_MIN;
 
     /** The most manifests that one search fetches. */
@@ -63,7 +63,7 @@ public final class PendingImages {
                 }
             });
 
-    /** @param blocking runs the searches that background downloads request */
+    /** @param blocking runs the searches for an image's large blobs, which background downloads request */
     public PendingImages(MemberImages member, Supplier<FetchRequests> downloads, Executor blocking) {
         this.member = member;
         this.downloads = downloads;
@@ -84,7 +84,7 @@ public final class PendingImages {
                 return false;
             });
         } catch (IOException e) {
-            // An index may list platforms that were not pushed.
+            // Accept a partial result, because an index may list the manifests of platforms that were not pushed.
             if (digests.isEmpty()) {
                 throw new CompletionException(e);
             }
@@ -180,7 +180,10 @@ public final class PendingImages {
         }
     }
 
-    /** As {@link #fetch}, and postpones the repository's downloads until the blob is in the cache. The fetch continues if its client disconnects. */
+    /**
+     * As {@link #fetch}, and postpones the repository's background downloads until the blob is cached, so that they can
+     * reuse it. The fetch continues if its client disconnects.
+     */
     FetchedContent fetchLarge(String repository, Part blob) throws IOException {
         FetchedContent content = fetch(blob.image(), blob.digest());
         if (content.from() != FetchedContent.From.STORE) {

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The name of a pushed image, as it follows {@code localhost:PORT/} in a pull. The registries that Docker and podman add to a short name are left out; any
- * other registry becomes the first part of the repository.
+ * The name of a pushed image, as it follows {@code localhost:PORT/} in a pull. The default registries docker.io and
+ * localhost are omitted; any other registry becomes the first part of the repository.
  *
  * @param reference a tag or a digest
  */
@@ -40,7 +40,8 @@ public record PushedName(String repository, String reference) {
     }
 
     /**
-     * Removes the remote port's address from the repository. Registry clients put that address before the name of an image.
+     * Removes the address of the node's remote port, to which clients push, from the start of the repository. Clients
+     * put a registry's address before an image's name.
      *
      * @param addresses the addresses of the remote port, as {@code host:port}
      */

@@ -177,7 +177,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         }
     }
 
-    /** @param wasVerified whether a range may be sent without reading the whole blob */
+    /** @param wasVerified whether the blob was verified earlier, so that a partial range needs no digest check */
     private boolean serveBlob(InputStream in, long blobBytes, boolean wasVerified, Runnable repair) throws IOException {
         String digest = path.reference().toLowerCase(Locale.ROOT);
         if (blobBytes == 0 && !digest.equals(Sha256.prefixedHex(new byte[0]))) {

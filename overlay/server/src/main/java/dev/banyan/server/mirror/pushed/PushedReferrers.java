@@ -31,7 +31,7 @@ record PushedReferrers(
         Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<PushedPull.Group> group) {
     private static final String ARTIFACT_TYPE = "artifactType";
 
-    /** A page is an index, and must stay below the size that clients accept for an index. */
+    /** Each page of the response is an OCI image index, and must stay below the size that clients accept for one. */
     private static final int PAGE_BYTES_MAX = 1 << 20;
 
     PushedReferrers(PushedPull pull) {
@@ -50,7 +50,7 @@ record PushedReferrers(
         return AuxiliaryImages.subjectOf(image.tag()).equals(Optional.of(subject()));
     }
 
-    /** Always responds, because 404 would mean that the API is not supported. */
+    /** Responds with an empty list if there are no referrers, because 404 would mean that the API is not supported. */
     void serve() throws IOException {
         if (!path.hasDigest()) {
             ErrorResponse.send(

@@ -19,8 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes the requests for pushed images. They are served on {@code banyan.mirror.port} to requests that name no registry, and under the name of another
- * registry only if {@code banyan.mirror.pushed-names} lists that name.
+ * Routes the requests for pushed images. They are served on {@code banyan.mirror.port} to requests that name no
+ * registry. A request that names a registry gets a pushed image only if {@code banyan.mirror.pushed-names} covers the
+ * image's name.
+ *
+ * @param pending gives access to this member's images, and fetches the parts that it has not stored yet
  */
 public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     private static final Logger LOG = LoggerFactory.getLogger(PushedRegistry.class);
@@ -57,7 +60,8 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     }
 
     /**
-     * Confirms that this member knows the latest pushes before responding, unless the member has the requested digest.
+     * Serves a request from the pushed images, and returns whether it has responded. First waits until this member
+     * knows the latest pushes, unless it has the requested digest.
      *
      * @param isOverride whether the request names a mirrored registry, which serves the request if no pushed image does
      */

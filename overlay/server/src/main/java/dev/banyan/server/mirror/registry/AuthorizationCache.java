@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Caches one registry's recent decisions on whether a client may read a blob. Each is valid for only one blob of one repository,
- * because all repositories share the group's content, and a manifest can name any digest.
- * Only hashes of the credentials are kept. Thread-safe.
+ * Caches one registry's recent decisions on whether a client may read a blob. A decision covers only one blob of one
+ * repository. Access to a whole repository would not be safe: its manifests can name any digest, and the group caches
+ * the blobs of all repositories together. Only hashes of the credentials are kept. Thread-safe.
  */
 final class AuthorizationCache {
     private static final int ENTRIES_MAX = 4096;

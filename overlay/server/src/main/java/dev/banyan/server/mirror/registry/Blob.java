@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /** Serves a request for a blob (a layer or an image configuration) that is named by its SHA-256 digest. */
 record Blob(Pull pull, RegistryPath path) implements Resource {
-    /** The statuses of servers that do not support HEAD, or whose signed URLs are valid for GET only. */
+    /** The statuses with which a server answers HEAD if it, or its signed URL, supports only GET. */
     private static final Set<Integer> HEAD_REFUSED = Set.of(
             Status.BAD_REQUEST, Status.FORBIDDEN, Status.NOT_FOUND, Status.METHOD_NOT_ALLOWED, Status.NOT_IMPLEMENTED);
 
@@ -71,6 +71,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
         }
     }
 
+    /** Returns false if nothing was sent. With {@code onlyCached}, the registry is not contacted. */
     private boolean sendFromGroup(boolean onlyCached) throws IOException {
         FetchedContent content = onlyCached ? pull.fetch(path, true) : pull.fetchBlob(path);
         if (exchange().isHead()) {
@@ -91,7 +92,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
         ByteRange range = asked.orElse(new ByteRange(0, content.bytes()));
         try (BlobReader reader = new BlobReader(pull, path, content, range, onlyCached)) {
             byte[] buffer = new byte[(int) Math.min(Relay.BUFFER_BYTES, range.bytes())];
-            // Before the status is sent, a failure can still be answered with the registry's own response.
+            // Read before sending the status, so that the caller can still fall back to the registry on failure.
             int count = reader.readFirst(buffer);
             exchange()
                     .responseHeaders()

@@ -32,7 +32,7 @@ final class BlobReader implements Closeable {
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
     private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(200);
-    /** The most range requests that resume one response. Each but the first requires progress since the previous one. */
+    /** The maximum number of times that one response is resumed from the registry. Each retry requires progress. */
     private static final int RESUMES_MAX = 8;
 
     private final Pull pull;
@@ -42,8 +42,8 @@ final class BlobReader implements Closeable {
     private final boolean onlyCached;
     private final boolean isUnverified;
     /**
-     * Present for a whole blob that is still being downloaded, so that continuing from the registry does not hide
-     * corrupt bytes that the group has delivered.
+     * The digest of the bytes read; present for a whole blob that is still being downloaded. Switching to the registry
+     * skips the group's verification, so this digest must detect corrupt bytes from the group.
      */
     private final Optional<MessageDigest> digest;
 

@@ -33,7 +33,7 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
         implements GroupDownloads {
     private static final Pattern MANIFEST_PATH = Pattern.compile(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
 
-    /** These statuses may refuse the range rather than the client. */
+    /** Statuses with which a registry may reject the {@code Range} header rather than deny access. */
     private static final Set<Integer> RANGE_REFUSED =
             Set.of(Status.BAD_REQUEST, Status.RANGE_NOT_SATISFIABLE, Status.NOT_IMPLEMENTED);
 
@@ -142,7 +142,7 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
                                 if (!isGranted(answer)) {
                                     throw new RefusedException(answer);
                                 }
-                                // A body of one byte may be the requested range, sent with the status 200.
+                                // Distrust a length of 1: it may be that of the requested range, sent with status 200.
                                 return Optional.of(origins.origin().describe(request, answer))
                                         .filter(found -> found.restriction().isEmpty()
                                                 && found.length().orElse(0) > 1)

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class Failover {
     private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
 
-    /** With {@code serve-without-origin}, the cache is tried after this wait. Clients give up long before the first-byte timeout. */
+    /** With {@code serve-without-origin}, the wait for the registry; clients give up before the usual timeout. */
     private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
 
     private final Pull pull;
@@ -93,7 +93,7 @@ final class Failover {
         serveFromRegistry();
     }
 
-    /** After a refused blob request, only containerd tries the next host. Its requests name the registry in the query. */
+    /** For blobs, only containerd tries another host. It is recognized by the registry name in its query string. */
     private boolean canClientFallBack() {
         return !(resource instanceof Blob) || RegistryQuery.namespace(exchange).isPresent();
     }
@@ -115,8 +115,8 @@ final class Failover {
     }
 
     /**
-     * Podman requests its token for the repository name that it knows, which lacks the project in the registry's API path.
-     * Podman adopts the registry's scope only if the challenge has the error {@code insufficient_scope}.
+     * Returns the challenges to relay. If the registry's URL adds a prefix to repository names, podman requests a token
+     * for the unprefixed name. Adding the error {@code insufficient_scope} makes it use the registry's scope instead.
      */
     private List<String> challenges(OriginResponse answer) {
         List<String> fields = answer.headers("WWW-Authenticate");
@@ -167,7 +167,7 @@ final class Failover {
         }
     }
 
-    /** Responds and returns true if the registry has sent {@code Retry-After}. Otherwise the caller forwards the client's own request. */
+    /** If the refusal has {@code Retry-After}, responds from the cache or with that refusal, and returns true. */
     private boolean honourDelay(CheckedDownloads.RefusedException refusal) throws IOException {
         boolean asksToWait = Status.isOutage(refusal.status) && !refusal.retryAfter.isEmpty();
         String message = String.valueOf(refusal.getMessage());

@@ -16,9 +16,9 @@ interface GroupDownloads {
     /** Like {@link #fetch}, but fails without a download if the origin reports another length. */
     CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes);
 
-    /** Returns content without a check at its origin. */
+    /** Returns content for which the caller has already checked access; the origin is not asked to authorize it. */
     CompletionStage<FetchedContent> fetchAuthorized(OriginContent content);
 
-    /** Returns the jobs that fetch small blobs together; empty while the node is not in its group. */
+    /** Returns the service that fetches several small blobs as one bundle; empty while the node is not in its group. */
     Optional<Bundles> bundles();
 }

@@ -27,31 +27,32 @@ final class ImageLayers {
     private static final int LAYERS_MAX = 1024;
     private static final Duration RETENTION = Duration.ofMinutes(10);
 
-    /** Together, these bound the wasted downloads if a client stops. */
+    /** With the size limit below, this bounds the downloads that are wasted if a client aborts. */
     private static final int READ_AHEAD_LAYERS = 32;
 
     private static final long READ_AHEAD_LAYER_BYTES = 1 << 20;
 
-    /** Without read-ahead, bundles start after this many consecutive layers. A client that requests fewer may already have the others. */
+    /** Without read-ahead, bundles start after this many consecutive requests; a client may need only a few layers. */
     private static final int CONSECUTIVE_MIN = 4;
 
-    /** Without read-ahead, a bundle starts when the client is at most this many layers before it. */
+    /** Without read-ahead, a bundle starts when it is at most this many layers ahead of the client. */
     private static final int BUNDLE_LEAD_LAYERS = 12;
 
     /** A layer, with the size that its manifest states. */
     record Layer(RegistryPath path, long bytes) {}
 
-    /** One pull of a manifest. */
+    /** An image whose manifest has been served to one client, and that client's progress through its layers. */
     private static final class Image {
         final List<Layer> layers = new ArrayList<>();
         final Map<RegistryPath, Integer> indexes = new HashMap<>();
+        /** The indexes of the layers that were requested or considered for read-ahead. */
         final BitSet requested = new BitSet();
         final long servedNanos;
 
-        /** A hash of the credentials to which the registry has served the manifest. */
+        /** A hash of the credentials with which the client obtained the manifest. */
         final String client;
 
-        /** The layers of the bundles that have not started. The grouping depends only on the manifest, so all nodes form the same bundles. */
+        /** Each bundle's layer indexes until it starts. All nodes derive the same bundles from a manifest. */
         final Deque<BitSet> bundles = new ArrayDeque<>();
 
         /** The configuration blob, which some clients request last. Empty once it has been read ahead. */
@@ -95,9 +96,9 @@ final class ImageLayers {
     private final Deque<Image> images = new ArrayDeque<>();
 
     /**
-     * @param readsAhead whether layers are checked before the client requests them, which is useful only if the
-     *     client's request can reuse the authorization check
-     * @param startBundle runs under this object's lock, so that no request for a part precedes the start of its bundle
+     * @param readsAhead whether layers are authorized and fetched before the client requests them. This is useful only
+     *     if authorizations are cached for the client's own request
+     * @param startBundle runs under this object's lock, so that a bundle starts before any of its layers is fetched
      */
     ImageLayers(LongSupplier nanoClock, boolean readsAhead, Consumer<List<Bundle.Part>> startBundle) {
         this.nanoClock = nanoClock;
@@ -131,7 +132,7 @@ final class ImageLayers {
         return path.hasDigest() && !isForeign && bytes > 0 ? Optional.of(new Layer(path, bytes)) : Optional.empty();
     }
 
-    /** Records a request that is not yet authorized. Returns the result of {@link #onGranted} if these credentials read the manifest. */
+    /** Records an unchecked request. Calls {@link #onGranted} if the manifest was served for the same credentials. */
     synchronized List<Layer> requested(RegistryPath blob, String credentials) {
         Image image = imageOf(blob).orElse(null);
         if (image == null) {
@@ -141,7 +142,7 @@ final class ImageLayers {
         return image.client.equals(Sha256.hex(credentials)) ? onGranted(blob) : List.of();
     }
 
-    /** Starts the bundles that follow an authorized request. Returns the layers to read ahead, each once per pull of the manifest. */
+    /** Starts the bundles after an authorized blob. Returns the layers to read ahead, each once per {@link Image}. */
     synchronized List<Layer> onGranted(RegistryPath blob) {
         Image image = imageOf(blob).orElse(null);
         if (image == null) {
@@ -171,7 +172,7 @@ final class ImageLayers {
         return List.of();
     }
 
-    /** Starts the bundles that have a layer in the range. Earlier layers are left out, because the client has skipped them. */
+    /** Starts the bundles with a layer in {@code [from, to)}, omitting skipped and already requested layers. */
     private void startBundles(Image image, int from, int to) {
         for (BitSet bundle : image.bundles) {
             int first = bundle.nextSetBit(from);

@@ -30,7 +30,6 @@ import java.util.stream.Collectors;
 
 /** Lists the manifests and blobs of an image, as a client that pulls it would. Blocking; used by one thread. */
 public final class ImageRegistry {
-    /** The limit of indexes nested in an image's index. */
     private static final int NESTED_MAX = 64;
 
     private static final String ATTESTATION_OS = "unknown";
@@ -44,11 +43,11 @@ public final class ImageRegistry {
     public record Part(URI uri, FetchOptions options, Optional<Long> bytes) {}
 
     /**
-     * The files of an image.
+     * The manifests and blobs of an image.
      *
      * @param digest the digest of its manifest or index
      * @param parts each manifest precedes its configuration and layers
-     * @param omitted its platforms that were not selected
+     * @param omitted the image's platforms that were not selected
      */
     public record Contents(String digest, List<Part> parts, List<Platform> omitted) {}
 
@@ -66,7 +65,7 @@ public final class ImageRegistry {
     }
 
     /**
-     * Creates a client for the registry of an image: at the URL in the mirror's settings, or else at its name over HTTPS.
+     * Creates a client for the registry of an image: at the URL in the mirror's settings, or else over HTTPS.
      *
      * @param headers for the registry, such as credentials
      * @param stored consulted if the registry asks for credentials and the headers have no password
@@ -88,7 +87,7 @@ public final class ImageRegistry {
     }
 
     /**
-     * Lists all files that clients download for the image.
+     * Lists all manifests and blobs that clients download for the image.
      *
      * @param platforms empty for all entries of an index, including attestations
      * @throws OriginException if the registry does not respond
@@ -134,7 +133,7 @@ public final class ImageRegistry {
                         .toList());
     }
 
-    /** Returns the descriptors of an index, with those of nested indexes in their place. */
+    /** Returns the flattened descriptors of an index. Fetches its nested indexes, and adds them to the map. */
     private List<JsonNode> entriesOf(Document index, Map<RegistryPath, Optional<Long>> files) throws OriginException {
         List<JsonNode> entries = new ArrayList<>();
         for (JsonNode entry : index.json().path("manifests")) {
@@ -158,7 +157,7 @@ public final class ImageRegistry {
     private List<JsonNode> bestMatches(List<JsonNode> entries, Platform platform) {
         TreeMap<Integer, List<JsonNode>> byDistance = new TreeMap<>();
         for (JsonNode entry : entries) {
-            // A manifest without a platform runs on any.
+            // An entry without a platform matches every platform, with the lowest priority.
             OptionalInt distance = entry.hasNonNull("platform")
                     ? platform.distanceTo(Platform.of(entry.get("platform")))
                     : OptionalInt.of(Integer.MAX_VALUE);
@@ -215,7 +214,7 @@ public final class ImageRegistry {
         return path;
     }
 
-    /** Returns the part with a valid token. Tokens last only minutes, and downloading the earlier layers may have taken longer. */
+    /** Returns the part with a valid bearer token. The old one may have expired while earlier layers downloaded. */
     public Part withFreshToken(Part part) throws OriginException {
         session.ask(part.uri(), "HEAD").close();
         return new Part(

@@ -62,14 +62,14 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     @Override
     public boolean servePublic() throws IOException {
         PublicImages known = pull.client().publicImages();
-        // The tag's record may come from a HEAD request, which proves no read access. So the digest needs a record too.
+        // A tag may count as public after a mere HEAD, which proves no read access, so check its digest too.
         Optional<Tags.Resolution> resolution = known.find(path).flatMap(found -> known.find(byDigest(found.digest())));
         return resolution.isPresent()
                 && (RegistryQuery.namespace(pull.exchange()).isPresent() || hasOnlyPublicBlobs(resolution.get()))
                 && send(resolution.get(), true);
     }
 
-    /** Whether all blobs of the manifest are known to be public. Unlike containerd, podman tries no other mirror once it has the manifest. */
+    /** Whether all blobs are known to be public: podman, unlike containerd, gets them from the manifest's mirror. */
     private boolean hasOnlyPublicBlobs(Tags.Resolution resolution) throws IOException {
         JsonNode manifest;
         try (InputStream stream = pull.fetch(byDigest(resolution.digest()), true).stream(0)) {
@@ -84,7 +84,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
                         && pull.client().publicImages().find(blob).isPresent());
     }
 
-    /** Reads and remembers the digest and the media type; empty if the response does not determine both. */
+    /** Returns the digest and media type if both are certain. Updates {@link #tags} and {@link PublicImages}. */
     private Optional<Tags.Resolution> resolve(OriginResponse answer) {
         if (!path.hasDigest() || !CheckedDownloads.isGranted(answer)) {
             pull.reportToPublicImages(path, answer);
@@ -112,8 +112,8 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     }
 
     /**
-     * Reads the whole manifest first, so that a failure, such as a digest that does not match, can still fall back to
-     * the registry's response.
+     * Sends the manifest to the client, or returns false if it is too large. Reads it completely first, so that after a
+     * failure, such as a digest mismatch, the caller can still relay the registry's response.
      */
     private boolean send(Tags.Resolution resolution, FetchedContent content, boolean onlyCached) throws IOException {
         if (content.bytes() > ManifestTypes.BYTES_MAX) {
@@ -147,7 +147,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         }
     }
 
-    /** Reads the media type from the body, for when no {@code Content-Type} is known, as after a preload. Only OCI manifests may omit it. */
+    /** Infers the media type from the body, as after a preload. A body without {@code mediaType} must be OCI. */
     private static String declaredType(byte[] body) throws IOException {
         JsonNode manifest = JSON.readTree(body);
         String declared = manifest.path("mediaType").asText();

@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The result of an API version check ({@code GET /v2/}) through a running node's mirror, which tests the node's proxy and certificates.
+ * The result of an API version check ({@code GET /v2/}) through a running node's mirror. The check tests whether the
+ * node can reach the registry with its proxy settings and certificates.
  *
  * @param failure why clients would fall back to the registry; empty if the mirror works
  * @param isUnused whether the node reports that no client has requested an image of this registry
@@ -62,7 +63,7 @@ public record MirrorProbe(String registry, Optional<String> failure, boolean isU
 
     private static Optional<String> failure(HttpURLConnection connection) throws IOException {
         int status = connection.getResponseCode();
-        // containerd needs no version check, and some registries have none.
+        // A 404 from the mirror is harmless: some registries have no version check, and containerd needs none.
         boolean lacksCheck = status == Status.NOT_FOUND && connection.getHeaderField(Ping.REQUEST_COUNT) != null;
         if (status == Status.OK || status == Status.UNAUTHORIZED || lacksCheck) {
             return Optional.empty();

@@ -6,7 +6,7 @@ import java.net.URI;
 
 /** Serves a registry's API version check at {@code /v2/}, from which clients learn how to authenticate. */
 record Ping(Pull pull) implements Resource {
-    /** The response header that counts the other requests for this registry since the node started. */
+    /** Reports the number of requests for this registry since the node started, excluding version checks. */
     static final String REQUEST_COUNT = "Banyan-Request-Count";
 
     @Override

@@ -40,14 +40,15 @@ import org.slf4j.LoggerFactory;
  * Records the tags, manifests and blobs that one registry has served without credentials, so that they may be served during an outage.
  * A record is valid for only one URL, because the cache is shared by all repositories. Blocking; any thread.
  *
- * <p>A bearer token does not show whether the client has logged in, so the node repeats a request that has one in the background, with
- * an anonymous token. If that is refused, all records of the repository are withdrawn, because a client stops at its first refusal.
+ * <p>A bearer token does not show whether the client has logged in. The node therefore repeats such a request in the
+ * background, with an anonymous token. A refusal withdraws all records of the repository: clients stop at their first
+ * refusal, so the repository's other URLs would never be checked.
  */
 final class PublicImages {
 
     private static final Logger LOG = LoggerFactory.getLogger(PublicImages.class);
 
-    /** After the lifetime divided by this number, a record is renewed and a private repository is checked again. */
+    /** Records are renewed, and private repositories checked again, after {@code lifetime / REFRESH_DIVISOR}. */
     private static final int REFRESH_DIVISOR = 24;
 
     /** Checks beyond this limit are dropped. */
@@ -55,7 +56,7 @@ final class PublicImages {
 
     private static final int REPOSITORIES_MAX = 256;
 
-    /** Separates these records from an HTTP mirror's responses for the same URLs. No client can send a header with a line break. */
+    /** A fake header that no client can send. It keeps record keys apart from an HTTP mirror's for the same URL. */
     private static final Map<String, String> VARIANT = Map.of("Accept", "\npublic image");
 
     private final Registry registry;
@@ -84,7 +85,7 @@ final class PublicImages {
 
     /**
      * @param lifetime how long a record is valid; zero disables recording
-     * @param resolvesTags whether the records of tags are used. They are unsigned, and unlike a digest, a tag does not verify its content
+     * @param resolvesTags whether to trust the records of tags, which are unsigned. A tag cannot verify its content
      */
     PublicImages(
             Registry registry,
@@ -151,7 +152,7 @@ final class PublicImages {
         }
     }
 
-    /** Compares the granted length with the cached content, because a login page also has the status 200. */
+    /** Detects a grant whose 200 response was not the content but, for example, a login page. */
     private boolean matchesCachedLength(Grant grant) {
         return grant.length().isEmpty()
                 || grant.length().equals(Long.toString(cached(grant.digest()).bytes()));
@@ -256,7 +257,7 @@ final class PublicImages {
         if (isRefusal(answer)) {
             stored.withdraw(key(repository(request.url())), now);
         }
-        // A digest does not depend on where it is stored, so the registry's redirect is treated as a 200 response.
+        // For the expiry, treat the registry's redirect as a 200 response: the content is the same at any location.
         List<ResponseHead> ofRegistry = answer.responses().stream()
                 .filter(head -> request.url().sharesCredentialsWith(head.url()))
                 .map(head -> head.withStatus(Status.OK))

@@ -63,12 +63,12 @@ final class Pull {
         return registry().apiUrl(path + (query.isEmpty() ? "" : "?" + query));
     }
 
-    /** Limits how long later calls wait for the registry before the response has begun; if empty, only the origin's timeouts apply. */
+    /** Limits later waits for the registry, until the response begins. If empty, only download timeouts apply. */
     void limitWait(Optional<Duration> limit) {
         waitLimit = limit;
     }
 
-    /** Reports the registry's response for a tag, or its refusal, to the record of public images. */
+    /** Reports the registry's response for a tag, or its refusal, to {@link PublicImages}. */
     void reportToPublicImages(RegistryPath path, OriginResponse answer) {
         client.publicImages()
                 .observe(OriginClient.request(uri(path), FetchOptions.defaults().withHeaders(headers())), answer);
@@ -83,7 +83,7 @@ final class Pull {
         return ask(uri, "HEAD", headers());
     }
 
-    /** Asks whether the client may read a path, and returns the closed response. */
+    /** Asks the registry whether the client may read a path. The returned response is already closed. */
     OriginResponse check(RegistryPath path) throws IOException {
         return await(client.check(uri(path), FetchOptions.defaults().withHeaders(headers())), _ -> {});
     }
@@ -141,6 +141,7 @@ final class Pull {
         }
     }
 
+    /** Caches the blob's size as the client's authorization, or empty if the fetch fails or bypasses the cache. */
     private CompletableFuture<FetchedContent> fetchAndCacheCheck(
             RegistryPath path, Supplier<CompletableFuture<FetchedContent>> request) {
         long startNanos = System.nanoTime();
@@ -171,8 +172,8 @@ final class Pull {
     private FetchedContent awaitShared(CompletableFuture<FetchedContent> request) throws IOException {
         FetchedContent content = await(request, _ -> {});
         if (content.bypassReason().isPresent()) {
-            // Content that bypasses the cache is always read from byte 0. Relay the request instead, which supports
-            // ranges.
+            // Content that bypasses the cache is always read from byte 0. The exception makes the caller relay the
+            // request to the registry instead, which supports ranges.
             throw new GroupException(content.bypassReason().get());
         }
         return content;

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mirror's requests to one registry, directly or through the group. They are asynchronous, so that a caller can stop waiting. Their
- * outcomes feed the registry's {@link RegistryHealth}. Thread-safe.
+ * Sends the mirror's requests to one registry, directly or through the group. They are asynchronous, so that a caller
+ * can stop waiting. Their outcomes feed the registry's {@link RegistryHealth}. Thread-safe.
  */
 final class RegistryClient {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryClient.class);
@@ -81,7 +81,7 @@ final class RegistryClient {
         return registry;
     }
 
-    /** Counts the clients' requests, except for version checks. */
+    /** Returns the counter of client requests, which the caller increments. API version checks are not counted. */
     AtomicLong requestCount() {
         return requestCount;
     }
@@ -107,7 +107,7 @@ final class RegistryClient {
         return send(() -> origins.origin().sendToUri(uri, options, method));
     }
 
-    /** Like {@link #ask}, for the request of {@link CheckedDownloads#checkAccess}. */
+    /** Like {@link #ask}, but only checks read access, with {@link CheckedDownloads#checkAccess}. */
     CompletableFuture<OriginResponse> check(URI uri, FetchOptions options) {
         return send(() -> CheckedDownloads.checkAccess(origins.origin(), OriginClient.request(uri, options)));
     }
@@ -128,11 +128,11 @@ final class RegistryClient {
                 origins.clientPool()));
     }
 
-    /** Like {@link #fetch}, for a manifest that the registry has just granted to this client in a {@link #check} of its digest or tag. */
+    /** Like {@link #fetch}, for a manifest whose digest or tag has just passed the access check {@code grant}. */
     CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginResponse grant) {
         OriginRequest request = OriginClient.request(uri, options);
         Representation found = origins.origin().describe(request, grant);
-        // A body of one byte may be the requested range, sent with the status 200.
+        // The access check requests one byte, and may get it with status 200, so a length of 1 is unreliable.
         if (found.restriction().isPresent() || found.length().orElse(0) <= 1) {
             return fetch(uri, options);
         }
@@ -209,7 +209,7 @@ final class RegistryClient {
         return fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
     }
 
-    /** Logs a problem with this registry, unless one was logged recently. Clients fall back silently, so nobody else would report it. */
+    /** Logs a problem, unless one was logged recently. Clients bypass a failing mirror without reporting it. */
     synchronized void warn(String message) {
         long now = System.nanoTime();
         if (now - nextWarningNanos >= 0) {

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * first response closes it. Thread-safe.
  */
 final class RegistryHealth {
-    /** A failure that takes this long opens the breaker. It is also the longest time after its start for which a probe is awaited. */
+    /** A failure that takes this long opens the breaker. Callers wait for a probe only until it is this old. */
     static final Duration SLOW_THRESHOLD = Duration.ofSeconds(2);
     /** A probe that hangs is replaced after this time, so that a recovery is noticed. */
     static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
@@ -37,13 +37,13 @@ final class RegistryHealth {
         isDown = false;
     }
 
-    /** Records that a request, which started at {@code startNanos}, got no response. */
+    /** Records that a request got no response. A slow failure opens the breaker, and a quick one closes it. */
     synchronized void recordFailure(long startNanos) {
         isOpen = nanoClock.getAsLong() - startNanos >= SLOW_THRESHOLD.toNanos();
         isDown = isOpen;
     }
 
-    /** Records that a request has been waiting for a long time, but has not failed. */
+    /** Opens the breaker because a request has been waiting for a long time, although it has not failed. */
     synchronized void recordStall() {
         isOpen = true;
     }
@@ -53,7 +53,7 @@ final class RegistryHealth {
         return isDown;
     }
 
-    /** Whether a request can expect a timely outcome. Blocks for at most {@link #SLOW_THRESHOLD}, and only while the breaker is open. */
+    /** Whether the breaker is closed. If it is open, first awaits a probe for up to {@link #SLOW_THRESHOLD}. */
     boolean isResponsive() {
         CompletableFuture<?> pending;
         long waitNanos;

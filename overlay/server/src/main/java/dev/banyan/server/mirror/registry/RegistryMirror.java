@@ -79,7 +79,7 @@ public final class RegistryMirror {
     }
 
     private void validateAndServe(HttpExchange exchange, int port) throws IOException {
-        // Echo the ns parameter, except on a port that is dedicated to one registry and so ignores it.
+        // Echo the ns query parameter, which names the registry. A port dedicated to one registry ignores it.
         RegistryQuery.namespace(exchange)
                 .filter(name -> !settings.ports().containsKey(port) && Registry.isName(name.toLowerCase(Locale.ROOT)))
                 .ifPresent(name -> exchange.responseHeaders().set("OCI-Namespace", name));
@@ -142,6 +142,7 @@ public final class RegistryMirror {
         }
     }
 
+    /** Returns the requested resource. Counts the request, or reports the count if the request is a ping. */
     private Optional<Resource> resource(Pull pull) {
         String target = pull.exchange().uri().getPath();
         if (target.equals("/v2/") || target.equals("/v2")) {

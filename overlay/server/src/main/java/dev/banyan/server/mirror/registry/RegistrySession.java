@@ -40,7 +40,7 @@ final class RegistrySession {
     private final Optional<String> userAuthorization;
 
     private Optional<String> password = Optional.empty();
-    /** The password is looked up only when the registry asks for it, since a credential helper may be slow or interactive. */
+    /** The lookup waits until the registry asks for a login, as a credential helper may be slow or interactive. */
     private boolean isPasswordLookedUp;
 
     /**
@@ -102,7 +102,7 @@ final class RegistrySession {
         return second;
     }
 
-    /** Repeats a request for as long as the registry asks for short delays. */
+    /** Retries a request a few times while the registry is unavailable and sends a short {@code Retry-After}. */
     private OriginResponse askWithRetries(URI uri, String method) throws OriginException {
         for (int attempt = 1; ; attempt++) {
             OriginResponse answer = origin.sendToUri(uri, options(), method);

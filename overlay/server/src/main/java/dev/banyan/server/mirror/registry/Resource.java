@@ -22,7 +22,7 @@ interface Resource {
         return false;
     }
 
-    /** Serves the registry's response to the client's own request. */
+    /** Sends the client the response that the registry gave to the forwarded request. */
     default void relay(OriginResponse answer) throws IOException {
         Relay.send(pull().exchange(), answer);
     }
@@ -37,7 +37,7 @@ interface Resource {
         return false;
     }
 
-    /** Like {@link #serveCached}, but only if the registry has served it without credentials. */
+    /** Like {@link #serveCached}, but only if the registry has served the resource without credentials before. */
     default boolean servePublic() throws IOException {
         return false;
     }

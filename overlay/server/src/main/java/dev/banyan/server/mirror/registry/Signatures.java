@@ -5,8 +5,8 @@ import java.net.URI;
 import java.util.Optional;
 
 /**
- * Relays a request for an image's signatures in OpenShift's API extension. podman and CRI-O ask the server that gave them the manifest,
- * and a policy that requires signatures rejects the image without them.
+ * Relays a request for an image's signatures in OpenShift's API extension. podman and CRI-O request them
+ * from the mirror that served the manifest, and reject an unsigned image if their policy requires signatures.
  */
 record Signatures(Pull pull, URI uri) implements Resource {
     private static final String PREFIX = "/extensions";

@@ -39,8 +39,8 @@ public final class StoredCredentials {
     private final Consumer<String> warnings;
 
     /**
-     * @param warnings receives messages about files and helpers that cannot be used; public images are still pulled
-     *     without them
+     * @param warnings receives messages about files and helpers that cannot be used; public images can be pulled
+     *     despite such errors
      */
     public StoredCredentials(Map<String, String> environment, Consumer<String> warnings) {
         this.environment = Map.copyOf(environment);
@@ -51,7 +51,7 @@ public final class StoredCredentials {
      * Returns the stored login as the value of an {@code Authorization} header.
      *
      * @param host the registry's host, with its port if it has one
-     * @param repository selects among logins for single namespaces, which podman stores
+     * @param repository selects the most specific login, because podman can store one per namespace
      */
     Optional<String> find(String host, String repository) {
         return files().stream()

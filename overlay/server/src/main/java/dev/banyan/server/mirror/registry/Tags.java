@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
  * The last known digests of image tags, kept in the node's cache for registry outages. Blocking; any thread.
  *
  * @param isEnabled whether {@code serve-without-origin} is on
+ * @param cache looks up a key in the caches of this node and the other members
+ * @param origins provides this node's cache, for writing
  */
 record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>> cache, FetchResources origins) {
     private static final Logger LOG = LoggerFactory.getLogger(Tags.class);

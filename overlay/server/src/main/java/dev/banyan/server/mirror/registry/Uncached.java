@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A resource of a mirrored registry that is always relayed: a list of tags or referrers, or a blob whose digest is not SHA-256. */
+/** A resource that the mirror only proxies: a list of tags or referrers, or a blob with a non-SHA-256 digest. */
 record Uncached(Pull pull, RegistryPath path) implements Resource {
     @Override
     public URI uri() {

@@ -16,10 +16,10 @@ import java.util.TreeSet;
  *
  * @param hasCri whether the CRI plugin, through which Kubernetes pulls images, is enabled
  * @param configPath the CRI plugin's {@code config_path}; empty if the plugin reads no hosts.toml
- * @param discardsLayers whether layers leave the content store once they are unpacked
+ * @param discardsLayers whether layers are deleted from the content store once they are unpacked
  */
 record ContainerdConfig(boolean hasCri, String configPath, boolean discardsLayers) {
-    /** From this version of the file on, which containerd 2 introduced, config_path has a default. */
+    /** The first version of the file format in which config_path has a default. Introduced by containerd 2. */
     private static final int VERSION_WITH_DEFAULT = 3;
 
     private static final String DEFAULT_PATH = "/etc/containerd/certs.d:/etc/docker/certs.d";

@@ -80,7 +80,7 @@ public final class ContainerdSetup {
         return Optional.empty();
     }
 
-    /** Repeats the set-up of the registries whose generated file no longer matches the operator's settings. Adds no registry. */
+    /** Regenerates the generated files that no longer match the operator's settings. Adds no registry. */
     void refresh(MirrorSettings settings, Optional<Path> caFile) throws IOException {
         for (Map.Entry<Registry, Integer> entry : settings.containerdPorts().entrySet()) {
             Registry registry = entry.getKey();
@@ -118,7 +118,7 @@ public final class ContainerdSetup {
     /**
      * Removes everything that {@link #write} has added, in this or an earlier release.
      *
-     * @throws IOException if a folder cannot be restored; the other folders are still restored
+     * @throws IOException if the mirror cannot be removed from a folder; the other folders are still processed
      */
     public void undo() throws IOException {
         HostsLock.run(directory.root(), () -> {
@@ -147,7 +147,8 @@ public final class ContainerdSetup {
                         + ", which lacks the comment of --write; remove it if it is Banyan's mirror");
             }
         } catch (IOException e) {
-            // restore() has already warned about this file. If access is denied, the file may still have the entry.
+            // removeMirror() has already warned about this file. If access is denied, the file may still have the
+            // entry.
             if (e instanceof AccessDeniedException) {
                 failures.add(describeFailure(e));
             }
@@ -168,8 +169,8 @@ public final class ContainerdSetup {
         HostsFile fallback = plan.fallbackFile(authorities.isEmpty() ? Optional.empty() : Optional.of(copy));
         List<Path> named = new ArrayList<>();
         if (plan.isGenerated()) {
-            // Refer to the operator's CA files directly: the fallback does so anyway, and a copy would miss their
-            // renewal.
+            // Refer to the operator's CA files directly: the route to the registry itself does so anyway, and a copy
+            // would go stale when they are renewed.
             named.addAll(plan.tls().authorities());
         } else {
             plan.tls().authorities().forEach(file -> authorities.addAll(certificates(file)));

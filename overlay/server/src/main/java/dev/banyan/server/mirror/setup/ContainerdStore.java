@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public record ContainerdStore(Path directory) implements StorageArea {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerdStore.class);
 
-    /** Offers the configured store to the group, and trusts the mirrored registries to authorize access to blobs outside the caches. */
+    /** Offers the configured store to the group, and trusts the mirrored registries to authorize reads from it. */
     public static void share(MirrorSettings settings, FetchResources origins) {
         origins.trustRegistries(settings::isRegistryUrl);
         settings.contentStore().map(ContainerdStore::new).ifPresent(store -> {

@@ -43,7 +43,7 @@ record HostsDirectory(Path root) {
         return Optional.empty();
     }
 
-    /** The folder for the mirror's entry, which applies to no other registry. It need not exist. */
+    /** The folder to add the mirror to; never {@code _default}, which other registries share. It need not exist. */
     HostsFolder target(Registry registry) throws IOException {
         Optional<HostsFolder> own =
                 original(registry).filter(folder -> !folder.path().endsWith(DEFAULT));

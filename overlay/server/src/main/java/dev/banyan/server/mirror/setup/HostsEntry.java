@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds and removes the mirror's table in a {@code hosts.toml}, even after an editor or a formatter has changed it. */
+/** Finds and removes the mirror's table in containerd's {@code hosts.toml}, even after edits or reformatting. */
 final class HostsEntry {
     private static final String COMMENT = "# added by 'banyan mirror setup' (format 1)";
 
@@ -13,6 +13,7 @@ final class HostsEntry {
     static final String MARK = " " + COMMENT;
 
     private static final Pattern HEADER = Pattern.compile("\\s*(\\[host\\.[^]]*)]\\s*" + Pattern.quote(COMMENT));
+    /** Matches the start of a line of the mirror's table: any indented line, or a key that Banyan writes. */
     private static final Pattern OWN_KEY = Pattern.compile("[ \\t]|(capabilities|dial_timeout)\\b");
     private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*'|#.*");
     private static final Pattern UNMARKED = Pattern.compile("(?m)^[ \\t]*\\[host\\..http://127\\.0\\.0\\.1:\\d+.]");

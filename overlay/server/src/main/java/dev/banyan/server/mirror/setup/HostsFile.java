@@ -34,7 +34,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
             try {
                 return HttpUrl.parse(url.contains("://") ? url : "https://" + url)
                         .authority()
-                        // Many files name this alias as the server of Docker Hub.
+                        // Many files refer to Docker Hub's server as docker.io or index.docker.io.
                         .replaceFirst("^(index\\.)?docker\\.io$", "registry-1.docker.io")
                         .replaceFirst("^localhost:", "127.0.0.1:")
                         .equals(server.authority().replaceFirst("^localhost:", "127.0.0.1:"));
@@ -86,7 +86,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
         return Stream.concat(Stream.of(root), root.path(HOST).valueStream());
     }
 
-    /** @throws IOException if a value makes containerd ignore the whole file */
+    /** Throws if an invalid value would make containerd ignore the whole file. */
     void checkValues() throws IOException {
         Optional<String> invalid = tables().flatMap(JsonNode::propertyStream)
                 .filter(entry -> !isValid(entry.getKey(), entry.getValue()))
@@ -126,7 +126,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
         return Stream.concat(hosts().stream(), Stream.of(last)).toList();
     }
 
-    /** The route to the server from which the node downloads. */
+    /** The first route that allows pulls from the registry's base URL, from which the node downloads. */
     Optional<Route> routeTo(Registry registry) {
         return routes(registry).stream()
                 .filter(route -> route.leadsTo(HttpUrl.of(registry.base())) && route.hasCapability("pull"))
@@ -147,6 +147,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
                         .collect(Collectors.joining());
     }
 
+    /** Copies a table without its {@code host} subtables, and makes its certificate and key paths absolute. */
     private JsonNode withAbsolutePaths(JsonNode table) {
         ObjectNode copy = root.objectNode();
         table.forEachEntry((key, value) -> copy.set(key, key.matches("ca|client") ? resolve(value) : value));
@@ -164,10 +165,10 @@ record HostsFile(Path folder, String text, ObjectNode root) {
     }
 
     /**
-     * Returns the text with a new first host. All other bytes are unchanged, and no final line break is added.
+     * Returns the text with a host inserted as the first. Other bytes are unchanged; no final line break is added.
      *
      * @param table the lines of the host's table, without the last line break
-     * @throws IOException if the table would change the meaning of the rest
+     * @throws IOException if the table cannot be inserted without changing the meaning of the other lines
      */
     String withFirstHost(String table) throws IOException {
         Matcher position = TABLE_OR_END.matcher(text);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * One folder of containerd's {@code config_path}, as it is and as it would be without Banyan. Comments in {@code hosts.toml} record what
- * Banyan added, so the record changes atomically with the file. Once somebody edits a file that Banyan created,
+ * Banyan added, so that information changes atomically with the file. Once somebody edits a file that Banyan created,
  * the file counts as the operator's.
  *
  * @param text the content of {@code hosts.toml}; empty if there is no such file
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param isCreated whether the folder exists only because of Banyan
  */
 record HostsFolder(Path path, Optional<String> text, Optional<String> original, boolean isCreated) {
-    /** Banyan's copy of CA certificates. containerd does not load files with this extension automatically. */
+    /** Banyan's copy of CA certificates. containerd loads a .pem file only if {@code hosts.toml} names it. */
     static final String CA_COPY = "banyan-ca.pem";
 
     /** The temporary name of a new {@code hosts.toml}. The usual temporary name could collide with an operator's file. */
@@ -41,6 +41,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
 
     private static final Pattern UNVERSIONED_ENTRY = Pattern.compile(
             "(?m)^\\[host\\.\"http://127\\.0\\.0\\.1:\\d+\"]\\R.*\\R  dial_timeout.*(?:\\R  \\w.*)*+\\R?");
+    /** An earlier release's unedited file, without its mark and the mirror's table. */
     private static final Pattern UNVERSIONED_REST =
             Pattern.compile("server = .*\n(override_path = true\n)?(ca = \\[.*\n)?(client = \\[\\[.*\n)?\n");
 
@@ -71,6 +72,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
             return new HostsFolder(path, text, Optional.of(rest), false);
         }
         if (isEdited) {
+            // containerd 1 ignores a file without a host table, so add an empty one if none remains.
             String table = HostsFile.parse(path, rest).hasHostTable() ? "" : "\n[host]\n";
             return new HostsFolder(path, text, Optional.of(rest + table), false);
         }
@@ -97,7 +99,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
         return path.resolve(HostsFile.NAME);
     }
 
-    /** Whether Banyan generates the whole file, because the operator has no content in it, rather than only the mirror's entry. */
+    /** Whether Banyan generates the whole file, which has no operator's content, or only adds the mirror's table. */
     boolean isGenerated() {
         return original.orElse("").isEmpty();
     }
@@ -107,7 +109,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
         return Files.isSymbolicLink(path) || Files.isSymbolicLink(file());
     }
 
-    /** The first line of a file that Banyan generates here, given its text without the mirror's table. */
+    /** A generated file's first line: what Banyan created, and a checksum of the text without the mirror's table. */
     String createdMark(String generated) {
         String kind = original.isPresent() ? "content" : "file";
         return CREATED_MARK + (isCreated ? "directory" : kind) + "; checksum " + checksum(generated) + "\n";

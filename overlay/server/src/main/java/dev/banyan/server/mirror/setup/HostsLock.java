@@ -25,7 +25,7 @@ final class HostsLock {
     /** Applies a change while holding the lock. Synchronized, because a file lock belongs to the whole process. */
     static synchronized void run(Path root, Change change) throws IOException {
         if (!Files.isWritable(root)) {
-            // The change may have nothing to write, and otherwise reports its own failure.
+            // No lock file can be created. The change either needs no write, or fails with a more specific error.
             change.apply();
             return;
         }
@@ -39,8 +39,7 @@ final class HostsLock {
                         change.apply();
                     } finally {
                         Files.delete(file);
-                        // Tells the waiting processes that the file that they have opened is deleted: it is no longer
-                        // empty.
+                        // Waiting processes still have the deleted file open. Make it non-empty, so that they retry.
                         channel.write(ByteBuffer.allocate(1));
                     }
                     return;

@@ -55,7 +55,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 .routeTo(registry)
                 .filter(route -> route.settings().has("dial_addr"))
                 .isPresent()) {
-            // The node would send the client's credentials to whichever server has the name.
+            // The node ignores dial_addr, so it would send the client's credentials to whatever host DNS returns.
             throw new IOException(
                     source.file() + " reaches " + registry.base()
                             + " through dial_addr, which the node cannot; configure a TCP address as NAME=URL in banyan.mirror");
@@ -110,7 +110,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         String text = generated.text().orElse("");
         List<HostsFile.Route> all = HostsFile.parse(generated.path(), text).routes(registry);
         if (!HostsEntry.isPresentIn(text) && configured.text().isEmpty()) {
-            // Earlier releases generated other routes.
+            // An earlier release wrote this file, with different routes, so compare only the certificates.
             return all.getLast().tls().paths().containsAll(tls().paths());
         }
         List<HostsFile.Route> routes = all.subList(1, all.size());
@@ -173,13 +173,13 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 target.path(), configured.text().isEmpty() ? generate(caFile) : configured.portableText());
     }
 
-    /** Generates a file that names the certificates, because containerd finds them by extension only without a hosts.toml. */
+    /** Generates a hosts.toml. It names the certificates, because containerd then no longer searches for them. */
     private String generate(Optional<Path> caFile) {
         TlsFiles all = registry.usesTls()
                 ? tls().mergedWith(new TlsFiles(caFile.stream().toList(), List.of()))
                 : TlsFiles.NONE;
         if (registry.isCanonicalServer() && registry.base().getRawPath().isEmpty()) {
-            // containerd skips verification or TLS for a local registry unless the server is named.
+            // Omit 'server' for a local registry: only then does containerd skip verification or TLS for it.
             boolean isLocal = registry.usesTls() && Loopback.matches(registry.name());
             return (isLocal ? "" : "server = " + Toml.quoted(registry.base()) + "\n")
                     + certificates(tls().mergedWith(all), "") + "\n";
@@ -191,7 +191,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
     }
 
     /**
-     * The mirror's table, without the last line break.
+     * The mirror's TOML table, with the comment {@code mark} after its header, and no final line break.
      *
      * @param authorities the CAs to trust, which the table needs because containerd requests tokens with the TLS
      *     settings of the host that sent the challenge
@@ -205,8 +205,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 .filter(header -> MirroredHeaders.isSelector(header.getKey()))
                 .forEach(header -> headers.set(
                         header.getKey().replaceFirst("(?i)^authorization$", "Authorization"), header.getValue()));
-        // containerd sends these headers and the node only forwards them, so other local users gain no access through
-        // them.
+        // List the headers that the node must forward. It stores no values, so other local users gain no access.
         if (headers.size() > (headers.has("Authorization") ? 1 : 0)) {
             headers.put(
                     MirroredHeaders.FORWARD,

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Periodically updates the {@code hosts.toml} files that {@link ContainerdSetup} has generated in {@code banyan.mirror.hosts-directory}.
- * Those files hide the operator's certificates and defaults, and containerd fails every pull if they name a missing file.
+ * Otherwise those files would hide later changes to the operator's certificates and defaults, and containerd would fail
+ * every pull once a certificate that they name is removed.
  */
 public final class HostsRefresher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostsRefresher.class);

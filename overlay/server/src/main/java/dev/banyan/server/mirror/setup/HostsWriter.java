@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Changes the files below containerd's {@code config_path} so that pulls work after every step. An empty folder would hide other
- * folders, so folders appear and disappear by renaming; a CA file exists for as long as {@code hosts.toml} names it.
- * Blocking; needs the {@link HostsLock}.
+ * Changes the files below containerd's {@code config_path} so that pulls work after every step. An empty folder would
+ * keep containerd from falling back to another one, such as {@code _default}, so folders are created and removed by
+ * atomic renames. A CA file exists for as long as {@code hosts.toml} names it. Blocking; needs the {@link HostsLock}.
  */
 record HostsWriter(Path root, AtomicFile.Opener opener) {
     /** The directory in which a folder is prepared or deleted. No registry can have this name. */
@@ -27,14 +27,15 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
     /**
      * Writes a folder's files, and returns whether anything changed.
      *
-     * @param model the file whose owner and permissions {@code hosts.toml} gets, since it may contain passwords; need not exist
+     * @param model the file whose owner and permissions are copied to {@code hosts.toml}, which may contain passwords;
+     *     need not exist
      */
     boolean write(HostsFolder folder, String text, String authorities, Path model) throws IOException {
         boolean isNew = Files.notExists(folder.path());
         Path destination = isNew ? root.resolve(STAGING) : folder.path();
         if (isNew) {
             discardStaging();
-            // The model's directory may be all that protects its passwords.
+            // Copy the directory's permissions too, because they may be all that protects the passwords.
             Path modelDirectory = Objects.requireNonNull(model.getParent());
             atomicFile(destination)
                     .withSetup(
@@ -80,7 +81,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         }
         if (folder.original().isPresent()) {
             if (!folder.original().equals(folder.text())) {
-                // An edit within the mirror's table can leave a remainder that containerd would reject.
+                // Validate first: if the mirror's TOML table was edited, removing it can leave invalid text.
                 HostsFile.parse(folder.path(), folder.original().get());
             }
             return write(folder, folder.original().get(), "", folder.file());
@@ -99,7 +100,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         }
     }
 
-    /** Removes what an interrupted run has left. */
+    /** Deletes the staging directory, if it exists. An interrupted run may have left it behind. */
     void discardStaging() throws IOException {
         Path staging = root.resolve(STAGING);
         if (Files.isDirectory(staging, LinkOption.NOFOLLOW_LINKS)) {

@@ -11,7 +11,7 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
     private static final String PYPI = "https://pypi.org";
     private static final String PYPI_FILES = "https://files.pythonhosted.org";
 
-    /** Exempts the mirror from the client's proxy, which cannot reach the mirror from another machine. */
+    /** Makes the client bypass its proxy for the mirror, because a remote proxy cannot reach this loopback address. */
     private static final String NO_PROXY = "export no_proxy=\"127.0.0.1,${no_proxy:-${NO_PROXY:-localhost}}\"";
 
     /** The kind of an origin, guessed from the words in its URL. */

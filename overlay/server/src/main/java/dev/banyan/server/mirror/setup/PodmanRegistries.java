@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * image, and replaces an earlier file's entry of that prefix as a whole.
  *
  * @param files the drop-in files, in the order in which they apply
- * @param entries by prefix
+ * @param entries the effective entries of all files, by prefix
  */
 record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entry> entries) {
     private static final String FILE = "50-mirror.conf";
@@ -45,7 +45,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
                     || (isRemapped && (registry.isCanonicalServer() || prefix.contains("/")));
         }
 
-        /** Returns the same entry with the mirror before its other mirrors. */
+        /** Returns this entry as TOML, with the node's mirror inserted before the existing mirrors. */
         String withMirror(int port) {
             String namespace = prefix.replaceFirst("[^/]*", "");
             return "[[registry]]\n" + Toml.keyValueLines(table.deepCopy().without(MIRROR), "")
@@ -109,6 +109,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
                 .toList();
     }
 
+    /** Creates an entry for a registry that has none, with the settings of the best host or wildcard entry. */
     private Entry inheritedEntry(Registry registry) {
         String host = registry.name().replaceFirst(":\\d+$", "");
         Optional<Entry> wider = entries.values().stream()
@@ -138,7 +139,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         Path usual = directory.resolve(FILE);
         boolean isUsable = !files.contains(usual)
                 && replaced.stream().allMatch(entry -> entry.file().compareTo(usual) < 0);
-        // An underscore sorts after the dot.
+        // NAME_mirror.conf sorts after NAME.conf, because an underscore sorts after a dot.
         return isUsable ? usual : Path.of(files.getLast().toString().replaceFirst("\\.conf$", "_mirror.conf"));
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The CAs and client certificates that containerd uses for the servers of the mirrored registries. Blocking; any thread. */
+/** The CAs and client certificates that containerd uses for the mirrored registries. Blocking; thread-safe. */
 public record RegistryCertificates(Path root, Collection<Registry> registries) implements TlsFiles.Source {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryCertificates.class);
 

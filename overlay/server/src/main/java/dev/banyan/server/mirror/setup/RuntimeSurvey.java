@@ -21,7 +21,7 @@ public final class RuntimeSurvey {
         USES,
         /** A runtime pulls directly. */
         BYPASSES,
-        /** The set-up was attempted, but is wrong. */
+        /** The runtime is meant to use the mirror, but is misconfigured. */
         BROKEN,
         /** The configuration is not visible to this process, or its effect depends on the registry. */
         UNKNOWN
@@ -60,7 +60,7 @@ public final class RuntimeSurvey {
         return List.copyOf(survey.observations);
     }
 
-    /** Returns a warning if this machine's containerd is visibly not configured to read a hosts directory. */
+    /** Returns a warning if containerd's configuration shows that it does not read this hosts directory. */
     public static Optional<String> warningIfUnused(Path directory, Path root) {
         Path file = root.resolve(CONTAINERD_CONFIG);
         try {

@@ -26,6 +26,7 @@ final class AccessRateEstimator {
     private final ArrayDeque<Window> windows = new ArrayDeque<>();
     private long down;
     private long downMeasuredNanos;
+    /** The configured upload limit in bits per second, which overrides the measurements; 0 for none. */
     private long upLimit;
 
     void setUpLimit(long newUpLimit) {
@@ -47,6 +48,7 @@ final class AccessRateEstimator {
         }
     }
 
+    /** Discards expired measurements, and returns the current estimate. */
     AccessRate best(long nowNanos) {
         if (nowNanos - downMeasuredNanos >= EXPIRY_NANOS) {
             down = 0;

@@ -95,7 +95,7 @@ final class AccessReports {
         }
     }
 
-    /** Passes the outcome of a dial toward the root. A lost report of a failure is repeated after further failed dials. */
+    /** Passes a dial's outcome toward the root. If this message is lost, later failed dials send it again. */
     void report(TransferMessage.Reachability report) {
         if (!roster.recordReport(report)) {
             neighbourhood.sendToParent(report);

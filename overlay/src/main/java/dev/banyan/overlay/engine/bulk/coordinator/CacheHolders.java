@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * {@link CacheLookup}. If another member of that site requests the content, the holder is added to the transfer to serve its site.
  */
 final class CacheHolders {
-    /** Equals the number of downloads that one node may have in progress ({@code FetchCore.INCOMPLETE_MAX}). */
+    /** Equals the maximum number of downloads that one node may have in progress ({@code FetchCore.INCOMPLETE_MAX}). */
     private static final int KEYS_MAX = 256;
 
     private static final int SITES_MAX = 1024;
@@ -48,7 +48,7 @@ final class CacheHolders {
 
     /**
      * Adds to the transfer's participants the holder of each site that already has a participant. Skips the source's
-     * site, and holders whose fan-out is 0, because such members do not relay data.
+     * site, and holders with no slots for children, because such members do not relay data.
      *
      * @param roster all members in the root's tree
      */

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class CacheLookup {
     /**
      * The time after which a lookup returns a result without a holder, if the caller of {@link #begin} expects no
-     * holder. It is long enough for the members of one site to respond. Bundles and the claims of authorized clients use
-     * {@link #BUNDLE_TIMEOUT} instead.
+     * holder. It is long enough for the members of one site to respond. Bundles, and content that members may hold
+     * outside their caches ({@code authorized} claims), use {@link #BUNDLE_TIMEOUT} instead.
      */
     private static final Duration NEW_CONTENT_TIMEOUT = Duration.ofMillis(100);
     /**
@@ -127,7 +127,7 @@ final class CacheLookup {
         Lookup lookup = new Lookup(lastNumber, null);
         lookup.claimantSite = claimantSite;
         lookup.earlyResultNanos = expectsHolder ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
-        // The root does not know which layers are in a member's containerd store, so a holder is always possible.
+        // An authorized claim may be served from a member's containerd store, which the root cannot see; wait longer.
         if (Bundle.isBundleKey(key) || (!expectsHolder && claim.authorized().isPresent())) {
             lookup.earlyResultNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
         }

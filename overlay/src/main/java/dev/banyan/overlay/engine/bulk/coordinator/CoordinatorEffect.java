@@ -104,9 +104,10 @@ public sealed interface CoordinatorEffect {
      * downloads the content from the origin, unless the content is cached, and {@linkplain TransferCoordinator#send sends} the bytes to
      * the group as they arrive. The shell reports progress with {@link TransferCoordinator#downloadProgressed}.
      *
-     * @param grant the epoch of the lease, for the transfer's header
-     * @param mayDownloadParts present only for a bundle that no member has cached as a whole. True if no member has,
-     *     claims or downloads any part. False denies the lease, so that the parts must be requested separately
+     * @param grant the epoch (sequence number) of the lease, for the transfer's header
+     * @param mayDownloadParts present only for a bundle (several blobs requested together) that no member has cached as
+     *     a whole. True if no member has, claims or downloads any part. False denies the lease, so that the parts must
+     *     be requested separately
      * @param probeBytes if positive, the lease is only offered. The shell calls {@link TransferCoordinator#acceptLeaseOffer} if
      *     it obtains this many bytes from the origin within a second, and otherwise does nothing
      */
@@ -117,7 +118,7 @@ public sealed interface CoordinatorEffect {
      * Searches this node's cache for content that a member needs. The shell responds with {@link
      * TransferCoordinator#cacheSearched}.
      *
-     * @param isAuthorized see {@link TransferCoordinator#authorize}
+     * @param isAuthorized whether a client has proved its right to read it; see {@link TransferCoordinator#authorize}
      */
     record SearchCache(String key, boolean isAuthorized) implements HostEffect {}
 }

@@ -13,8 +13,8 @@ import java.time.Duration;
  * @param keep how long a finished transfer stays available to members that join later; not negative
  * @param orphanKeep how long a transfer continues after its source has left the roster; progress by the recipients
  *     restarts this time; not negative
- * @param returnedKeep applies to a member that was evicted from the roster but still reports progress: how long after
- *     each such report the member counts as receiving the file; above {@code progressInterval}
+ * @param returnedKeep how long a member that was evicted from the roster still counts as receiving the file after
+ *     each progress report from it; above {@code progressInterval}
  * @param lostPatience how long a member that has lost its path to the root, but may still be running, is waited for
  *     before it counts as gone; not negative
  * @param resultInterval how long results are batched before they are forwarded; positive

@@ -25,8 +25,8 @@ final class DisconnectedMembers {
     private final LinkedHashMap<NodeId, Long> deadlineNanos = new LinkedHashMap<>();
 
     /**
-     * The members that {@link #missedBySource(NodeId, long)} has added, which are not in the roster. They share one deadline,
-     * {@link #missedDeadlineNanos}, which is recomputed whenever a member is added.
+     * The unreported members: recipients that are not in the roster, and from which a source has had no report. They
+     * share one deadline, which is recomputed whenever one is added.
      */
     private final TreeSet<NodeId> missedBySource = new TreeSet<>();
 
@@ -39,7 +39,7 @@ final class DisconnectedMembers {
 
     /**
      * Records that this node has become the root or that members have joined the roster. Other members may then still
-     * be reattaching, so the timeout of members that {@link #missedBySource(NodeId, long)} adds later runs from this time.
+     * be reattaching, so the timeout of unreported members that are added later runs from this time.
      */
     void rosterGrew(long nowNanos) {
         rosterGrewNanos = nowNanos;
@@ -66,6 +66,7 @@ final class DisconnectedMembers {
         deadlineNanos.remove(member);
     }
 
+    /** Whether the member is disconnected. Unreported members do not count. */
     boolean contains(NodeId member) {
         return deadlineNanos.containsKey(member);
     }
@@ -75,8 +76,7 @@ final class DisconnectedMembers {
     }
 
     /**
-     * Counts the disconnected members that are in the given roster, without those that {@link #missedBySource(NodeId, long)}
-     * has added.
+     * Counts the disconnected members that are in the given roster, excluding the unreported ones.
      */
     int countAmong(Set<NodeId> roster) {
         return (int) deadlineNanos.keySet().stream().filter(roster::contains).count();

@@ -91,7 +91,7 @@ final class FetchLeases {
         long sentNanos = NEVER_YET;
         /** The epoch of this node's lease; 0 if it has none. */
         long grant;
-        /** The epoch of this node's last lease that stalled. */
+        /** The epoch of the last lease that this node gave up because it stalled; 0 if there is none. */
         long lastGrant;
         /** Whether this node may be chosen to download the content. */
         boolean mayFetch;
@@ -102,7 +102,7 @@ final class FetchLeases {
         /** The earliest time to join another member's transfer. */
         long joinNanos = NEVER_YET;
 
-        /** See {@link TransferCoordinator#authorize}. */
+        /** Present if a client has proved its right to read the content; see {@link TransferCoordinator#authorize}. */
         Optional<Boolean> authorized = Optional.empty();
 
         LocalDemand(long nowNanos) {
@@ -132,6 +132,7 @@ final class FetchLeases {
      */
     private record LeasedDownload(
             NodeId member, long grant, boolean whole, List<NodeId> holderLeases, long receivedNanos) {
+        /** Whether so many leases have gone to cache holders that the claimant should get the next one itself. */
         boolean haveHoldersFailed(NodeId claimant) {
             return holderLeases.size() >= (whole ? HOLDER_LEASES_PER_KEY_MAX : 1)
                     || Collections.frequency(holderLeases, claimant) >= HOLDER_LEASES_MAX;
@@ -191,6 +192,7 @@ final class FetchLeases {
         registerWant(key, nowNanos).authorized = Optional.of(true);
     }
 
+    /** Returns the key's demand, creating it if necessary. Also retries a transfer that failed on this node. */
     private LocalDemand registerWant(String key, long nowNanos) {
         TransferRecord offer = transfers.newestDownload(key);
         if (offer != null && !offer.isSource && offer.results.hasFailedLocally()) {
@@ -274,6 +276,7 @@ final class FetchLeases {
         }
     }
 
+    /** Reports progress while this node holds the lease. Otherwise joins the content's transfer, or claims a lease. */
     private void update(String key, LocalDemand want, long nowNanos) {
         TransferRecord offer = transfers.newestDownload(key);
         boolean isOwn = offer != null && offer.isSource;
@@ -291,8 +294,8 @@ final class FetchLeases {
             return;
         }
         if (want.grant > 0 && handovers.hasOffered(key, want.grant)) {
-            // Delay joining the new transfer: its first recipient relays all stripes, and this node has proved to be
-            // slow.
+            // This node was slow and has handed its lease over. Delay joining the new leaseholder's transfer, because
+            // the first recipient to join relays all stripes.
             want.receivedNanos = nowNanos;
             want.joinNanos = nowNanos + CLAIM_DELAY.toNanos();
         }
@@ -402,7 +405,7 @@ final class FetchLeases {
         return nowNanos - claim.receivedNanos() >= 3 * REPEAT_INTERVAL.toNanos();
     }
 
-    /** Grants a lease, starts a cache lookup, or leaves the claim pending. {@code claimAgeNanos} is the age of the claim. */
+    /** Grants a lease, starts a cache lookup, or leaves the claim pending. */
     private void decide(TransferMessage.ClaimFetch claim, long claimAgeNanos, long nowNanos) {
         String key = claim.key();
         LeasedDownload fetch = fetches.get(key);
@@ -427,9 +430,8 @@ final class FetchLeases {
             return;
         }
         roster.holders.forget(key);
-        // If the claim has been pending for at least the repeat interval, the tree may have been split and have just
-        // merged. A
-        // member of the other tree may then have the content although this node knows no offer, because this node
+        // A claim that has been pending for the repeat interval or longer suggests that a split tree has just merged. A
+        // member of the other part may then have the content although this node knows no offer, because this node
         // learns of new members before it learns of their offers.
         boolean expectsHolder = transfers.mayHaveBeenOffered(key) || claimAgeNanos >= REPEAT_INTERVAL.toNanos();
         cacheLookup.begin(claim, roster.siteOf(claim.member()), expectsHolder, nowNanos);
@@ -570,10 +572,7 @@ final class FetchLeases {
         onLeaseGranted(new TransferMessage.FetchGranted(key, member, grant), nowNanos);
     }
 
-    /**
-     * Accepts a lease that is for this node, or forwards it toward the member to which it was granted. Also handles the
-     * denial of a bundle's lease.
-     */
+    /** Accepts a lease, or forwards it toward the new leaseholder. Also handles the denial of a bundle's lease. */
     void onLeaseGranted(TransferMessage.FetchGranted message, long nowNanos) {
         if (!message.mayDownloadParts().orElse(true)) {
             onBundleDenied(message);
@@ -603,7 +602,7 @@ final class FetchLeases {
     }
 
     /**
-     * Forwards the offer of a lease toward its addressee, or probes the origin if this node is the addressee.
+     * Forwards the offer of a lease toward its addressee, which measures its download rate from the origin.
      *
      * @param mayAscend false if the message came from the parent, so that the message cannot loop while the tree changes
      */
@@ -615,7 +614,7 @@ final class FetchLeases {
                     && want != null
                     && nowNanos - want.ownActivityNanos >= CLAIM_DELAY.toNanos()
                     && handovers.admitOffer(offer, nowNanos)) {
-                // Rate-limit probes: any member can send offers, and each probe uses the client's credentials.
+                // Rate-limit probes: any member can offer a lease, and each probe uses the client's credentials.
                 want.ownActivityNanos = nowNanos;
                 effects.accept(new CoordinatorEffect.FetchOrigin(
                         offer.key(), offer.grant(), Optional.empty(), offer.probeBytes()));
@@ -627,10 +626,7 @@ final class FetchLeases {
         }
     }
 
-    /**
-     * Accepts an offered lease, unless the download has ended or changed hands. The root learns of the handover from the progress
-     * reports.
-     */
+    /** Accepts an offered lease, unless the download has ended or changed hands. Progress reports tell the root. */
     void acceptOfferedLease(String key, long grant, long nowNanos) {
         if (mayAcceptOfferedLease(key, grant)) {
             onLeaseGranted(new TransferMessage.FetchGranted(key, neighbourhood.self, grant), nowNanos);

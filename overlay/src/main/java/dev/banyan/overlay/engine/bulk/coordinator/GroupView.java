@@ -12,8 +12,8 @@ public interface GroupView {
     Optional<NodeId> childTowards(NodeId member);
 
     /**
-     * Returns the number of this node's descendants in the tree that have lost their path to this node, but are still
-     * listed in its subtree for a grace period.
+     * Returns the number of descendants that have lost their path to this node, but are still listed in its subtree for
+     * a grace period.
      */
     int disconnectedDescendantCount();
 

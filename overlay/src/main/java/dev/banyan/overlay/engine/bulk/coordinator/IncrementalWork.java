@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * actions. Running them all at once would block the event loop, which also serves streams and links.
  */
 final class IncrementalWork {
-    /** The number of changes to the roster or to results per turn. This many changes take about a millisecond. */
+    /** The number of updates of the roster or of members' results per turn; they take about a millisecond. */
     static final int CHANGES_PER_TURN = 250;
 
     private record Task<T>(Iterable<T> items, Consumer<T> action) {
@@ -51,7 +51,7 @@ final class IncrementalWork {
     /**
      * Runs one turn's share of the work.
      *
-     * @param changesPerStep the number of table updates that the action for one item makes; at least 1
+     * @param changesPerStep the number of roster or result updates that the action for one item makes; at least 1
      */
     void runTurn(int changesPerStep) {
         for (int changes = 0; changes < CHANGES_PER_TURN; changes += changesPerStep) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * delayed announcement does not restart them.
  */
 final class KnownTransfers {
-    /** A node tracks every announced download, even if it does not receive the content. */
+    /** Counts every announced download, because a node tracks it even if it does not receive the content. */
     private static final Quota DOWNLOAD_QUOTA = new Quota(256, "the limit for downloads");
 
     /**
@@ -79,7 +79,7 @@ final class KnownTransfers {
         this.sendQuota = new Quota(settings.transfersMax(), "banyan.bulk.max-transfers");
     }
 
-    /** Returns the record of an active transfer; null if the transfer is unknown or has ended. */
+    /** Returns the record of an active transfer, and marks it dirty; null if the transfer is unknown or has ended. */
     @Nullable
     TransferRecord get(TransferId id) {
         return markedDirty(active.get(id));
@@ -106,8 +106,8 @@ final class KnownTransfers {
     }
 
     /**
-     * Returns the records that are dirty or have reached a deadline. After a container image has been pulled, for
-     * example, most records are finished downloads that are only kept for members that request them later.
+     * Returns the records that are dirty or have reached a deadline. Skipping the others matters because most records
+     * may be idle, such as the finished downloads of a container image, which are only kept for later requests.
      */
     List<TransferRecord> due(long nowNanos) {
         List<TransferRecord> due = new ArrayList<>();
@@ -193,8 +193,8 @@ final class KnownTransfers {
     }
 
     /**
-     * The reason to reject another transfer; empty if its quota has room. Urgent transfers may always fill a quarter of
-     * the quota, so that other transfers cannot lock them out.
+     * The reason to reject another transfer; empty if its quota has room. Urgent transfers (see {@link
+     * TransferHeader#bandwidthWeight}) may always fill a quarter of the quota, so that others cannot lock them out.
      */
     Optional<String> quotaRejection(TransferHeader header) {
         Quota quota = quotaOf(header);
@@ -260,8 +260,7 @@ final class KnownTransfers {
     /**
      * Returns an ended transfer that has the same file name as {@code own}, a recipient in common with it, and a later
      * timestamp. Members compare a new transfer only with active transfers, so without this check they would let {@code
-     * own} overwrite that
-     * later file.
+     * own} overwrite that later file.
      *
      * <p>The result is empty unless {@code own} is piped input. Piped input gets its timestamp when the send command
      * starts, but is announced only after its first chunk has been read, and another send can run in between. Every

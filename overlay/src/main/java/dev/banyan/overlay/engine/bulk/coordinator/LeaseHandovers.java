@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides when a member that is slow to download content for the group offers its lease ({@link FetchLeases}) to a recipient.
+ * Decides when a slow leaseholder, the member that downloads content for the group, offers its lease ({@link
+ * FetchLeases}) to a recipient.
  *
  * <p>A slow origin server and a slow leaseholder look the same to the group, so the recipient <em>probes</em> the origin for one
  * second, and accepts only if it downloads {@link #REQUIRED_SPEEDUP} times as fast as the leaseholder delivers. A failed probe leaves the transfer
@@ -21,7 +22,7 @@ import java.util.TreeMap;
 final class LeaseHandovers {
     private static final int REQUIRED_SPEEDUP = 4;
 
-    /** Above this rate, 150 Mbit/s, a disk or a CPU is as likely as the network to be the limit, and a probe tests neither. */
+    /** No offer is made above this rate, 150 Mbit/s: the limit may be a disk or CPU, which a probe does not test. */
     private static final long SLOW_RATE = 18_750_000;
 
     /** Replaces {@link #SLOW_RATE} while this node is short of CPU time: 10 Mbit/s, which even a busy machine exceeds. */
@@ -52,7 +53,7 @@ final class LeaseHandovers {
      * recipient.
      */
     private record Sample(long nanos, long sentBytes, long verifiedBytes) {
-        /** Returns a positive rate. Recipients advance faster than this node sends if they reuse a previous version. */
+        /** Returns the higher rate of the two counters, at least 1. Reusing a previous version needs no sending. */
         long rateSince(Sample start) {
             double bytes = Math.max(sentBytes - start.sentBytes, verifiedBytes - start.verifiedBytes);
             return 1 + (long) (bytes * SECOND_NANOS / (nanos - start.nanos));
@@ -66,7 +67,7 @@ final class LeaseHandovers {
         final TreeMap<NodeId, Long> offeredNanos = new TreeMap<>();
 
         int probeCount;
-        /** The number of reliable measurement windows in the period, minus the number of unreliable ones. */
+        /** The period's measurement windows with enough CPU time, minus those that were short of it. */
         int reliability;
         /** The rate of the member that handed the lease over; 0 if the root granted it. */
         long formerRate;
@@ -102,7 +103,7 @@ final class LeaseHandovers {
         return leases.merge(key, new Lease(leaseEpoch), (known, next) -> known.leaseEpoch >= leaseEpoch ? known : next);
     }
 
-    /** Records how much of the content this node has while it downloads; 0 once the download is complete. */
+    /** Records how many bytes this node has downloaded. The caller passes 0 once the download is complete. */
     void recordDownloadPosition(String key, long leaseEpoch, long bytes) {
         Lease lease = lease(key, leaseEpoch);
         if (bytes == 0 && lease.downloadedBytes > 0) {
@@ -189,8 +190,8 @@ final class LeaseHandovers {
     }
 
     /**
-     * Returns whether this node's uplink may be faster than that of the member that makes the offer, and if so records
-     * the offer.
+     * Returns whether this node should probe, and if so records the offering member's rate. It should not if its uplink
+     * is known to be less than twice as fast as that rate.
      */
     boolean admitOffer(TransferMessage.LeaseOffered offer, long nowNanos) {
         AccessRate own = accessReports.ownRates(nowNanos);

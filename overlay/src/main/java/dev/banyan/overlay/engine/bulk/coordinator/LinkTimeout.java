@@ -23,8 +23,8 @@ final class LinkTimeout {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /**
-     * The most time that one update adds to the timer. A waiting source is updated every second, so a longer gap means
-     * that its process was paused and could not accept links.
+     * The most time that one call adds to the timer. A waiting source calls {@link #advance} every second, so a longer
+     * gap means that its process was paused and could not accept links.
      */
     private static final Duration GAP_MAX = Duration.ofSeconds(2);
 
@@ -89,8 +89,8 @@ final class LinkTimeout {
         List<ResultEntry> lacking = outcome.unverified().stream()
                 .filter(entry -> entry.state() instanceof MemberState.Receiving at && at.verifiedBytes() < fileBytes)
                 .toList();
-        // Relays that are not recipients do not report that they are cut off. A transfer that has never had a link or
-        // any progress therefore also counts as evidence, unless its announcement carried the content.
+        // Relays that are not recipients do not report that they are cut off. It therefore also counts as evidence if
+        // the transfer has never had a link or any progress, unless its announcement carried the content.
         boolean neverStarted = !hasEverHadLink
                 && outcome.verifiedCount() == 0
                 && outcome.unverified().stream()

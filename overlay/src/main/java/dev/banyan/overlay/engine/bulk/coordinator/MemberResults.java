@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The latest known state of each member in one transfer, and the changes that have not been forwarded toward the source
  * yet. Only the newest incarnation of each member name is kept. Members beyond the size limit are rejected.
  *
- * <p>A member has up to two entries: its own report, and a roster entry. Both are stored and forwarded, so their order
- * of arrival does not matter.
+ * <p>A member has up to two entries: its own report, and a roster entry, in which the root states that the member is a
+ * recipient or has departed (was evicted). Both are stored and forwarded, so their order of arrival does not matter.
  *
  * <p>The root never retracts the eviction of a member from the roster, but an evicted member may report again, for
  * example after its process was paused. Each such report determines the member's state, but only for a limited time
@@ -42,6 +42,7 @@ final class MemberResults {
     private final TreeMap<String, Long> reportExpiries = new TreeMap<>();
 
     private final TreeSet<String> unsent = new TreeSet<>();
+    /** The number of members without a settled result. */
     private int unsettled;
     /** A lower bound of the times in {@link #reportExpiries}. */
     private long nextExpiryNanos = TreeProtocol.NEVER;
@@ -213,7 +214,7 @@ final class MemberResults {
         return nextExpiryNanos;
     }
 
-    /** Marks as gone the members that are not in the roster and have stopped reporting. Returns whether there were any. */
+    /** Stops trusting expired reports, so that their members can count as gone. Returns whether any expired. */
     boolean expire(long nowNanos) {
         if (nowNanos < nextExpiryNanos) {
             return false;

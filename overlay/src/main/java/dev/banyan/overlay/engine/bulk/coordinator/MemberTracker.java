@@ -346,8 +346,8 @@ final class MemberTracker {
     }
 
     /**
-     * Records the member's roster entry in one transfer, if the member takes part in it. A departure is recorded only
-     * if the transfer's results already list the member.
+     * Records the member's state in one transfer's results, if the member takes part in it. A departure is recorded
+     * only if the transfer's results already list the member.
      */
     private void writeEntry(TransferRecord transfer, NodeId member, MemberState state) {
         boolean isMember = !state.isFinal() || transfer.results.knows(member);

@@ -16,7 +16,6 @@ final class Neighbourhood {
 
     Site site = Site.NONE;
 
-    /** Whether this node is short of CPU time. */
     boolean starved;
 
     private final TreeMap<NodeId, LinkRole> roles = new TreeMap<>();

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 /**
  * Monitors, on the root, the recipients of a transfer whose source is no longer in the group. The transfer continues
  * while the recipients make progress by relaying chunks to each other. They may stall because the source was their only
- * connection to each other. The root then makes a plan whose source is a stand-in, which is normally the recipient with
- * the most bytes.
+ * connection to each other. The root then makes a plan in which a recipient, the stand-in, acts as the source. This is
+ * normally the recipient with the most bytes.
  *
  * <p>A supply (a requested transfer of a stored directory version) is ended if it stays stalled, so that another member that
  * stores the version can start a new supply.

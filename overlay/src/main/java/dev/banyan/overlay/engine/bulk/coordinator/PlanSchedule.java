@@ -80,7 +80,7 @@ final class PlanSchedule {
 
     /**
      * Like {@link #rosterChanged}, but first waits for half the configured interval. The failing dials of one plan time
-     * out at about the same time, so more reports usually follow. A plan made after the first report would use
+     * out at about the same time, so more failure reports usually follow. A plan made after the first report would use
      * connections that the later reports rule out.
      */
     void reachabilityChanged(long nowNanos) {

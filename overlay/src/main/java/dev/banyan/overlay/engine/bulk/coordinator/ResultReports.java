@@ -39,9 +39,9 @@ final class ResultReports {
     private static final int INTERVALS_PER_REPORT_MAX = 30;
 
     /**
-     * Settled results are batched for this long per member whose results pass through this node, and for at most the
-     * result interval. Small groups get a short delay, because the source is waiting for these results, and there are
-     * few messages to save.
+     * The batching delay of settled results is this time multiplied by the number of members whose results pass through
+     * this node, but at most the result interval. Small groups get a short delay, because the source is waiting for
+     * these results, and there are few messages to save.
      */
     private static final long SETTLED_NANOS_PER_MEMBER = 1_000_000;
 
@@ -83,7 +83,7 @@ final class ResultReports {
     /** At the source: whether it is still reading the content from a pipe or an origin server. */
     private boolean isReadingContent;
 
-    /** At the source: the recently joined members that it still waits for; otherwise null. */
+    /** At the source: the recently joined members that it still waits for; null if none, and on other nodes. */
     private @Nullable ExpectedMembers expected;
 
     private boolean leaving;

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each member only its route, its own part of a transfer's plan, instead of the whole plan. {@link Planning}
+ * Sends each member only its route (its own part of a transfer's plan) instead of the whole plan. {@link Planning}
  * decides which plans are distributed this way. The root of the group's tree sends the routes down the tree; each
  * member follows its own route and forwards those of its descendants. All members learn the version of the plan. A
  * member that takes part in the transfer but has no route of that version asks the root for its route.
@@ -201,8 +201,8 @@ final class RouteDistribution {
         List<PackedRoute> packed = new ArrayList<>();
         for (int i = 0; i < routes.size(); i++) {
             packed.add(PackedRoute.of(routes.get(i), indices));
-            // The limit of a message is configured in result entries. Each peer and each route counts as two, because a
-            // peer is larger than an entry, and because the limit is checked only after a whole route has been added.
+            // This reuses the limit on members' results per message. Each peer and route counts as two results, because
+            // a peer is larger than a result, and the limit is checked only after a whole route has been added.
             if (i == routes.size() - 1 || 2 * (indices.size() + packed.size()) >= settings.resultsPerMessage()) {
                 neighbourhood.send(
                         child, withRoutes(summary, summary.distributing(), List.copyOf(indices.keySet()), packed));

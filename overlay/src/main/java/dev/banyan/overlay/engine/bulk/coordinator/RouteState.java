@@ -12,7 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One node's state for a transfer whose plan is distributed as one route per member; see {@link RouteDistribution}. */
+/** A node's state for {@link RouteDistribution}, which sends each member only its route: its part of the plan. */
 final class RouteState {
     private static final Backoff RETRY = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(16));
     private static final int PULL_PEER_ATTEMPTS = 4;
@@ -36,13 +36,13 @@ final class RouteState {
     private int attemptsLeft;
     private long retryDelayNanos = RETRY.firstNanos();
 
-    /** Schedules a request for this node's route, which {@link #cancelRequests} cancels. */
+    /** Schedules a request for this node's route at this time. It is retried until {@link #cancelRequests}. */
     void scheduleRequest(long nanos) {
         attemptsLeft = Integer.MAX_VALUE;
         nextRequestNanos = Math.min(nextRequestNanos, nanos);
     }
 
-    /** Schedules a limited number of requests for this node's route, in order to learn its pull peers. */
+    /** Schedules a limited number of requests for this node's route, because the route names its pull peers. */
     void askForPullPeers(long nowNanos) {
         if (nextRequestNanos == TreeProtocol.NEVER) {
             nextRequestNanos = nowNanos;

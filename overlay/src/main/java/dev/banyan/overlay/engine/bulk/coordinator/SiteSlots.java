@@ -26,7 +26,7 @@ final class SiteSlots {
      */
     private static final int FALLBACK_DIVISOR = 4;
 
-    /** A new root books no slot that starts within this time, because slots granted by its predecessor may still be in use. */
+    /** A new root's first slot starts after this delay, because its predecessor's slots may still be in use. */
     private static final long HANDOVER_NANOS = 1_000_000_000L;
 
     private record Pending(TransferId id, SiteSlot.Request request, long deadlineNanos) {}
@@ -59,16 +59,13 @@ final class SiteSlots {
         return limitBitsPerSecond;
     }
 
-    /**
-     * Changes this node's limit and discards the pending requests. The transfers repeat their requests when they learn
-     * of the new limit.
-     */
+    /** Changes this node's limit. Discards the pending requests; the transfers repeat them under the new limit. */
     void setLimit(long bitsPerSecond) {
         limitBitsPerSecond = bitsPerSecond;
         pending.clear();
     }
 
-    /** Requests a slot for a transfer on this node, unless there is no limit. */
+    /** Requests a slot for a local transfer, unless there is no limit. Books it here if the root is unresponsive. */
     void request(TransferId id, SiteSlot.Request request, long nowNanos) {
         if (limitBitsPerSecond == 0) {
             return;

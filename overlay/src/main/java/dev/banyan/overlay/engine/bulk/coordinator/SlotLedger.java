@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class SlotLedger {
     /**
-     * A slot is extended beyond the requested minimum size only while its end stays within this time from now. Slots
+     * A slot gets more than the requested minimum size only if it still ends within this time from now. Slots
      * therefore shrink when many requests are waiting.
      */
     private static final long HORIZON_NANOS = 500_000_000;

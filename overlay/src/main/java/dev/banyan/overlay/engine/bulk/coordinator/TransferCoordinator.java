@@ -247,7 +247,7 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /** Sets the cross-site limit. The initial value, 0, means no limit. */
+    /** Sets the rate limit between this node's site and others. The initial value, 0, means no limit. */
     public List<CoordinatorEffect> setCrossSiteLimit(long nowNanos, long bitsPerSecond) {
         if (bitsPerSecond != slots.limitBitsPerSecond()) {
             slots.setLimit(bitsPerSecond);
@@ -407,7 +407,7 @@ public final class TransferCoordinator {
 
     /**
      * Keeps this node's lease alive. Call when its download has made progress, or is still waiting for the origin's
-     * first byte. On a recipient, the call postpones the recipient's claim for the lease.
+     * first byte. On a node without the lease, the call postpones that node's claim for it.
      */
     public List<CoordinatorEffect> downloadProgressed(long nowNanos, String key) {
         return downloadProgressed(nowNanos, key, 0);

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Starts, limits and ends transfers on one node. Each change is forwarded to the tree neighbours, and so reaches all members. */
+/**
+ * Starts, rate-limits and ends transfers on one node. Each change is forwarded to the tree neighbours, and so reaches
+ * all members.
+ */
 final class TransferLifecycle {
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
@@ -83,8 +86,9 @@ final class TransferLifecycle {
     }
 
     /**
-     * Whether the new transfer can <em>spare</em> earlier ones: let them continue for the recipients that it omits. This requires that it
-     * omits recipients of some active transfers of the same name, and has a later timestamp than all of those transfers.
+     * Whether the new transfer can <em>spare</em> earlier ones: let them continue for the recipients that it omits. It
+     * can if it omits recipients of at least one active transfer of the same name, and was sent after every such
+     * transfer.
      */
     private boolean canSpareEarlier(TransferHeader header) {
         List<TransferHeader> wider = transfers.readOnlyView().stream()
@@ -110,7 +114,7 @@ final class TransferLifecycle {
 
     /**
      * Whether the transfer is a rollback whose recipients may still be obtaining its version from other members (a supply). The
-     * rollback has no content, and so shows no progress of its own.
+     * rollback has no content, and so shows no progress of its own during the supply.
      */
     boolean awaitsSupply(TransferRecord transfer) {
         TransferHeader header = transfer.header;
@@ -149,8 +153,8 @@ final class TransferLifecycle {
         if (known <= offersMax) {
             return;
         }
-        // The number of oldest transfers that may be withdrawn. This number includes all transfers when the quota is
-        // exhausted, because the oldest ones may all still be running.
+        // How many of the oldest transfers are candidates: the excess over offersMax, and more once the quota is 3/4
+        // full. At a full quota all transfers are candidates, because the oldest ones may all still be running.
         int oldestCount = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
         for (TransferRecord transfer : transfers.oldestFirst(quota)) {
             if (oldestCount > 0

@@ -148,7 +148,7 @@ public sealed interface TransferMessage {
      */
     record RouteWanted(TransferId id, NodeId member) implements TransferMessage {}
 
-    /** Sends the root the names of some of a selection's recipients. */
+    /** Sends the root a batch of the recipients' names, if they are too many for the announcement (a selection). */
     record RecipientsNamed(TransferId id, List<String> names) implements TransferMessage {
         public RecipientsNamed {
             names = List.copyOf(names);
@@ -211,11 +211,12 @@ public sealed interface TransferMessage {
     /**
      * Asks the root for a lease to download content that the member needs and is not receiving from the group.
      *
-     * @param stalledGrant the epoch of the lease whose download has stopped delivering data to the member; 0 if the
-     *     member knows of no such lease
+     * @param stalledGrant the epoch (sequence number) of the lease whose download has stopped delivering data to the
+     *     member; 0 if the member knows of no such lease
      * @param preloads whether the requesting member will also send the content to members that have not requested it.
      *     If so, a member that reports a cached copy after the lease has been granted does not take over the download
-     * @param authorized present if members may also supply the content from outside their caches
+     * @param authorized present if the client has proved its right to read, so that members may also supply the
+     *     content from outside their caches
      */
     record ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads, Optional<Boolean> authorized)
             implements TransferMessage {}
@@ -225,9 +226,9 @@ public sealed interface TransferMessage {
      * travels down the reverse path of the member's {@link ClaimFetch} or {@link ContentKept}.
      *
      * @param grant the epoch of the lease
-     * @param mayDownloadParts present only for a bundle that no member has cached. True permits the member to download
-     *     the parts. False denies the lease; the message then goes to all members, so that they request the parts
-     *     separately
+     * @param mayDownloadParts present only for a bundle (small blobs, its parts, that share a lease) that no member has
+     *     cached. True permits the member to download the parts. False denies the lease; the message then goes to all
+     *     members, so that they request the parts separately
      */
     record FetchGranted(String key, NodeId member, long grant, Optional<Boolean> mayDownloadParts)
             implements TransferMessage {
@@ -265,7 +266,7 @@ public sealed interface TransferMessage {
      * Queries the caches of all members. Those that have the content send {@link ContentKept}.
      *
      * @param lookup the lookup's sequence number, which is echoed in the response, {@link CachesSearched}
-     * @param authorized present if members may also supply the content from outside their caches
+     * @param authorized as in {@link ClaimFetch}
      */
     record ContentSought(String key, long lookup, Optional<Boolean> authorized) implements TransferMessage {}
 
@@ -283,7 +284,7 @@ public sealed interface TransferMessage {
      */
     record CachesSearched(String key, long lookup, Optional<Boolean> lacksAllParts) implements TransferMessage {}
 
-    /** Asks the root for a slot under the cross-site limit. */
+    /** Asks the root for a time slot under the cross-site rate limit; {@code number} identifies the request. */
     record SlotWanted(NodeId member, long number, Site site, long limitBitsPerSecond, SiteSlot.Request request)
             implements TransferMessage {
         public SlotWanted {

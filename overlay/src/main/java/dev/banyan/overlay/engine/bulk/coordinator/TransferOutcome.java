@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * The state of a transfer as its source sees it: which members have verified the file, and the state of the others. The
  * source itself is not among the members, unless {@link #with} adds it.
  *
- * @param membersCount the number of members that the root or a member's report has named so far
+ * @param membersCount the number of members known so far, from the tree's root or from members' reports
  * @param complete whether the source has the whole file, the root has named all recipients, and every member has a
  *     final result and no running hook; also true if the source has failed
  * @param verified the members that have the whole file
@@ -54,7 +54,7 @@ public record TransferOutcome(
         lackingBytes = Collections.unmodifiableSortedMap(new TreeMap<>(lackingBytes));
     }
 
-    /** Returns one entry per member, without {@link #lackingBytes} and {@link #saved}. */
+    /** Returns each member's result. Results omit {@link #lackingBytes} and {@link #saved}. */
     public List<ResultEntry> entries() {
         List<ResultEntry> entries = new ArrayList<>(unverified);
         for (NodeId node : verified) {
@@ -98,7 +98,7 @@ public record TransferOutcome(
                 saved);
     }
 
-    /** Returns a copy in which these members are {@link #absent}, unless they have a result. */
+    /** Returns a copy that adds to {@link #absent} those of the given members that have no result. */
     public TransferOutcome withExpectedMembers(List<String> members) {
         if (members.isEmpty()) {
             return this;

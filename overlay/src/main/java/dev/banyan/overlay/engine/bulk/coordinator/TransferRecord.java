@@ -81,7 +81,7 @@ final class TransferRecord {
     /** Decides when the root makes the next plan. Replaced when {@link #planSource} changes. */
     PlanSchedule schedule;
 
-    /** On the root: the member from which chunks flow in a plan, which is the source or its stand-in. */
+    /** On the root: the member from which chunks flow in a plan: the source, or a member that replaces it. */
     private NodeId planSource;
 
     /**
@@ -174,6 +174,7 @@ final class TransferRecord {
     /** At the source: when the last result arrived. The period for which the transfer stays on offer counts from this time. */
     private long completedNanos = TreeProtocol.NEVER;
 
+    /** At the source: when the offer ends. Elsewhere: when {@code orphan-keep} expires for an absent source. */
     private long endNanos = TreeProtocol.NEVER;
     /**
      * At the root: the time from which the source counts as gone. A member that is leaving the group waits for the
@@ -185,6 +186,7 @@ final class TransferRecord {
 
     private static final class AnnouncingNeighbour {
         final LinkRole role;
+        /** Whether the source is in the neighbour's subtree. */
         boolean sourceBelow;
         /** Whether the neighbour had the whole file when it announced the transfer. */
         boolean complete;
@@ -240,10 +242,7 @@ final class TransferRecord {
         results.becomeRecipient();
     }
 
-    /**
-     * Stops taking part, because this node has evicted the downloaded content from its cache. It still forwards the
-     * transfer's messages.
-     */
+    /** Stops taking part, because this node has evicted the download from its cache. It still forwards messages. */
     void release() {
         takesPart = false;
         released = true;
@@ -360,8 +359,8 @@ final class TransferRecord {
         AnnouncingNeighbour before = announcingNeighbours.get(peer);
         boolean isRepeated = before != null && before.sourceBelow == message.sourceBelow();
         if (isRepeated && message.content().isEmpty() && !message.complete()) {
-            // A peer that lacks the file repeats its announcement to request a bulk link; see wantLinks and
-            // contentCameLate.
+            // A peer that lacks the file repeats its announcement to request a bulk link; see restoreLinks and
+            // onLateInlineContent.
             inlinePeers.remove(peer);
             redial(peer).ifPresent(Redial::resume);
         }
@@ -669,7 +668,7 @@ final class TransferRecord {
         }
     }
 
-    /** Runs the {@link OrphanWatch}, and restarts planning if a stand-in replaces the source or the source returns. */
+    /** Runs the {@link OrphanWatch}, and restarts planning if a member replaces the source or the source returns. */
     void watchOrphan(long nowNanos, Predicate<NodeId> canRelay) {
         NodeId from = header.source();
         if (orphanWatch != null) {

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Decides, from a transfer's plan, from which peers (upstreams) this node receives the chunks, and which peers it dials. A planned
+ * Uses a transfer's plan to choose this node's upstreams and the peers that it dials. A planned
  * parent that is unreachable is <em>lost</em>, and is replaced by a backup from the plan.
  */
 final class Upstreams {
@@ -29,7 +29,7 @@ final class Upstreams {
         this.effects = effects;
     }
 
-    /** Follows a new plan; {@code selected} is whether the root has identified this node as part of a selection. */
+    /** Applies a new plan. {@code selected} is true if the root has named this node as a recipient in a selection. */
     void follow(TransferRecord transfer, Routing routing, boolean selected, long nowNanos) {
         transfer.routing = routing;
         transfer.lostUpstreams.removeIf(lost -> routing.peer(lost).isEmpty());
@@ -83,8 +83,8 @@ final class Upstreams {
         boolean isOnlyForPulls =
                 transfer.pullPeers.stream().anyMatch(other -> other.node().equals(peer))
                         && !transfer.upstreams.contains(Optional.of(peer));
-        // An isolated member (see DialReports.isIsolated) reports a failed dial even if the current plan does not use
-        // that connection. The root would otherwise try the connection in a later plan.
+        // If this node has reached only tree neighbours and this peer is not one, report the failure even if the plan
+        // does not use the connection. The root would otherwise try the connection in a later plan.
         boolean suggestsFirewall = reports.isIsolated(transfer) && neighbourhood.role(peer) == null;
         if (suggestsFirewall || (transfer.plannedPeers.containsKey(peer) && !isOnlyForPulls)) {
             reports.dialFailed(transfer, peer, nowNanos);

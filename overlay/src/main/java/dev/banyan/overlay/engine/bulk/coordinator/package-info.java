@@ -7,10 +7,10 @@
  *
  * <dl>
  *   <dt>Lease, claim<dd>A lease is the exclusive right to download some content for the group, and a claim is a request
- *     for a lease. The leases of a cache key have increasing epochs ({@code grant} in identifiers).
- *   <dt>Holder<dd>A member that has the content in its cache, or stores the version of a directory.
+ *     for a lease. The leases of a cache key are numbered by increasing epochs, which the code calls grants.
+ *   <dt>Holder<dd>A member that has the content in its cache, or stores a given version of a directory.
  *   <dt>Bundle<dd>A set of small blobs that are downloaded together. The blobs are the bundle's parts.
- *   <dt>Roster entry<dd>The result that the root writes for a recipient: waiting (it is in the tree), left (it departed
+ *   <dt>Roster entry<dd>A recipient's state as the root records it: waiting (it is in the tree), left (it departed
  *       on purpose) or gone (it died, or did not reattach in time).
  *   <dt>Spare<dd>A transfer normally ends earlier transfers of the same name. An earlier transfer is spared if it may
  *     continue for the recipients that the new transfer omits.

@@ -13,8 +13,8 @@ import java.util.zip.CRC32;
  */
 public final class ChunkSearch {
     /**
-     * The approximate number of bytes that one call of {@link #next} scans, which takes a few milliseconds. A call may
-     * advance by up to one chunk more.
+     * The approximate number of bytes that one call of {@link #next(PreviousVersion, CandidateVerifier)} scans, which
+     * takes a few milliseconds. A call may advance by up to one chunk more.
      */
     static final int PIECE_BYTES = 1 << 20;
 
@@ -49,8 +49,8 @@ public final class ChunkSearch {
     private final int[] chunks;
     private final long[] sums;
     /**
-     * A chained hash table of the wanted chunks by rolling sum. An entry is an index into {@link #chunks}; {@code
-     * first} holds the first entry of each slot, and {@code next} each entry's successor.
+     * A chained hash table of the wanted chunks by rolling sum. An entry is an index into {@link #chunks}; this array
+     * holds the first entry of each slot, and {@code nextInSlot} each entry's successor.
      */
     private final int[] slotHeads;
 

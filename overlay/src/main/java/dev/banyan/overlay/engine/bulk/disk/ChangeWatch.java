@@ -44,7 +44,7 @@ public final class ChangeWatch {
         try {
             FileModes.set(path, 0400);
         } catch (IOException e) {
-            // The file system has no modes, or the file is gone. Committing the file reports the second case.
+            // The file system has no modes, or the file is gone. A missing file is reported at the commit.
         }
     }
 

@@ -11,7 +11,7 @@ public interface CommitListener {
      * Called just before the commit, which may still fail or be interrupted by a crash.
      *
      * @param target the path that the content will have
-     * @param current the current path of the file or directory
+     * @param current the path at which the content is now
      * @param alreadyStored whether this node already had the content before the transfer, possibly at {@code target} itself
      * @throws StoreException to reject the commit; the message gives the reason
      */

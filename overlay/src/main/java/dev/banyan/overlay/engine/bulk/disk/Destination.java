@@ -24,7 +24,7 @@ import java.util.Set;
  * disk. Methods that access the disk block.
  */
 public abstract class Destination {
-    /** The maximum number of files that {@link #filesOfSameLength} returns. Comparing each requires reading two chunks. */
+    /** The maximum number of files that {@link #filesOfSameLength} returns. Each costs two chunk reads to compare. */
     private static final int SAME_LENGTH_MAX = 256;
 
     final Path directory;
@@ -116,7 +116,7 @@ public abstract class Destination {
         return ExistingFile.of(target, header, opener);
     }
 
-    /** The directory into which the content is unpacked; empty if the temporary file itself is the result. */
+    /** Opens the directory into which the content is unpacked; empty if the temporary file is the result. */
     Optional<DirectoryCopy> openDirectoryCopy(Path target, PartialCopyPaths name, FileChannel part, BitSet stored)
             throws IOException {
         return Optional.empty();

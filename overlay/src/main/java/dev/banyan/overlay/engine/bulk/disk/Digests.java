@@ -26,7 +26,7 @@ public final class Digests {
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Sha256::create);
 
     /**
-     * The JDK hashes only arrays, and would copy a direct buffer in steps of 4 KiB. This array allows larger steps, and
+     * The JDK hashes only arrays, and would copy a direct buffer 4 KiB at a time. This array allows larger copies, and
      * still fits the CPU's first-level cache.
      */
     private static final ThreadLocal<byte[]> COPY_BUFFER = ThreadLocal.withInitial(() -> new byte[32 << 10]);

@@ -63,7 +63,7 @@ public final class DirectFile implements Closeable {
     private final FileChannel buffered;
     private final @Nullable FileChannel direct;
 
-    /** Whether reads are direct too. Buffered reads would fill the cache, and read ahead into ranges being written. */
+    /** Whether reads are direct too. Buffered reads would fill the cache and prefetch ranges being written. */
     private volatile boolean readsDirect;
 
     /** The minimum length of a direct read; 0 for a file being written. Shorter reads need the kernel's read-ahead. */
@@ -92,8 +92,8 @@ public final class DirectFile implements Closeable {
     }
 
     /**
-     * Opens a file for reading. {@code directBytes} is the maximum number of bytes that would be read with direct I/O.
-     * If that number is small, all reads are buffered instead.
+     * Opens a file a second time for direct reads. If {@code directBytes}, the most that will be read directly, is
+     * below {@link #DIRECT_BYTES_MIN}, all reads are buffered instead.
      */
     public static DirectFile openForReading(Path path, FileChannel channel, long directBytes, FileOpener opener) {
         DirectFile file =

@@ -22,8 +22,8 @@ public interface DirectoryCopy extends IncomingContent {
      * Makes the complete directory durable and commits it atomically. Its content can still be read through this object
      * afterwards.
      *
-     * @param callback called just before the commit, so that the caller can delete the state file, from which the
-     *     transfer would otherwise be resumed after a crash
+     * @param callback called just before the commit, so that the caller can delete the transfer's state file.
+     *     Otherwise the committed transfer would be resumed after a crash
      */
     void commit(CommitCallback callback) throws IOException;
 

@@ -31,6 +31,7 @@ public final class DiskPool implements AutoCloseable {
     private final int tasksMax;
     private final Semaphore taskPermits;
     private final LongAdder refused = new LongAdder();
+    /** Null if this pool is itself the one for small content. */
     private final @Nullable DiskPool smallContentPool;
     private volatile boolean closed;
 

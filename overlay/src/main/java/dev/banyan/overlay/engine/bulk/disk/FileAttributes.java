@@ -23,17 +23,18 @@ final class FileAttributes {
 
     /** Converts to nanoseconds since the epoch, saturating outside the years 1677 to 2262. */
     private static long nanos(FileTime time) {
+        // Long.MIN_VALUE is reserved for an unknown time.
         return Math.max(time.to(TimeUnit.NANOSECONDS), Long.MIN_VALUE + 1);
     }
 
-    /** Applies the metadata to a file with the final path {@code target}. A failure is only logged; the content is intact. */
+    /** Applies the metadata to a file whose final path is {@code target}. Only logs failures: the content is intact. */
     static void apply(Path file, FileMetadata metadata, Path target) {
         apply(file, metadata, target, false);
     }
 
     /**
-     * Like {@link #apply}, for a file that only its owner could read until now. If the metadata has no mode, the file
-     * gets the default mode of new files, restricted to the permissions of the file that it replaces.
+     * Like {@link #apply}, for a newly written file that only its owner can read so far. If the metadata has no mode,
+     * the file gets the default mode of new files, restricted to the permissions of the file that it replaces.
      */
     static void applyToNew(Path file, FileMetadata metadata, Path target) {
         apply(file, metadata, target, true);

@@ -17,7 +17,7 @@ public final class Fingerprints {
         sums = ByteBuffer.allocate(chunks * ChunkSums.BYTES);
     }
 
-    /** Computes the digest and checksums of one of the chunks, without changing the indices of {@code chunk}. */
+    /** Computes and stores the digest and checksums of chunk {@code index}. Does not consume the buffer. */
     public void set(int index, ByteBuf chunk) {
         digests.put(index * Digests.DIGEST_BYTES, Digests.ofChunk(chunk));
         sums.putLong(index * ChunkSums.BYTES, ChunkSums.of(chunk));

@@ -33,8 +33,8 @@ final class FullDiskText {
             full.write(ByteBuffer.allocate(1));
             return Stream.empty();
         } catch (IOException e) {
-            // If the device is missing (on another system, or in a bare chroot), the message reports the missing
-            // device, and must be ignored. Such a message contains the device's path.
+            // A message that names the device means that it could not be opened (on another system, or in a bare
+            // chroot), and must be ignored.
             String text = String.valueOf(e.getMessage());
             return text.contains(ALWAYS_FULL.toString()) ? Stream.empty() : Stream.of(text.toLowerCase(Locale.ROOT));
         }

@@ -26,8 +26,8 @@ public interface IncomingContent {
     void extendToFullLength() throws IOException;
 
     /**
-     * Whether the file system's metadata shows that no other program has modified the written content. If this is not
-     * known, the content is read back before it is committed.
+     * Whether the file system's metadata shows that no other program has modified the written content. If false, the
+     * content is read back before it is committed.
      */
     default boolean isUntouched() {
         return false;

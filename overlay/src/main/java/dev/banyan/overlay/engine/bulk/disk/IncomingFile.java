@@ -85,10 +85,10 @@ public final class IncomingFile implements ChunkFile {
     private final SpaceClaim diskClaim;
 
     /**
-     * The offset at which the deferred reservation of disk space takes place: the first write at or beyond this offset
-     * reserves {@link #missingBytes}. The reservation is deferred if content that this node already stores may make it
-     * unnecessary. The offset is 0 if there is an {@link #existing} copy. For a directory that may reuse stored files,
-     * it is the end of the manifest. The value is {@link Long#MAX_VALUE} if no reservation is pending.
+     * The first write at or beyond this offset reserves {@link #missingBytes} of disk space. The reservation is
+     * deferred in this way if content that this node already stores may make it unnecessary. The offset is 0 if there
+     * is an {@link #existing} copy. For a directory that may reuse stored files, it is the end of the manifest. The
+     * value is {@link Long#MAX_VALUE} if no reservation is pending.
      */
     private volatile long reserveAtOffset = Long.MAX_VALUE;
 
@@ -423,7 +423,7 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /**
-     * Records a written chunk in the state file. A failure only prevents resumption.
+     * Records a written chunk in the state file. A failure is not thrown; it only prevents resumption.
      *
      * @param index the chunk, whose {@link #write} has returned
      * @param page supplies the chunk's digest page in its wire format; called once per page
@@ -543,8 +543,8 @@ public final class IncomingFile implements ChunkFile {
 
     /**
      * Commits the file: applies the metadata, syncs the file, renames it over the target and syncs the directory. If the
-     * {@link #existing} file is identical, it gets the metadata and is kept instead. Reads continue to work until
-     * {@link #close}, for neighbours that still need chunks.
+     * {@link #existing} file is identical, it gets the metadata and is kept instead. A newly committed file can still
+     * be read until {@link #close}, for neighbours that need chunks.
      *
      * @param listener notified before the commit
      * @throws StoreException if the file was not committed

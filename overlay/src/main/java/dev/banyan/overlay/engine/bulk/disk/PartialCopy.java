@@ -11,7 +11,7 @@ import java.util.TreeMap;
  *
  * @param claimed the indices of the chunks that are recorded as written to the temporary file; the set is copied
  * @param pages the digest pages that were stored for the current transfer, by page number. Pages of an earlier transfer
- *     are omitted, because its content may have differed. A chunk without a page here can be verified only when its
+ *     are omitted, because its content may have differed. A chunk whose page is missing can be verified only when that
  *     page has arrived from a peer
  */
 public record PartialCopy(BitSet claimed, SortedMap<Integer, byte[]> pages) {

@@ -16,7 +16,7 @@ import java.util.List;
  * @param part the temporary file that holds the received chunks
  * @param state the {@link ResumeFile}
  * @param tree the directory into which a received directory is unpacked
- * @param wasThere whether the temporary file existed when this record was created
+ * @param wasThere whether {@code part} existed when this record was created
  */
 record PartialCopyPaths(Path part, Path state, Path tree, boolean wasThere) {
     /** The maximum number of copies of one file that can be received into one directory at a time. */

@@ -21,7 +21,7 @@ record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) 
     private static final Logger LOG = LoggerFactory.getLogger(ResumeAttempt.class);
 
     /**
-     * Opens the state file. The caller must hold the lock on the temporary file.
+     * Opens the state file, and resets it if there is no usable copy. The caller must have locked the temporary file.
      *
      * @param partBytes the size of the temporary file; -1 if that file did not exist before this transfer
      */

@@ -4,8 +4,9 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The offsets in a {@link ResumeFile} of the claims, which mark chunks as written, and of the pages of chunk digests. */
+/** Locates the digest pages and the claims in a {@link ResumeFile}. A claim is a byte that marks a written chunk. */
 sealed interface ResumeLayout {
+    /** The length of the file's header, which identifies the format, the content and the chunk size. */
     int IDENTITY_BYTES = 64;
 
     @FunctionalInterface
@@ -24,16 +25,13 @@ sealed interface ResumeLayout {
 
     long claimOffset(int index);
 
-    /** The offset of a digest page, which its checksum directly follows. */
+    /** The offset of a digest page. The page's checksum follows the page directly. */
     long pageOffset(int page);
 
     /** Returns the length of a new file, in which no chunk is marked as written. */
     long initialBytes();
 
-    /**
-     * Returns the layout of an existing file that was written for the given chunk size and has the given length; empty
-     * if the transfer cannot be resumed from such a file.
-     */
+    /** Returns the layout of an existing file with this chunk size and length; empty if it cannot be resumed. */
     Optional<ResumeLayout> ofExistingFile(int chunkBytes, long fileBytes);
 
     /** Reads the claims, one byte for each chunk, from a file of this length. */

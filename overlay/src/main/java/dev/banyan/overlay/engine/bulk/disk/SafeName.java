@@ -9,7 +9,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Turns the file name a sender chose into a path that is directly inside one directory, or refuses it. */
+/** Validates a file name that a sender has chosen, and resolves it to a path directly inside a directory. */
 public final class SafeName {
     /** The longest file name, in UTF-8 bytes, that common file systems accept. */
     static final int NAME_BYTES_MAX = 255;

@@ -53,7 +53,7 @@ public final class ScratchFile implements Closeable {
         file.readFully(position, length, into);
     }
 
-    /** Returns the ordinary channel, which the caller then closes instead of this object. */
+    /** Ends direct I/O and returns the buffered channel, which the caller then closes instead of this object. */
     FileChannel detach() {
         try {
             file.close();

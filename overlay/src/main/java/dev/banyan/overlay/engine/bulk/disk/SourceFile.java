@@ -40,7 +40,7 @@ public final class SourceFile implements SourceContent {
     private volatile FileMetadata metadata;
     private final @Nullable Object fileKey;
 
-    /** The change time when the file was opened for sending; null for a received or unlinked file. */
+    /** The file's change time (ctime) when it was opened for sending; null for a received or unlinked file. */
     private volatile @Nullable Instant changed;
 
     private SourceFile(
@@ -134,7 +134,7 @@ public final class SourceFile implements SourceContent {
         return "cannot send " + path.toAbsolutePath() + ": ";
     }
 
-    /** Wraps an open file that has been unlinked. Any file that is now at its {@code previous} path is unrelated. */
+    /** Wraps an open file that has been unlinked. Any file that is now at its former path is unrelated. */
     public static SourceFile ofUnlinked(Path previous, FileChannel channel, long sizeBytes) {
         return new SourceFile(previous, channel, sizeBytes, FileMetadata.UNKNOWN, FileTime.fromMillis(0), new Object());
     }
@@ -160,8 +160,8 @@ public final class SourceFile implements SourceContent {
     }
 
     /**
-     * Registers the open file with {@code replacement}. On a system that cannot replace open files, {@code replacement}
-     * closes this file before it installs a newer version. Call once the file is at its path.
+     * Registers the open file with a renamer. On a system that cannot replace open files, the renamer closes this file
+     * before it installs a newer version. Call once the file is at its path.
      */
     SourceFile registerWith(AtomicRenamer replacement) throws StoreException {
         replacementHandle = replacement.track(path, channel);
@@ -222,8 +222,7 @@ public final class SourceFile implements SourceContent {
 
     /**
      * Checks that the size and modification time are the same as when the file was opened. If the file was renamed or
-     * removed, only its size is checked: the open file is still read, and another file under its old name does not
-     * matter.
+     * removed, only its size is checked, because reads still use the open file, whatever is now at its old path.
      *
      * @throws StoreException of kind {@link Kind#SOURCE_CHANGED}
      */

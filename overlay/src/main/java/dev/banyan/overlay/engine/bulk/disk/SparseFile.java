@@ -97,7 +97,7 @@ public final class SparseFile implements IncomingContent {
         return block.equals(ZEROS.slice(0, block.remaining()));
     }
 
-    /** Whether a range within one block already reads as zeros. Older content would remain if the write were skipped. */
+    /** Whether a range within one block already reads as zeros. Only then may a write of zeros be skipped. */
     private boolean readsAsZeros(long position, int length) throws IOException {
         if (position >= previousBytes) {
             return true;
@@ -139,8 +139,7 @@ public final class SparseFile implements IncomingContent {
     }
 
     private void requireNotTruncated() throws IOException {
-        // Read writtenBytes before the file's size, because a concurrent write extends the file before it raises
-        // writtenBytes.
+        // Read writtenEnd before the file's size, because a concurrent write extends the file first.
         long written = writtenBytes.get();
         long size = channel.size();
         if (size < written) {

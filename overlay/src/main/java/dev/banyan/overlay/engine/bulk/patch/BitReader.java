@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk.patch;
 
 import java.io.IOException;
 
-/** Reads bits in the order of RFC 1951. Hot loops work on {@link #buffer} and {@link #bit} directly. */
+/** Reads bits, lowest first (RFC 1951). Hot loops work on {@link #buffer} and {@link #bit} directly. */
 final class BitReader {
     /** The maximum number of bits that a caller may request from {@link #takeLong}. */
     static final int WORD_BITS = 56;
@@ -25,6 +25,7 @@ final class BitReader {
         buffer = new byte[bufferBytes + SLACK_BYTES];
     }
 
+    /** Returns the position in the input, in bits. */
     long position() {
         return 8 * bufferOffset + bit;
     }
@@ -68,6 +69,7 @@ final class BitReader {
         }
     }
 
+    /** Returns at least {@link #WORD_BITS} bits without consuming them. The next bit is the lowest. */
     long peek() throws IOException {
         fill();
         return Words.get(buffer, bit >>> 3) >>> (bit & 7);

@@ -18,6 +18,7 @@ final class BlockHeader {
     final HuffmanCode distances = new HuffmanCode(DISTANCE_TABLE_BITS);
     private final HuffmanCode lengthCode = new HuffmanCode(7);
     private final byte[] lengths = new byte[320];
+    /** BFINAL in bit 0, and BTYPE in bits 1 and 2. */
     private int flags;
 
     boolean isLast() {

@@ -72,6 +72,7 @@ final class ColumnReader implements Closeable {
         }
     }
 
+    /** Returns a column with at least {@code length} unread bytes, reading the next frame if necessary. */
     private byte[] columnWithRemaining(int column, int length) throws IOException {
         if (length > columns[column].length - positions[column]) {
             readFrame();

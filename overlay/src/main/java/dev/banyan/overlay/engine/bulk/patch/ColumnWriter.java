@@ -47,6 +47,7 @@ final class ColumnWriter implements Closeable {
         write(header, header.length);
     }
 
+    /** Appends a number to a column as an unsigned varint (LEB128). */
     void writeNumber(int column, long value) throws IOException {
         byte[] bytes = reserve(column, 10);
         int at = sizes[column];

@@ -5,9 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds gzip members (RFC 1952) and large zip entries, both called <em>members</em> here, at any offset of a file, and passes their
- * deflate blocks to a {@link Tokeniser}. A member ends before the first block that cannot be reproduced from its tokens; gzip headers
- * and trailers remain raw bytes. The scanner has a work budget that is proportional to the input. If bytes that only look like
- * headers exhaust the budget, no more members are found.
+ * deflate blocks to a {@link Tokeniser}. Tokens are a block's decoded symbols. A member ends before the first block
+ * that cannot be re-encoded exactly from its tokens; gzip headers and trailers remain raw bytes. The scanner has a work
+ * budget that is proportional to the input. If bytes that only look like headers exhaust the budget, no more members
+ * are found.
  */
 final class GzipScanner {
     /** Shorter members gain nothing from tokenisation. */
@@ -103,8 +104,10 @@ final class GzipScanner {
             return -1;
         }
         if ((shortAt(header + 6) & ZIP_SIZE_FOLLOWS) == 0) {
+            // The upper half of the compressed size is nonzero from 64 KiB on.
             return shortAt(header + 20) > 0 ? data : -1;
         }
+        // The size is unknown, so the entry is small if a data descriptor (PK 7 8) follows soon.
         for (int done = 0; done + probe.length <= ZIP_ENTRY_BYTES_MIN; done += probe.length - 3) {
             workLeft -= probe.length / 16;
             input.read(data + done, probe, 0, probe.length);
@@ -124,6 +127,7 @@ final class GzipScanner {
         boolean isZip = position == zipData;
         int flags = isZip ? 0 : input.get(position + 3);
         long at = position + (isZip ? 0 : FIXED_HEADER_BYTES);
+        // Skip the optional fields: FEXTRA (4), FNAME (8), FCOMMENT (16) and FHCRC (2).
         if ((flags & 4) != 0) {
             at += 2 + (input.get(at) & 255) + ((input.get(at + 1) & 255) << 8);
         }

@@ -15,7 +15,7 @@ final class HashIndex {
 
     /**
      * The hash table. The upper ten bits of a slot hold bits of the hash, which reject most false matches. The lower
-     * bits hold {@code position / stride + 1}, so that 0 marks an empty slot.
+     * bits hold the position's ordinal, {@code position / stride + 1}, so that 0 marks an empty slot.
      */
     private final int[] slots;
 
@@ -41,7 +41,7 @@ final class HashIndex {
 
     /**
      * Returns a position at which the content probably has the same {@link #KEY_BYTES} bytes as {@code bytes} at {@code
-     * at}, or a negative number.
+     * offset}, or a negative number.
      */
     long find(byte[] bytes, int at) {
         long hash = hash(bytes, at);

@@ -23,6 +23,7 @@ final class HuffmanCode {
     private final int[] counts = new int[LENGTH_MAX + 1];
     private final int[] firstCodes = new int[LENGTH_MAX + 1];
     private final int[] firstRanks = new int[LENGTH_MAX + 1];
+    /** The symbols in the order of their codes. A symbol's index here is its rank. */
     private final int[] symbolsByRank = new int[SYMBOLS_MAX];
     private final int tableBits;
     private boolean decodingBuilt;

@@ -87,7 +87,7 @@ final class PageCache implements PatchInput {
         return length;
     }
 
-    /** Drops the cached pages of a range of the input, after the caller has written to that range. */
+    /** Drops the cached pages of a range that the caller has written, and sizes the next read-ahead to that range. */
     void invalidate(long from, long to) {
         for (long page = from >>> PAGE_BITS; page <= to >>> PAGE_BITS; page++) {
             tags[(int) page & (tags.length - 1)] = 0;

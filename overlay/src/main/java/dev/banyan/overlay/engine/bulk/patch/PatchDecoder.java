@@ -139,10 +139,12 @@ public final class PatchDecoder {
         }
     }
 
+    /** Executes one copy instruction into the window, and returns its length. A stated length of 0 fills the room. */
     private int copy(Source source, int at, int room) throws IOException {
         long stated = patch.readNumber(PatchFormat.COPIES);
         int length = (int) ColumnReader.requireInRange(stated == 0 ? room : stated, PatchFormat.COPY_BYTES_MIN, room);
         long move = patch.readNumber(PatchFormat.MOVES);
+        // Bit 0 announces spans to tokenise; the other bits are the zigzag-encoded offset from source.position.
         if ((move & 1) != 0) {
             tokeniseSpans();
         }
@@ -153,6 +155,7 @@ public final class PatchDecoder {
         return length;
     }
 
+    /** Converts the spans of the base's deflate blocks that the patch lists to tokens, for later copies. */
     private void tokeniseSpans() throws IOException {
         while (true) {
             long count =

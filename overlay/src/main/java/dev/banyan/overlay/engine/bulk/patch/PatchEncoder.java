@@ -16,10 +16,10 @@ public final class PatchEncoder {
     private static final double RELATED_SHARE_MIN = 0.1;
 
     /**
-     * When {@link BaseSpans#tokeniseMembers} tokenises the base, it omits a gzip member that the target contains unchanged if a
-     * sample of that member has few tokens in common with the target's changed members. If less than this fraction of
-     * the target's tokens is then found in the base, the omitted members are tokenised too. They stay omitted if the
-     * target's tokenised blocks have fewer than {@link BaseSpans#SAMPLE_BYTES} compressed bytes in total.
+     * {@link BaseSpans#tokeniseMembers} first omits the base's unchanged gzip members whose samples share few tokens
+     * with the target's changed members. If less than this fraction of the target's tokens is then found in the base,
+     * the omitted members are tokenised too, unless the target's tokenised blocks total fewer than
+     * {@link BaseSpans#SAMPLE_BYTES} compressed bytes.
      */
     private static final double SUFFICIENT_TOKEN_SHARE = 0.5;
 
@@ -167,6 +167,7 @@ public final class PatchEncoder {
         writeContent(true, block.tokenStart(), block.tokenEnd());
     }
 
+    /** Encodes a range of the target's tokens or raw bytes as insertions and copies from the base. */
     private void writeContent(boolean tokens, long from, long to) throws IOException {
         PatchInput content = tokens ? blocks.tokens : target;
         CopyFinder finder = tokens ? tokenFinder : rawFinder;

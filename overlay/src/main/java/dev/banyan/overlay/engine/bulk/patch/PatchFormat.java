@@ -12,6 +12,8 @@ final class PatchFormat {
     static final int HEADER_BYTES = 21;
 
     // The columns of a frame. A patch is a header followed by frames, and each column holds one type of value.
+    // SPANS lists deflate blocks of the old version to tokenise. INSERTS and COPIES hold lengths, MOVES the changes of
+    // the position from which to copy, and LITERALS the inserted bytes.
     static final int PIECES = 0;
     static final int BLOCK_HEADERS = 1;
     static final int SPANS = 2;
@@ -21,7 +23,8 @@ final class PatchFormat {
     static final int LITERALS = 6;
     static final int COLUMN_COUNT = 7;
 
-    // The kinds of piece. A piece is a consecutive part of the new version.
+    // The kinds of piece, a consecutive part of the new version. RAW is plain bytes, BLOCK a deflate block, BASE_BITS
+    // bits copied from the old version, and PADDING the bits up to the next byte boundary.
     static final int END = 0;
     static final int RAW = 1;
     static final int BLOCK = 2;

@@ -22,8 +22,8 @@ final class TargetWriter {
     private final BlockHeader header = new BlockHeader();
 
     /**
-     * The Huffman codes of the literals. The byte {@link PatchFormat#ESCAPE} is marked as absent, because it starts a
-     * longer token and must not be encoded as a plain literal.
+     * The Huffman code of each literal, as {@code code << 8 | length}. The byte {@link PatchFormat#ESCAPE} is marked as
+     * absent, because it starts a longer token and must not be encoded as a plain literal.
      */
     private final int[] plainLiterals = new int[256];
 
@@ -67,6 +67,7 @@ final class TargetWriter {
     void startBlock(byte[] headerBytes, int headerBits) throws IOException {
         BitReader in = new BitReader(new ArrayInput(headerBytes), headerBytes.length);
         header.read(in);
+        // A stored block's 3 header bits are followed by padding to a whole byte, and 32 bits of length fields.
         if (headerBits != in.position() + (header.isStored() ? (-(pendingBits + 3) & 7) + 32 : 0)) {
             throw new DeflateException("wrong header length");
         }
@@ -199,7 +200,7 @@ final class TargetWriter {
         return at;
     }
 
-    /** Returns {@code bits << 8 | count}; the count is at least {@link HuffmanCode#ABSENT} if a code is missing. */
+    /** Returns {@code bits << 8 | bitCount}; a missing code gives a count of at least {@link HuffmanCode#ABSENT}. */
     private long encodeMatch(byte[] tokens, int at) {
         int distance = ((tokens[at + 1] & 255) << 8) | (tokens[at + 2] & 255);
         int length = tokens[at + 3] & 255;

@@ -102,6 +102,7 @@ final class Tokeniser {
         return Math.min(limit, in.bit + STEP_BITS);
     }
 
+    /** Skips to a byte boundary, and reads and checks the length of a stored (uncompressed) block. */
     private int readStoredLength() throws IOException {
         in.bit += -in.bit & 7;
         int length = in.take(16);
@@ -130,8 +131,8 @@ final class Tokeniser {
     }
 
     /**
-     * Decodes symbols up to the bit {@code limit}, and returns whether the block ended. The method is not split up, so that
-     * the loop's state stays in registers.
+     * Decodes symbols up to the bit {@code limitBit}, and returns whether the block ended. The method is not split up,
+     * so that the loop's state stays in registers.
      */
     private boolean decode(int[] symbols, int[] distances, int limit) throws DeflateException {
         byte[] source = in.buffer;
@@ -143,8 +144,8 @@ final class Tokeniser {
             long word = Words.get(source, bit >>> 3) >>> (bit & 7);
             int entry = symbols[(int) word & SYMBOL_MASK];
             if (entry > 0) {
-                // Java uses only the low six bits of a shift distance. These bits of the entry hold the code's length,
-                // so the loop can shift by the entry itself.
+                // A positive entry is a literal that needs no escape. Its low six bits hold the code's length, and Java
+                // uses only those bits of a shift distance, so the loop can shift by the entry itself.
                 int left = BitReader.WORD_BITS / BlockHeader.SYMBOL_TABLE_BITS;
                 do {
                     out[at++] = (byte) (entry >>> 8);

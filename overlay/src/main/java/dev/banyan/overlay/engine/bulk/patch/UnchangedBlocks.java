@@ -3,8 +3,8 @@ package dev.banyan.overlay.engine.bulk.patch;
 import java.io.IOException;
 
 /**
- * Finds the deflate blocks of the target that also occur, bit for bit, in the base. When the patch is applied, such
- * blocks are copied from the base without being decompressed.
+ * Finds the deflate blocks of the target (new file) that also occur, bit for bit, in the base (old file). When the
+ * patch is applied, such blocks are copied from the base without being decompressed.
  */
 final class UnchangedBlocks {
     private static final int HASH_SLOTS_MAX = 1 << 18;

@@ -31,6 +31,7 @@ final class Words {
         int at = from;
         for (; at <= to - 8; at += 8) {
             long word = get(bytes, at) ^ pattern;
+            // The standard SWAR test for a zero byte: the lowest set bit lies in the first zero byte of word.
             long zeros = (word - ONES) & ~word & (ONES << 7);
             if (zeros != 0) {
                 return at + (Long.numberOfTrailingZeros(zeros) >>> 3);

@@ -4,7 +4,7 @@
  * and verifies the digest of the result.
  *
  * <dl>
- *   <dt>Member<dd>One compressed stream of the gzip format (RFC 1952), or a large zip entry.
+ *   <dt>Member<dd>Here not a node, but one compressed stream of a gzip file (RFC 1952), or a large zip entry.
  *   <dt>Tokens<dd>The literals and matches of a deflate block, without their Huffman coding. Members are patched as
  *       tokens, because a small change of the content alters all later compressed bytes.
  *   <dt>Run<dd>A range of bytes that is equal in the base and the target.

@@ -108,7 +108,7 @@ final class Detours {
         return false;
     }
 
-    /** Returns the given seats in their order, followed by the extra relays. */
+    /** Repairs the plan, and returns the given seats in their order, followed by the extra relays. */
     List<Seat> seats() {
         // Repeat until no extra relay is added, because a new relay also needs a parent in the stripes repaired
         // earlier.

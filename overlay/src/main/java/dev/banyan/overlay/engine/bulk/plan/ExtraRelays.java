@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Chooses members that relay a transfer although they are not among its recipients. Such relays serve recipients that
  * only dial out. For every {@value #RECIPIENTS_PER_RELAY} of these recipients, the transfer needs one member, other
  * than the source, that can forward chunks. If the source also only dials out, it cannot connect to these recipients,
- * so at least one such member is needed. Relays are added if too few of the recipients can forward chunks.
+ * so at least one forwarding member is needed. Relays are added if too few of the recipients can forward chunks.
  */
 public final class ExtraRelays {
     private static final int RECIPIENTS_PER_RELAY = 16;

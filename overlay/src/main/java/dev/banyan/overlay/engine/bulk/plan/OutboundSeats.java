@@ -51,7 +51,7 @@ final class OutboundSeats {
     /**
      * Returns the planned seats, followed by a seat for each recipient that only dials out.
      *
-     * @param planned the seats of the {@link #withoutOutbound}, which keep their indices
+     * @param planned the seats of the members that {@link #withoutOutbound} returns; they keep their indices
      * @param weak slow members, which relay only if no other member can
      */
     List<Seat> addTo(List<Seat> planned, SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {

@@ -54,8 +54,8 @@ public final class PairReachability {
                             .map(FailedDial::from),
                     FAILURES_TO_GENERALISE);
             cannotDial.addAll(occurringAtLeast(failures.stream().map(FailedDial::from), FAILURES_PER_MEMBER_MAX));
-            // Presume that an isolated member with repeated failures can neither dial nor be dialled. Trying the
-            // opposite direction of each failed dial would cost that member a timeout in several transfers.
+            // Presume that a member with repeated failures and no links but its tree links can neither dial nor be
+            // dialled. Trying each failed dial in reverse would cost that member a timeout in several transfers.
             Set<NodeId> firewalled = occurringAtLeast(
                     failures.stream().flatMap(dial -> Stream.of(dial.from(), dial.to())), FAILURES_TO_GENERALISE);
             firewalled.retainAll(isolated);

@@ -62,6 +62,7 @@ final class PullPeers {
                 chosen.add(ring.get(Math.floorMod(member.digest() + i, ring.size())));
             }
         }
+        // The members that dial the source are evenly spaced in their list of seats.
         int sample = header.sourcePeerCount();
         if (position >= 0
                 && (long) position * sample % sameKindSeats.size() < sample

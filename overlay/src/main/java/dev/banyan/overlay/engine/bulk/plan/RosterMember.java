@@ -7,7 +7,12 @@ import dev.banyan.tree.protocol.Site;
 import java.util.List;
 import java.util.Optional;
 
-/** An entry of the roster, which is the root's list of the members in the group's tree and the input of planning. */
+/**
+ * An entry of the roster, which is the root's list of the members in the group's tree and the input of planning.
+ *
+ * @param access the known rates of the member's uplink and downlink
+ * @param holdsContent whether the member already has the transfer's content
+ */
 public record RosterMember(Member member, Optional<NodeId> parent, AccessRate access, boolean holdsContent) {
 
     public RosterMember(Member member, Optional<NodeId> parent) {

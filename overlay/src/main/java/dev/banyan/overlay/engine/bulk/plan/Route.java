@@ -15,12 +15,12 @@ import java.util.stream.Stream;
  * One member's part of a {@link StripePlan}. The size of a route does not depend on the size of the group.
  *
  * @param seated whether the plan includes the member
- * @param recipient whether the member is a recipient, if the recipients are too many for the announcement to list; otherwise false
+ * @param recipient whether the member is a recipient; always false if the announcement lists the recipients
  * @param candidates for each stripe, the parent followed by the backups that replace it if it is lost
  * @param children up to {@link #CHILDREN_MAX} of the member's children that accept connections. Most children are
  *     omitted, because a child normally dials its parent. A child is listed only if the member itself accepts no
  *     connections, if the child is also in {@code candidates}, or if the child is in another site
- * @param pullPeers present only in a route that the member has requested from the root
+ * @param pullPeers the members to dial for pulls; present only in a route that the member has requested from the root
  */
 public record Route(
         NodeId node,

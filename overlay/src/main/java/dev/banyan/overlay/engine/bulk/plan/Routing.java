@@ -31,9 +31,9 @@ public interface Routing {
     boolean isChild(NodeId peer);
 
     /**
-     * Returns the children that this member must dial if it is the source of the transfer and accepts no connections. A view of the
-     * whole plan includes the members whose parent is in {@code lost} and is replaced by this member. A {@link Route} ignores
-     * {@code lost}.
+     * Returns the children that this member must dial if it is the source of the transfer and accepts no connections. A
+     * view of the whole plan adds the members for which this member replaces a parent in {@code lost}. A {@link Route}
+     * ignores {@code lost}.
      */
     List<NodeId> childrenToDialAsSource(Set<NodeId> lost);
 

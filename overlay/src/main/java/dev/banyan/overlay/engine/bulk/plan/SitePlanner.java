@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SitePlanner {
     /**
-     * A block is full when it has this many members that can send chunks to others. A block consists of members that
+     * A block is full when it has this many members that can send. A block consists of members that
      * are near each other in the group's tree, which keeps most links short in a large site.
      */
     private static final int SENDERS_PER_BLOCK_MAX = 1000;
@@ -51,7 +51,7 @@ final class SitePlanner {
         final StripeTrees<String> partTrees = new StripeTrees<>(stripes);
         final StripeTrees<NodeId> memberTrees = new StripeTrees<>(stripes);
 
-        /** Whether this unit holds the blocks of a {@linkplain PairReachability#spokes spoke}. */
+        /** Whether this unit holds the blocks of a spoke: a site that cannot reach all other sites. */
         boolean spoke;
 
         /** The gateway if this unit is a branch; otherwise null. */
@@ -170,7 +170,7 @@ final class SitePlanner {
     }
 
     /**
-     * Plans the transfer, and returns each member's seat, grouped by site.
+     * Plans the transfer, and returns each member's seat (its parent in each stripe), grouped by site.
      *
      * @param roster the participants of the transfer
      * @param weak slow members, which relay only if no other member of their block can

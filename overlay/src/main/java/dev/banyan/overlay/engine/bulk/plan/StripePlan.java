@@ -92,7 +92,7 @@ public final class StripePlan {
      *
      * @param dataAddress the {@code host:port} at which the member accepts links
      * @param parents for each stripe, the seat index of the parent, or {@link #NO_PARENT}
-     * @param site absent if the plan has no sites, or was relayed by a release that does not support sites
+     * @param site absent if the plan has no sites, or was relayed by a Banyan version that does not support sites
      * @param dialledChildren the seat indices of the children that this member dials, because they cannot dial it;
      *     absent if there are none
      */
@@ -194,7 +194,7 @@ public final class StripePlan {
                 .toList();
     }
 
-    /** Returns the upstream of each stripe for a member that joined after the plan was made. */
+    /** Returns the parent in each stripe for a member that joined after the plan was made. */
     public List<Optional<NodeId>> parentsOf(NodeId newcomer, Site site, Set<NodeId> lost) {
         return IntStream.range(0, stripeCount())
                 .mapToObj(stripe -> substitutes().upstreamForNewcomer(newcomer, site, stripe, lost::contains))

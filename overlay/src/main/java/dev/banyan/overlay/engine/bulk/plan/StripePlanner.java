@@ -45,7 +45,7 @@ public final class StripePlanner {
 
     private static final int IMPROVEMENT_ROUNDS = 5;
     private static final double OPTIMISED_EDGES_SHARE = 0.02;
-    /** The largest group that is planned as one {@link Forest}, which takes quadratic time. */
+    /** The largest group that is planned as one {@link Forest}. Building a forest takes quadratic time. */
     private static final int FOREST_MEMBERS_MAX = 2000;
 
     /**
@@ -55,7 +55,7 @@ public final class StripePlanner {
     private static final int SITE_STRIPES_MIN = 4;
 
     /**
-     * The maximum number of stripes that the planner chooses when it does not use the count from the transfer's header.
+     * The maximum stripe count that the planner may choose instead of the one in the transfer's header.
      * More stripes would spread the chunks over too many concurrent links.
      */
     private static final int CHOSEN_STRIPES_MAX = 16;
@@ -86,7 +86,9 @@ public final class StripePlanner {
     private final TreeMap<NodeId, Integer> forestIndices = new TreeMap<>();
     private int stripes;
     private StripeRelays relays;
+    /** Members that are too slow to serve as relays. */
     private final WeakMembers weakMembers;
+    /** Plans the members that accept no connections. */
     private final OutboundSeats outbound;
     /**
      * The most recently planned forest, from which the next one is derived. Null before the first forest and after a
@@ -110,7 +112,7 @@ public final class StripePlanner {
 
     private PairReachability reachability = new PairReachability(new TreeMap<>(), List.of(), new TreeSet<>());
 
-    /** The {@linkplain PairReachability#spokes spokes} of the latest plan by sites. */
+    /** The spokes (sites that cannot reach all other sites) that the latest plan by sites assumed. */
     private Set<Site> plannedSpokes = new TreeSet<>();
 
     public StripePlanner(TransferHeader header) {
@@ -165,7 +167,7 @@ public final class StripePlanner {
         return onlyRatesChanged ? 1 << doublings : 1;
     }
 
-    /** Whether enough has changed since the last plan to justify a new one. */
+    /** Whether enough has changed to justify a new plan. Records the cause for {@link #deferralIntervals}. */
     public boolean needsNewPlan(SortedMap<NodeId, RosterMember> roster) {
         StripePlan planned = planWithoutDetours;
         if (planned == null) {
@@ -185,11 +187,9 @@ public final class StripePlanner {
     }
 
     /**
-     * Whether connectivity problems require a new plan. There are two cases. In the first, a member that was at either
-     * end of a failed connection attempt is missing from the plan. In the second, some member cannot be connected to
-     * its planned parent, and the plan includes a member that is behind NAT or was at either end of a failed attempt.
-     * Members cannot handle these cases themselves, because {@link Substitutes} chooses their replacement parents
-     * without regard to failed attempts or NAT.
+     * Whether connectivity problems require a new plan. Either a member involved in a failed dial is missing from the
+     * plan, or the plan has an edge that cannot connect and a member that is behind NAT or involved in a failed dial.
+     * Members cannot repair this locally, because {@link Substitutes} ignores failed dials and NAT.
      */
     private boolean needsDetours(SortedMap<NodeId, RosterMember> roster) {
         StripePlan plan = published;

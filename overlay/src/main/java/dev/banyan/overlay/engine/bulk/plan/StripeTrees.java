@@ -245,9 +245,10 @@ final class StripeTrees<T> {
         for (Vertex vertex : others) {
             (vertex.freeSlots > 0 ? withRoom : leaves).add(vertex);
         }
-        // Attach lightly loaded relays first, so that they can later serve the vertices that find no free slot.
+        // Among the leaves, attach lightly loaded relays first: attachUnplaced may still give them children.
         leaves.sort(Comparator.comparingInt(vertex -> vertex.relays ? vertex.load : Integer.MAX_VALUE));
         if (entry.home != stripe && !withRoom.isEmpty()) {
+            // The entry has only one slot. Free it for a vertex that can take children.
             stripeExports.stream()
                     .filter(export -> entry.equals(export.parents.get(stripe)))
                     .forEach(export -> export.parents.set(stripe, null));

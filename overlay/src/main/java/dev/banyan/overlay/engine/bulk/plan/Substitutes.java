@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Finds the replacement (<em>backup</em>) for a member's lost parent in a {@link StripePlan}, and the upstream of a
+ * Finds the substitute (<em>backup</em>) for a member's lost parent in a {@link StripePlan}, and the upstream of a
  * <em>newcomer</em>, a member that is not in the plan. A <em>relay</em> has children in some stripe of the plan, and a
  * <em>leaf</em> has none.
  *

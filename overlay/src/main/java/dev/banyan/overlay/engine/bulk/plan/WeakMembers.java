@@ -26,10 +26,7 @@ final class WeakMembers {
     private static final double WEAK_SHARE = 0.5;
 
     private static final double DOWNLINK_QUANTILE = 0.5;
-    /**
-     * The quantile that defines the typical uplink rate. It is above the median, because most members have not had to
-     * send at their full capacity and therefore report too low a rate.
-     */
+    /** Above the median, because most members have not had to send at full capacity and report too low a rate. */
     private static final double UPLINK_QUANTILE = 0.75;
     /**
      * Hysteresis: a weak member must exceed the threshold by this factor to recover, so that borderline rates do not
@@ -45,6 +42,7 @@ final class WeakMembers {
         this.source = source;
     }
 
+    /** Returns the weak members for a new plan, and remembers them for the hysteresis and for {@link #haveChanged}. */
     Set<NodeId> update(SortedMap<NodeId, RosterMember> roster) {
         lastWeak = find(roster);
         return Collections.unmodifiableSet(lastWeak);

@@ -39,7 +39,7 @@ final class AccessMeter {
         }
     }
 
-    /** Marks the peers for which no chunk is waiting as {@link BulkPeer#uplinkKeptUp}, and reports the rates at the end of each window. */
+    /** Sets {@link BulkPeer#uplinkKeptUp} on peers with no waiting chunk, and emits the rates when a window ends. */
     void update() {
         for (BulkPeer link : state.links.values()) {
             link.everPushed |= link.downstream.isPushing();

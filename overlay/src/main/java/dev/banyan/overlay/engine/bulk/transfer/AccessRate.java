@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param down lower bound of the downlink's rate
  * @param up lower bound of the uplink's rate
- * @param upFull whether the member cannot send faster than {@code up}: either that rate is a configured limit, or it
+ * @param upFull whether the uplink is saturated at {@code up}: either that rate is a configured limit, or it
  *     was measured while chunks were queued for every peer to which the member forwards chunks
  * @param onlyTo present if {@code upFull} was measured while the member forwarded chunks to only one peer, and names
  *     that peer. The peer's downlink may then have been the actual bottleneck

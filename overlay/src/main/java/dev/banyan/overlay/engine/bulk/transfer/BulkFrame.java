@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  * type. Delivery is reliable and ordered while the link is open. A new link starts without state, so both ends send
  * their state again.
  *
- * <p>"Sender" and "receiver" refer to the frame, not to the file.
+ * <p>"Sender" and "receiver" mean those of the frame, not those of the file.
  */
 public sealed interface BulkFrame {
     /**
@@ -158,7 +158,7 @@ public sealed interface BulkFrame {
         }
     }
 
-    /** A {@link Have} for scattered chunks. The indexes ascend. */
+    /** A {@link Have} for chunks that are not consecutive. The indexes ascend. */
     record HaveList(List<Integer> indexes) implements BulkFrame {
         public HaveList {
             indexes = List.copyOf(indexes);

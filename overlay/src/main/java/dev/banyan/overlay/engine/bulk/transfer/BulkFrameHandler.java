@@ -66,7 +66,7 @@ final class BulkFrameHandler {
             if (link.pureRelay) {
                 link.downstream.addUnsentTo(link.peerHas);
             } else {
-                // Chunks that were sent but are missing from the have-map are in flight or being verified.
+                // Sent chunks that the have-map lacks are in flight or being verified, so do not resend them.
                 link.downstream.addSentTo(link.peerHas);
             }
             link.peerPages.or(frame.pages().toBitSet());
@@ -123,8 +123,8 @@ final class BulkFrameHandler {
         }
 
         private Optional<String> onStatus(BulkFrame.Status frame) {
-            // Load matters only within a site. A remote peer may still report its load, if it believes that it is in
-            // this site.
+            // A peer's load matters only for pulls, which stay within a site. Discard it otherwise: a remote peer may
+            // report it in the belief that it is in this site.
             link.status = link.canExchangePulls ? frame : BulkFrame.Status.withoutLoad(frame.lossy());
             link.hasSeenPulls |= link.isPulling();
             link.hasServedPulls |= link.status.serves();

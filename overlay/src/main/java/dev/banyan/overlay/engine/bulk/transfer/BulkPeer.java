@@ -40,6 +40,7 @@ final class BulkPeer {
     /** Whether packet loss has limited this link, so that the peer is asked to open {@link ParallelLinks}. */
     boolean lossy;
 
+    /** The status that the peer last sent. */
     BulkFrame.Status status = BulkFrame.Status.NONE;
     BulkFrame.Status sentStatus = BulkFrame.Status.NONE;
 
@@ -72,9 +73,9 @@ final class BulkPeer {
 
     boolean haveMapReceived;
     boolean endSent;
-    /** The number of digest pages that the peer has requested early. */
+    /** The number of digest pages that the peer has requested ahead of their chunks; see {@link EarlyPages}. */
     int pagesRequestedByPeer;
-    /** The number of digest pages that this node has requested early from the peer. */
+    /** The number of digest pages that this node has requested from the peer ahead of their chunks. */
     int pagesRequestedFromPeer;
     /** Whether the peer has reported that it has the whole file. */
     boolean peerIsComplete;
@@ -86,6 +87,7 @@ final class BulkPeer {
      */
     boolean stalled;
 
+    /** Whether the peer is suspected of having failed. */
     boolean suspected;
     boolean pureRelay;
     /**

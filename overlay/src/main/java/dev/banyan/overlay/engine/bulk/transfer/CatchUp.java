@@ -120,9 +120,8 @@ final class CatchUp {
      * Returns the upstream to use, which is normally {@code chosen}. If this node is catching up and {@code chosen} is
      * the source, returns instead a neighbour that offers chunks that this node lacks, if one passes {@link
      * #mayReplaceSource}. Unless that neighbour is already the upstream, it must offer more such chunks than this node
-     * may request at once. A neighbour that offers chunks but stops sending them is not preferred again. The node
-     * returns to the source when {@link #GRACE_PERIODS_MAX} times the minimum grace period has passed since the grace
-     * period ended.
+     * may request at once. A neighbour that offers chunks but stops sending them is marked as stalled, and is not
+     * preferred again. When catching up ends ({@link #GRACE_PERIODS_MAX}), the node returns to the source.
      *
      * @param current this node's current upstream; null if it has none
      * @param chosen the upstream that the caller would otherwise use

@@ -252,7 +252,7 @@ final class ChunkTable {
         return verifiedBytes;
     }
 
-    /** Payload that is in memory because it is not stored yet, in bytes. */
+    /** The bytes of the received chunks that are in memory because they are not stored yet. */
     long unstoredBytes() {
         return unstoredBytes;
     }

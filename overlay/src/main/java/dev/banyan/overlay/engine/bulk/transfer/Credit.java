@@ -5,10 +5,12 @@ package dev.banyan.overlay.engine.bulk.transfer;
  * links as credit ({@link BulkFrame.Grant}).
  *
  * <p>The upstreams share up to three quarters of the window, in proportion to their stripes. The last quarter is reserved for
- * requests and pulls, and for a new upstream while the previous upstream still holds credit. A source that deals chunks outside the
- * plan ({@link FreshChunks}) is granted up to a quarter of the window.
+ * requests and pulls, and for a new upstream while the previous upstream still holds credit. A source that
+ * <em>deals</em>, that is, sends chunks to any relay that can take them ({@link FreshChunks}), is granted up to a
+ * quarter of the window.
  *
- * <p>Under a cross-site limit, credit for a remote peer is deducted from the {@link SiteAllowance}.
+ * <p>Under a cross-site limit, credit for a remote peer is deducted from the <em>allowance</em>, the transfer's budget
+ * of bytes from other sites ({@link SiteAllowance}).
  */
 final class Credit {
     private static final int GRANTS_PER_WINDOW = 16;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CrossSitePolicy {
     /**
-     * The minimum timeout before an unplanned remote peer may be used, in multiples of {@code plan-patience}. The
-     * timeout is longer than the site needs to detect a failed member and to replace it.
+     * The minimum timeout before an unplanned remote peer may be used, in multiples of the setting {@code
+     * plan-patience}. The timeout is longer than the site needs to detect a failed member and to replace it.
      */
     private static final int TIMEOUT_FACTOR = 10;
 
@@ -34,8 +34,8 @@ final class CrossSitePolicy {
     private static final int SWITCH_THRESHOLD_CHUNKS = 4;
 
     /**
-     * The running timeout of a stripe for which a remote peer offers lacking chunks. {@code lackingCount} is the number of
-     * the stripe's chunks that this node has not received. The timeout restarts when that number changes.
+     * The running timeout of a stripe for which a remote peer offers needed chunks. {@code lackingCount} is the number
+     * of the stripe's chunks that this node has not received. The timeout restarts when that number changes.
      */
     private record Wait(int lackingCount, long endsNanos) {}
 

@@ -19,7 +19,7 @@ final class Downstream {
 
     private final BitSet requested = new BitSet();
 
-    /** The chunks that the link has yet to send, with the credit in bytes that each has used. */
+    /** The chunks that were handed to the link but not yet sent, with the credit in bytes that each has used. */
     private final TreeMap<Integer, Integer> unsent = new TreeMap<>();
 
     private final BitSet sent = new BitSet();
@@ -28,6 +28,7 @@ final class Downstream {
 
     private int toPushCount;
     private StripeSet stripes = StripeSet.NONE;
+    /** The cumulative credit that the peer has granted; {@link #sentBytes} is the part that has been used. */
     private long grantBytes;
     private long sentBytes;
 
@@ -176,7 +177,7 @@ final class Downstream {
         sentBytes += creditBytes;
     }
 
-    /** The index after the highest chunk that was sent. */
+    /** The index after the highest chunk that was handed to the link. */
     int sentEnd() {
         return sent.length();
     }
@@ -191,7 +192,7 @@ final class Downstream {
         unsent.keySet().forEach(chunks::set);
     }
 
-    /** Adds the chunks that were sent to the peer, and not requested again, to the given set. */
+    /** Adds the chunks that were handed to the link, and not requested again, to the given set. */
     void addSentTo(BitSet chunks) {
         chunks.or(sent);
     }

@@ -1,17 +1,14 @@
 package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
- * Obtains digest pages far ahead of their chunks, so that this node or a peer can search a previous version of the file
- * for those chunks. The request is forwarded from upstream to upstream, as far as the source.
+ * Obtains digest pages long before their chunks arrive, so that this node or a peer can search a previous version of
+ * the file for those chunks. The request is forwarded from upstream to upstream, as far as the source.
  */
 final class EarlyPages {
     /** The stripe whose upstream is asked for the pages. Any would do, because every stripe begins at the source. */
     private static final int STRIPE = 0;
 
-    /**
-     * The maximum number of pages that are requested and have not arrived. They take 170 KB, which every link can
-     * buffer.
-     */
+    /** The maximum number of requested pages that have not arrived. They take 170 KB, which any link can buffer. */
     private static final int OUTSTANDING_PAGES_MAX = 64;
     /** Pages are requested in steps: after this number of pages has arrived, the same number is requested again. */
     private static final int STEP_PAGES = 32;
@@ -46,6 +43,7 @@ final class EarlyPages {
         return state.pages.nextClearBit(0) < wantedCount();
     }
 
+    /** Requests the wanted pages from the upstream, and sends peers the pages that they have requested. */
     void update() {
         int end = wantedCount();
         if (end == 0) {

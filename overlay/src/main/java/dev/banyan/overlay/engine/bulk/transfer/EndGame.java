@@ -29,7 +29,7 @@ final class EndGame {
 
     private final TransferState state;
     private final TreeMap<Integer, Deadline> deadlines = new TreeMap<>();
-    /** The chunks that are being verified and were expected from two neighbours. */
+    /** The chunks being verified that were both due from their upstream and requested from a neighbour. */
     private final BitSet expectedTwice = new BitSet();
 
     private long receivedCount;
@@ -48,7 +48,7 @@ final class EndGame {
         this.state = state;
     }
 
-    /** Updates the upstream and the deadline of each remaining chunk. */
+    /** Updates the deadlines of the lacking chunks. A chunk gets a new deadline when its upstream changes. */
     void update() {
         updateAveragingPeriod();
         if (!hasBegun()) {

@@ -12,6 +12,7 @@ import java.util.BitSet;
  * chunk is left.
  */
 final class FreshChunks {
+    /** A chunk is about to be pushed if it is among this many next chunks of its stripe. */
     private static final int PUSHED_SOON_CHUNKS = 16;
 
     private final TransferState state;
@@ -48,7 +49,7 @@ final class FreshChunks {
         }
     }
 
-    /** Handles a have-map. The chunks of a relay are no longer fresh, unless it is a pure relay. */
+    /** Handles a have-map. A relay's chunks are no longer fresh, unless it is a pure relay, which stores none. */
     void onHaveMap(BulkPeer link) {
         if (isRelay(link) && !link.pureRelay) {
             fresh.andNot(link.peerHas);
@@ -153,8 +154,8 @@ final class FreshChunks {
 
     /**
      * Whether the source serves the peer's pulls. A relay must wait until the source has sent every chunk once. A
-     * member that does not relay is dealt no chunks, so it need not wait. No pull is served once the pulled bytes, plus
-     * one copy of the file, reach {@code max-source-copies} copies. A setting of 0 means no limit.
+     * member that does not relay is never dealt chunks, so its pulls are served at once. No pull is served once the
+     * pulled bytes, plus one copy of the file, reach {@code max-source-copies} copies. A setting of 0 means no limit.
      */
     boolean allowsPulls(BulkPeer link) {
         boolean awaitsPage = state.header.kind().isCompleteAtStart() && state.pages.length() < state.header.pageCount();
@@ -166,6 +167,7 @@ final class FreshChunks {
         return dealing && !isWithinCopiesLimit(pulledBytes);
     }
 
+    /** Whether one copy of the file, these bytes and one more chunk stay within {@code max-source-copies}. */
     private boolean isWithinCopiesLimit(long extraBytes) {
         double copies = state.settings.sourceCopiesMax();
         return copies == 0 || extraBytes + state.header.chunkBytes() <= (copies - 1) * state.chunks.verifiedBytes();

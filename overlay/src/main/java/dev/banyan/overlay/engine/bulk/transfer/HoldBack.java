@@ -28,7 +28,7 @@ final class HoldBack {
         restartTimeout();
     }
 
-    /** Restarts the timeout after a page or chunk has arrived, or local data has been compared. */
+    /** Restarts the timeout after a digest page or chunk has arrived, or local data has been compared. */
     void restartTimeout() {
         progressNanos = state.nowNanos;
     }

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /** Accepts or drops incoming chunks and digest pages. A protocol violation also closes the link. */
 final class Intake {
-    /** The transfer fails on this node when the failed verifications of one chunk reach this multiple of {@code badChunkLimit}. */
+    /** This node fails the transfer when one chunk's failure count reaches this multiple of {@code badChunkLimit}. */
     private static final int CHUNK_FAILURES_FACTOR = 10;
 
     private final TransferState state;

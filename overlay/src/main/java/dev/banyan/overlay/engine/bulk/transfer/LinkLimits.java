@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /**
  * Bounds the number of links of one transfer. Each class of peers has its own limit, so that the recipients that this
- * node serves cannot displace the links over which it receives the file. The classes are recipients that accept no
- * connections, other peers that have dialled this node from another site, and all remaining peers.
+ * node serves cannot displace the links over which it receives the file. The classes are outbound-only recipients
+ * (which accept no connections), other peers that have dialled this node from another site, and the rest.
  */
 final class LinkLimits {
     /**

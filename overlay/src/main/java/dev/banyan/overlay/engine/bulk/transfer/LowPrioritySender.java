@@ -8,21 +8,21 @@ import java.util.List;
 /**
  * Sends low-priority chunks with the uplink capacity that the pushed stripes leave unused.
  *
- * <p>Low-priority chunks are those that peers pull, and those that the source deals outside the plan ({@link FreshChunks}). A pull
- * that cannot be served soon is declined, so that the peer can ask another member without receiving the chunk twice.
+ * <p>Low-priority chunks are those that peers pull, and those that the source <em>deals</em>: sends to any relay,
+ * regardless of the plan. Dealt chunks are <em>fresh</em>: no other relay in the site has them ({@link FreshChunks}). A
+ * pull that cannot be served soon is declined, so that the peer can ask another member without receiving the chunk
+ * twice.
  */
 final class LowPrioritySender {
     /** The longest time for which a pull waits for its turn. */
     static final long PULL_WAIT_NANOS = 500_000_000;
 
-    /**
-     * The {@link #weight} of a link that carries pushed stripes, or chunks that the source sends for the first time.
-     */
+    /** The {@link #weight} of a link that carries pushed stripes or dealt chunks. */
     private static final int PLANNED_WEIGHT = 16;
 
     /**
-     * The {@link #weight} of a link to a straggler. A link to a peer with spare upload capacity has the same weight
-     * relative to a link to a saturated peer. The weight applies only while this node is itself saturated.
+     * The {@link #weight} of a link to a straggler (a peer with far fewer chunks than the others), and of a link to a
+     * peer with spare upload capacity relative to one without. Applies only while this node is itself saturated.
      */
     private static final int PREFERRED_WEIGHT = 3;
 
@@ -32,6 +32,7 @@ final class LowPrioritySender {
         this.state = state;
     }
 
+    /** Declines the pulls that cannot be served, and sends as many chunks as capacity allows. */
     void update() {
         List<BulkPeer> waiting = new ArrayList<>(0);
         for (BulkPeer link : state.links.values()) {
@@ -139,6 +140,7 @@ final class LowPrioritySender {
         return isPreferred && !busy.pullQueue.isEmpty() ? preferred : 0;
     }
 
+    /** Whether the source deals to the peer, which has no backlog and may not pull. */
     private boolean awaitsFresh(BulkPeer link) {
         return state.fresh.dealsTo(link) && !link.status.backlogged() && !state.fresh.allowsPulls(link);
     }

@@ -11,7 +11,7 @@ public sealed interface MemberState {
      * The member is receiving the file, or is its source.
      *
      * @param verifiedBytes the bytes that the member has verified; 0 at the source
-     * @param cutOff true if the member cannot connect to a member that would send it some of the chunks; otherwise
+     * @param cutOff true if the member cannot connect to a peer that should send it some of the chunks; otherwise
      *     empty. Only a transfer to selected members, rather than to the whole group, reports this
      */
     record Receiving(long verifiedBytes, Optional<Boolean> cutOff) implements MemberState {

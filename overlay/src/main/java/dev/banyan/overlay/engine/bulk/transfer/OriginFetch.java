@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  * @param key the cache key; 1 to 1024 bytes of UTF-8
  * @param grant the epoch of the lease, which starts at 1 and increases when the download is reassigned to another
  *     member
- * @param preloaded whether the recipients that the transfer's header names receive the content without requesting it
+ * @param preloaded whether this is a preload: the transfer's header names recipients, which need not request it
  */
 public record OriginFetch(String key, long grant, boolean preloaded) {
     private static final int KEY_BYTES_MAX = 1024;

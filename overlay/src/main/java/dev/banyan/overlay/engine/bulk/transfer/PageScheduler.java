@@ -26,6 +26,7 @@ final class PageScheduler {
         return expected;
     }
 
+    /** Starts computing the next page, if it is due. */
     void update() {
         if (state.isSource && !computing && nextPage < state.header.pageCount() && isDue()) {
             computing = true;

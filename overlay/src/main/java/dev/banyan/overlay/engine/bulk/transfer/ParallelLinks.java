@@ -37,7 +37,7 @@ public final class ParallelLinks {
         this.state = state;
     }
 
-    /** Records that packet loss limits the link. Loss is reported to at most {@link #PEERS_MAX} peers. */
+    /** Marks a link as limited by packet loss, so that the child is told; for at most {@link #PEERS_MAX} peers. */
     void recordLossLimit(BulkPeer link) {
         if (lossyChildren.size() < PEERS_MAX) {
             lossyChildren.add(link.peer);

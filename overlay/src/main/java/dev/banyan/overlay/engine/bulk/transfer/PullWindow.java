@@ -19,7 +19,7 @@ final class PullWindow {
     /** Maps each outstanding chunk to the time at which it was pulled, oldest first. */
     final Map<Integer, Long> outstanding = new LinkedHashMap<>();
 
-    /** The moving average of the time from sending a pull to receiving its chunk. */
+    /** The moving average of the time from sending a pull to receiving its chunk; 0 before the first. */
     long latencyNanos;
 
     private int size = INITIAL_SIZE;
@@ -38,7 +38,7 @@ final class PullWindow {
                 : outstanding.values().iterator().next();
     }
 
-    /** Records the arrival of a chunk, and returns whether it was pulled. */
+    /** Records the arrival of a chunk, which may resize the window, and returns whether the chunk was pulled. */
     boolean recordArrival(int index, long nowNanos) {
         Long sinceNanos = outstanding.isEmpty() ? null : outstanding.remove(index);
         if (sinceNanos == null) {
@@ -70,7 +70,7 @@ final class PullWindow {
         }
     }
 
-    /** Records a decline, and returns whether the chunk was outstanding. */
+    /** Records a declined pull. Returns whether the pull was outstanding, in which case the window shrinks. */
     boolean recordDecline(int index, long nowNanos) {
         if (outstanding.remove(index) == null) {
             return false;

@@ -10,8 +10,8 @@ import java.util.BitSet;
  * Decides which stripes this node pulls chunk by chunk, instead of having an upstream push them.
  *
  * <p>A stripe is pulled once its upstream reports that the link lags, or that the upstream itself pulls the stripe. A stripe is
- * also pulled once the source stops following the plan ({@link FreshChunks}). Pulling requires a peer in this site, other than the
- * source, that supports pulls. The source and pure relays never pull.
+ * also pulled once the source deals, that is, stops following the plan ({@link FreshChunks}). Pulling requires a peer
+ * in this site, other than the source, that supports pulls. The source and pure relays never pull.
  *
  * <p>If the pulls stall, all stripes are pushed again for a while. {@link UpstreamChoice} then chooses their upstreams,
  * and can also use peers that do not serve this node's pulls, such as those in other sites.
@@ -49,6 +49,7 @@ final class PulledStripes {
         return progressNanos;
     }
 
+    /** Records progress. Resets the back-off once pulling has lasted longer than the last pause. */
     void received(int index) {
         if (stripes.has(index)) {
             progressNanos = state.nowNanos;
@@ -109,6 +110,7 @@ final class PulledStripes {
         boolean sourceDeals = false;
         boolean hasPeers = false;
         for (BulkPeer link : state.links.values()) {
+            // A source announces that it deals by reporting stripes as pulled.
             sourceDeals |= link.toSource && link.isPulling();
             hasPeers |= !link.toSource && link.canExchangePulls;
         }

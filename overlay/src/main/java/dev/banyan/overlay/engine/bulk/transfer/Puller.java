@@ -99,6 +99,7 @@ final class Puller {
         }
     }
 
+    /** Sends new pulls to the peers that have free slots, as far as the window allows. */
     void update(Credit credit) {
         if (!isActive()) {
             source.restartMeasurement();
@@ -131,7 +132,7 @@ final class Puller {
             BitSet offered =
                     link.toSource ? source.selectPullable(link, pullableFrom(link)) : link.offered(pullableFrom(link));
             // Do not pull a chunk twice on one link. A chunk can be wanted although a pull for it is outstanding on
-            // this link, because reconsider() ignores the pulls of a link that is suspected of having failed.
+            // this link, because recomputeWanted() ignores the pulls of a link that is suspected of having failed.
             link.pulls.outstanding.keySet().forEach(offered::clear);
             List<Integer> indexes = rarest(offered, room);
             indexes = indexes.isEmpty() ? takeOverLatePull(link, isNearEnd ? 1 : STUCK_FACTOR) : indexes;

@@ -100,7 +100,7 @@ public record RecipientSet(List<String> names) {
         return includesEveryone() || Collections.binarySearch(names, name) >= 0;
     }
 
-    /** Whether every name in the other set is also in this set. */
+    /** Whether this set stands for all members, or the other lists names and all of them are in this set. */
     public boolean includesAll(RecipientSet other) {
         return includesEveryone()
                 || (!other.includesEveryone() && other.names.stream().allMatch(this::includes));

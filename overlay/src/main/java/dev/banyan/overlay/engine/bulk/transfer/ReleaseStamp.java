@@ -19,7 +19,7 @@ public record ReleaseStamp(long millis, String transfer) implements Comparable<R
         return millis != 0;
     }
 
-    /** Whether both clock readings are known and this stamp is the later one. */
+    /** Whether both send times are known and this stamp is the later one. */
     public boolean isAfter(ReleaseStamp other) {
         return other.isKnown() && compareTo(other) > 0;
     }

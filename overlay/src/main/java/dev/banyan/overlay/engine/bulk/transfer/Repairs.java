@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>{@link TransferSettings#requestWindow} limits the number of outstanding requests. Each request has a timeout,
- * which doubles, up to four times, as long as no request is served in time.
+ * which keeps doubling while no request is served in time, up to 16 times its initial value.
  */
 final class Repairs {
     private static final int DOUBLINGS_MAX = 4;
@@ -67,8 +67,7 @@ final class Repairs {
     }
 
     /**
-     * Records the arrival of a chunk. If the chunk was requested on that link, the timeout returns to its initial
-     * value.
+     * Records the arrival of a chunk. If the chunk was requested on that link, resets the request timeout.
      */
     void arrived(int index, int link) {
         ChunkTable.Request asked = state.chunks.requests().get(index);
@@ -78,6 +77,7 @@ final class Repairs {
         endGame.arrived(index);
     }
 
+    /** Sends the requests that are due: retries, chunks that idle upstreams lack, and late chunks. */
     void update() {
         reclaimIdleCredit();
         NavigableMap<Integer, List<Integer>> requests = new TreeMap<>();

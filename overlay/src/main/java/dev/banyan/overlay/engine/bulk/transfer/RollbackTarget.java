@@ -8,10 +8,9 @@ import java.util.List;
  * @param content content ID of the version, a SHA-256 digest that, unlike the manifest's digest, also covers the
  *     contents of the files; empty if no member knows the ID
  * @param holders members that can supply the version; at most {@value #NAMES_MAX}
- * @param forNewMembers whether a member downloads the version even if its receive directory has no version of the
- *     directory
- * @param senders the nodes to which {@code forNewMembers} does not apply, because they have only sent the directory to
- *     the group; at most {@value #NAMES_MAX}
+ * @param forNewMembers whether the version is also offered to members that have no version of this directory yet
+ * @param senders nodes that have sent the directory but store no version of it, and are excluded from
+ *     {@code forNewMembers}; at most {@value #NAMES_MAX}
  */
 public record RollbackTarget(String content, List<String> holders, boolean forNewMembers, List<String> senders) {
     /** Maximum number of names in each list. */
@@ -25,7 +24,7 @@ public record RollbackTarget(String content, List<String> holders, boolean forNe
         senders = senders.stream().limit(NAMES_MAX).toList();
     }
 
-    /** Whether a member that lacks the version is to download it. */
+    /** Whether a member that lacks the version must download it; {@code hasDirectory} if it has another version. */
     public boolean isOfferedTo(String member, boolean hasDirectory) {
         return hasDirectory || (forNewMembers && !senders.contains(member));
     }

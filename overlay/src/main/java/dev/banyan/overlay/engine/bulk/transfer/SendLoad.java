@@ -17,7 +17,7 @@ final class SendLoad {
 
     private static final int BACKLOG_CHUNKS_MIN = 3;
 
-    /** A link that is limited by the network lags after this many consecutive periods with a backlog. */
+    /** A network-limited link counts as lagging after this many consecutive periods with a backlog. */
     private static final int LAG_PERIODS = 2;
 
     /**
@@ -66,6 +66,7 @@ final class SendLoad {
     private int idlePeriods;
     private double peakChunksPerPeriod;
     private double unitsPerPeriod;
+    /** One bit per period, set if this node's uplink was full. Bit 0 is the latest period. */
     private int limitedHistory;
     private boolean saturated;
     private boolean backlogged;
@@ -88,8 +89,8 @@ final class SendLoad {
     }
 
     /**
-     * Whether the link may be handed another chunk. If the two ends may pull from each other, the link gets no chunk while
-     * its unsent chunks exceed half of its chunks per period. Such a link thus gets one chunk at a time if
+     * Whether the link may be handed another chunk. If the two ends may pull from each other, the link gets no chunk
+     * while its unsent chunks would take more than half a period to send. Such a link thus gets one chunk at a time if
      * it sends fewer than two per period.
      */
     boolean hasRoom(BulkPeer link) {
@@ -205,8 +206,8 @@ final class SendLoad {
                 limitedCount > 1 || (limitedCount == 1 && (delaysOtherPulls || 2 * chunks >= peakChunksPerPeriod));
         limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
         saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
-        // Estimate how many fresh chunks this node will forward soon. Several peers pull each fresh chunk, so a full
-        // uplink forwards fewer distinct chunks than it sends.
+        // Estimate how many fresh chunks (see FreshChunks) this node will forward soon. Several peers pull each one, so
+        // a full uplink forwards fewer distinct chunks than it sends.
         double clearedSoon = saturated && !state.puller.stripes().isEmpty() ? chunks / 2 : 2 * chunks;
         backlogged = !state.isSource && state.fresh.count() > 2 + clearedSoon;
         periodEndsNanos = ++idlePeriods > IDLE_PERIODS ? TreeProtocol.NEVER : state.nowNanos + PERIOD_NANOS;

@@ -8,6 +8,7 @@ final class SendRate {
     /** The factor by which a peak rate decays in each period. It halves the peak in about 17 s. */
     static final double PEAK_DECAY = 0.99;
 
+    /** The time constant, in periods, of the exponential moving average {@link #sustained}. */
     private static final int SUSTAINED_PERIODS = 4;
     private static final double LOW_SHARE = 0.8;
     private static final double NEAR_SHARE = 0.9;

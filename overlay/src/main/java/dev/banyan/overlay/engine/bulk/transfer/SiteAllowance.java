@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The budget of bytes that a transfer may exchange with other sites in one direction, under a cross-site rate limit.
+ * The allowance of bytes that a transfer may exchange with other sites in one direction, under a cross-site rate limit.
  *
  * <p>The root grants the bytes in slots ({@link SiteSlot}). A slot's bytes become available in <em>instalments</em>,
- * which are spread over its period. The outbound budget is spent on sending chunks, and the inbound budget on granting
- * credit. Control frames are never delayed, so a link that waits for a slot stays alive.
+ * which are spread over its period. The outbound allowance is spent on sending chunks, and the inbound one on granting
+ * flow-control credit to senders. Control frames are never delayed, so a link that waits for a slot stays alive.
  */
 final class SiteAllowance {
     /**
@@ -31,6 +31,7 @@ final class SiteAllowance {
      */
     private static final int UNSPENT_INSTALMENTS_MAX = 2;
 
+    /** The maximum number of instalments in one slot. */
     private static final int INSTALMENTS_MAX = 16;
 
     private record Instalment(long dueNanos, long bytes) {}
@@ -84,6 +85,7 @@ final class SiteAllowance {
         return (long) (nanos * (double) limitBitsPerSecond / SiteSlot.NANOS_PER_BYTE_AT_1_BPS);
     }
 
+    /** Adds the instalments that have become due to the balance, and returns it. */
     long balanceBytes() {
         while (!instalments.isEmpty() && instalments.element().dueNanos() <= state.nowNanos) {
             balanceBytes += instalments.remove().bytes();
@@ -114,8 +116,8 @@ final class SiteAllowance {
 
     /**
      * Requests a slot from the root if {@code bytes}, the amount that is waiting to be sent or received, exceeds the
-     * available and the scheduled bytes. Does nothing while a request is outstanding or not yet due, or while too many
-     * bytes are unspent ({@link #UNSPENT_INSTALMENTS_MAX}).
+     * balance plus the scheduled instalments. Does nothing while a request is outstanding or not yet due, or while too
+     * many bytes are unspent ({@link #UNSPENT_INSTALMENTS_MAX}).
      */
     void requestSlotFor(long bytes) {
         long balance = balanceBytes();

@@ -31,8 +31,8 @@ public record SiteSlot(long delayNanos, long durationNanos, long bytes) {
      * A request for a slot.
      *
      * @param inbound whether the data enters the site
-     * @param leastBytes the smallest slot that may be granted. The size of the granted slot is either a multiple of
-     *     this value or {@code mostBytes}
+     * @param leastBytes the smallest slot that may be granted. The granted size is a multiple of this value, or equals
+     *     {@code mostBytes}
      * @param mostBytes the largest slot that the requester can use
      */
     public record Request(boolean inbound, long leastBytes, long mostBytes) {

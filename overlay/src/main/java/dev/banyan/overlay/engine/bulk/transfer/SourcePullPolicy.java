@@ -10,13 +10,14 @@ import java.util.BitSet;
  * the set of chunks that the source had at the oldest of the last {@link #BACKLOG_PERIODS} samples, and that this node still
  * lacks. Only chunks in the backlog are pulled from the source.
  *
- * <p>A peer is <em>idle</em> if it is not saturated, and a <em>slow relay</em> is a relay that is persistently backlogged.
+ * <p>A peer is <em>saturated</em> if its upload bandwidth is fully used, and otherwise <em>idle</em>. A <em>slow
+ * relay</em> persistently receives chunks faster than it can forward them.
  */
 final class SourcePullPolicy {
     /**
-     * The number of samples of the source's progress that are kept, and also the backlog threshold unless {@link
-     * #STEADY_PERIODS} applies. This node starts to pull from the source when the backlog would take more than this
-     * many periods to arrive at the current rate. The node keeps pulling until the backlog is empty.
+     * The number of samples of the source's progress that are kept, and also the backlog threshold, in periods, unless
+     * {@link #STEADY_PERIODS} applies. This node starts to pull from the source when the backlog would take more than
+     * this many periods to arrive at the current rate. The node keeps pulling until the backlog is empty.
      */
     private static final int BACKLOG_PERIODS = 3;
 
@@ -56,7 +57,7 @@ final class SourcePullPolicy {
         receivedCount++;
     }
 
-    /** Call every {@link SendLoad#PERIOD_NANOS}. */
+    /** Decides whether to pull from the source. Call every {@link SendLoad#PERIOD_NANOS}. */
     void endPeriod() {
         // Skip the count of the first period, which includes all chunks that arrived before the measurement started.
         if (periodCount++ > 0) {
@@ -119,7 +120,7 @@ final class SourcePullPolicy {
         }
         chunks.andNot(atIdle);
         // Chunks that only the source offers are pulled in two cases only: if this node relays chunks and has
-        // a saturated peer, or if this node lacks at most end-game-chunks chunks.
+        // a saturated peer, or if it lacks no more chunks than the setting end-game-chunks.
         boolean pullsSourceOnlyChunks = (state.canRelay && !atSaturated.isEmpty())
                 || state.chunks.lackingCount() <= state.settings.endGameChunks();
         if (!pullsSourceOnlyChunks) {

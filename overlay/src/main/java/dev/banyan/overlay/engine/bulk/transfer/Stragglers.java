@@ -30,7 +30,7 @@ final class Stragglers {
     }
 
     /**
-     * Determines whether this node and each of its peers is a straggler. Call it every {@link SendLoad#PERIOD_NANOS}.
+     * Determines which of this node and its peers are stragglers. Call it every {@link SendLoad#PERIOD_NANOS}.
      */
     void endPeriod() {
         int[] counts = state.links.values().stream()

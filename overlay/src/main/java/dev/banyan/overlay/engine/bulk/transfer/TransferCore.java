@@ -169,8 +169,8 @@ public final class TransferCore {
     }
 
     /**
-     * Whether this node is a dealing source that serves no more pulls, because it has reached
-     * {@code max-source-copies}.
+     * Whether this node is a source that deals (sends each new chunk to any available relay), and serves no more pulls
+     * because it has sent {@code max-source-copies} copies of the content.
      */
     public boolean isAtCopiesLimit() {
         return state.fresh.isAtCopiesLimit();
@@ -380,7 +380,7 @@ public final class TransferCore {
         return update();
     }
 
-    /** Reports the slot that was granted in response to {@link TransferEffect.SlotWanted}. */
+    /** Reports the cross-site time slot that was granted in response to {@link TransferEffect.SlotWanted}. */
     public List<TransferEffect> slotGranted(long nowNanos, boolean inbound, SiteSlot slot) {
         state.nowNanos = nowNanos;
         (inbound ? state.inboundAllowance : state.outboundAllowance).addSlot(slot);
@@ -477,7 +477,7 @@ public final class TransferCore {
         return update();
     }
 
-    /** Requests the first {@code count} digest pages early, so that the shell can search a previous version for chunks. */
+    /** Requests the first {@code count} digest pages early, for the shell's search of a previous version. */
     public List<TransferEffect> requestPagesEarly(long nowNanos, int count) {
         state.nowNanos = nowNanos;
         earlyPages.setLocallyWantedCount(count);

@@ -25,8 +25,8 @@ public sealed interface TransferEffect {
      * TransferCore#chunkVerified} or {@link TransferCore#chunkRejected}.
      *
      * @param store whether a valid chunk is then written to the file. The shell reports the write with {@link
-     *     TransferCore#chunkStored} or {@link TransferCore#storeFailed}. The bytes stay in memory until that response
-     *     or {@link Forget}, and while a {@link SendChunk} of the chunk is pending.
+     *     TransferCore#chunkStored} or {@link TransferCore#storeFailed}. The bytes stay in memory until that report (or
+     *     until {@link Forget}, if they are not stored), and until no {@link SendChunk} needs them.
      */
     record Verify(int index, long handle, boolean store) implements TransferEffect {}
 

@@ -47,7 +47,7 @@ public record TransferHeader(
 
     public static final int CHUNK_BYTES_MIN = 16 * 1024;
 
-    /** The minimum size for a delta transfer or a patch. Smaller content is transferred faster than it is reused. */
+    /** The minimum size for a delta transfer or a patch. Smaller content is quicker to send whole. */
     public static final long REUSE_BYTES_MIN = 1 << 20;
 
     public static final int CHUNK_BYTES_MAX = 4 * 1024 * 1024;
@@ -135,7 +135,7 @@ public record TransferHeader(
         return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, others, kind);
     }
 
-    /** Returns this header as it is announced; see {@link RecipientSet#announced}. */
+    /** Returns the announced form, which omits a selection's member names; see {@link RecipientSet#announced}. */
     public TransferHeader announced() {
         return recipients.isSelection() ? withRecipients(recipients.announced()) : this;
     }
@@ -229,7 +229,7 @@ public record TransferHeader(
         return kind.resumeKey(id.source() + "/" + fileName, fileBytes);
     }
 
-    /** Whether both headers describe the same transfer, as it is announced. */
+    /** Whether the {@linkplain #announced announced} forms of both headers are equal. */
     public boolean describesSameTransfer(TransferHeader other) {
         return announced().equals(other.announced());
     }
@@ -299,6 +299,7 @@ public record TransferHeader(
                 && other.stamp().isAfter(stamp());
     }
 
+    /** Whether the content is large enough for a delta transfer or a patch. */
     public boolean isWorthReusing() {
         return fileBytes >= REUSE_BYTES_MIN;
     }

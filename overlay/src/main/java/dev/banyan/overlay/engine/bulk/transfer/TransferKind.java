@@ -11,7 +11,7 @@ import java.util.Optional;
  * source or a sink, selects it once with an exhaustive switch.
  */
 public sealed interface TransferKind {
-    /** Returns the sender's clock reading for the {@link ReleaseStamp}; 0 if transfers of this kind are not ordered. */
+    /** Returns the send time, which orders the transfers of one name ({@link ReleaseStamp}); 0 if unordered. */
     default long sentMillis() {
         return 0;
     }
@@ -25,7 +25,7 @@ public sealed interface TransferKind {
         return Optional.empty();
     }
 
-    /** Returns the epoch of the lease, which orders the downloads of one {@link #cacheKey}; 0 without a cache key. */
+    /** Returns a number that rises when the download of a {@link #cacheKey} is reassigned; 0 without a key. */
     default long leaseEpoch() {
         return 0;
     }
@@ -51,7 +51,7 @@ public sealed interface TransferKind {
         return true;
     }
 
-    /** Whether the transfer only delivers a requested version of a directory, without making it current. */
+    /** Whether this is a {@link Supply}, which delivers a version of a directory without making it current. */
     default boolean isRequestedCopy() {
         return false;
     }

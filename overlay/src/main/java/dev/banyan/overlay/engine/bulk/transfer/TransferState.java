@@ -60,7 +60,7 @@ final class TransferState {
     long[] activeNanos;
     /** When the upstream of each stripe last delivered a chunk; {@link Long#MIN_VALUE} before the first. */
     long[] arrivalNanos;
-    /** The recent interval between the chunks of each stripe: a maximum that decays with each shorter interval. */
+    /** The longest recent interval between the chunks of each stripe. It decays as shorter ones are measured. */
     private long[] gapNanos;
     /**
      * The highest stripe count so far. The window is derived from this count, and therefore does not shrink when a new plan has
@@ -87,6 +87,7 @@ final class TransferState {
      */
     long salt = 1;
 
+    /** Whether the transfer has ended on this node, and its links are closed. */
     boolean over;
 
     long nowNanos;
@@ -148,7 +149,7 @@ final class TransferState {
         return index % upstreams.length;
     }
 
-    /** The stripes of which the link is the upstream. */
+    /** Returns the stripes whose upstream is this link. */
     StripeSet stripesFrom(BulkPeer link) {
         long stripes = 0;
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
@@ -208,7 +209,7 @@ final class TransferState {
     }
 
     /**
-     * Restarts the timeout for silence on the stripes of which the link is the upstream. Called when the peer has sent
+     * Restarts the silence timeout of each stripe whose upstream is this link. Called when the peer has sent
      * data, or has had too little credit to do so.
      */
     void restartSilenceTimeout(BulkPeer link) {
@@ -248,8 +249,8 @@ final class TransferState {
     }
 
     /**
-     * Returns the size in bytes of {@code count} chunks. {@code includesChunk} tests whether the file's last chunk, which
-     * may be short, is among them.
+     * Returns the total size in bytes of a set of {@code count} chunks. {@code includesChunk} tests whether a chunk
+     * index is in the set; it is called only for the file's last chunk, which may be short.
      */
     long bytesOf(long count, IntPredicate includesChunk) {
         int last = header.chunkCount() - 1;
@@ -376,7 +377,7 @@ final class TransferState {
     }
 
     /**
-     * Sends a chunk to the peer. This uses up credit that the peer has granted, unless the peer has pulled the chunk.
+     * Sends a chunk to the peer. This consumes credit that the peer has granted, unless the peer has pulled the chunk.
      */
     void sendChunk(BulkPeer link, int index) {
         int bytes = header.chunkLength(index);

@@ -26,7 +26,7 @@ final class UpstreamChoice {
     private static final int NO_LINK = -1;
     private static final int LOWEST_PREFERENCE = 3;
     /**
-     * Replaces the factors of both {@link #parentTimeoutNanos} and {@link #sourceTimeoutNanos} until this node has its
+     * The length of both {@link #parentTimeoutNanos} and {@link #sourceTimeoutNanos} until this node has its
      * first chunk. With the default setting, the timeout lets a chunk travel 64 hops of 45 ms each.
      */
     private static final int FIRST_CHUNK_TIMEOUT_FACTOR = 3;
@@ -37,10 +37,7 @@ final class UpstreamChoice {
 
     /** With at most this many recipients, a stripe that {@linkplain #hasStripeFailed has failed} has no grace period. */
     private static final int FEW_RECIPIENTS = 64;
-    /**
-     * The grace period grows by one {@code plan-patience} for every this many recipients beyond {@link
-     * #FEW_RECIPIENTS}.
-     */
+    /** Beyond {@link #FEW_RECIPIENTS}, this many recipients add one {@code plan-patience} of grace period. */
     private static final int RECIPIENTS_PER_GRACE_STEP = 16;
 
     private static final int MAX_GRACE_FACTOR = 30;
@@ -76,7 +73,7 @@ final class UpstreamChoice {
         /** Whether the stripe had an upstream at the last update. */
         boolean hadUpstream;
         /**
-         * When the current upstream was chosen. {@link #silentUpstreamCount} counts the consecutive upstreams before it
+         * When the current upstream was chosen. {@link #silentUpstreamCount} counts the consecutive earlier upstreams
          * that delivered nothing.
          */
         long upstreamChosenNanos;
@@ -163,9 +160,9 @@ final class UpstreamChoice {
     }
 
     /**
-     * Starts the timeout during which a stripe without an upstream waits. The stripe first waits for the plan. Each
-     * plan restarts the timeout, and the stripe then waits for the link to its planned parent. A transfer that uses no
-     * plan does not wait.
+     * Starts the timeout during which a stripe without an upstream waits, at first for the plan. Each plan restarts the
+     * timeout, and the stripe then waits for the link to its planned parent. A transfer that uses no plan does not
+     * wait. Up to and including the first plan, this also starts the grace period.
      */
     private void startPlanTimeout() {
         if (!begun || !hadPlan) {
@@ -257,6 +254,7 @@ final class UpstreamChoice {
     /**
      * Prevents a stripe that has lost its upstream from switching to the source for one {@code plan-patience}. The plan
      * may provide another parent, and the source should not send chunks twice while this node connects to that parent.
+     * Also forgets the planned parent's link once it has closed.
      */
     private void noteUpstreamLoss(int stripe, @Nullable BulkPeer current) {
         if (histories[stripe].plannedParentLink != NO_LINK
@@ -351,9 +349,9 @@ final class UpstreamChoice {
     }
 
     /**
-     * Returns the time until which a silent stripe's chunks may merely be queued, so that another upstream would send
-     * them twice. The chunks may be unread in this node's socket ({@link ReadBacklog}). Chunks that the upstream has may also
-     * be queued behind its other stripes on the same link.
+     * Returns the time until which a stripe's silence is excused, because its chunks may merely be queued and another
+     * upstream would duplicate them. The chunks may be unread in this node's socket ({@link ReadBacklog}). Chunks that
+     * the upstream has may also be queued behind its other stripes on the same link.
      */
     private long excusedUntilNanos(int stripe, BulkPeer current) {
         long linkIdleNanos = current.lastPushArrivalNanos + idleNanos(stripe, current);
@@ -374,8 +372,8 @@ final class UpstreamChoice {
 
     /**
      * Whether the peer has none of the chunks that this node lacks in the stripe. A pure relay reports which chunks it
-     * wants to receive, not which it has. For a pure relay, the result is therefore true if it wants all of those
-     * chunks itself.
+     * wants to receive, not which it has. For a pure relay, the result is therefore true if it too wants all the chunks
+     * that this node lacks.
      */
     private boolean hasNothingFor(int stripe, BulkPeer link) {
         return link.pureRelay
@@ -655,7 +653,7 @@ final class UpstreamChoice {
         return null;
     }
 
-    /** Whether the peer does not relay, and is therefore avoided during the source's grace period. */
+    /** Whether the peer does not relay, and is therefore avoided during the stripe's grace period. */
     boolean isAvoidedLeaf(int stripe, BulkPeer link) {
         return link.isLeaf() && isInGracePeriod(stripe);
     }
@@ -671,9 +669,7 @@ final class UpstreamChoice {
                 && ((offersNothing(stripe, link) && !link.pureRelay) || !state.crossSite.allows(stripe, link));
     }
 
-    /**
-     * Returns the usable links in order of preference. Links of equal preference are in the order in which they opened.
-     */
+    /** Returns the usable links in order of preference, and otherwise in the order in which they opened. */
     private List<BulkPeer> linksByPreference() {
         List<BulkPeer> order = new ArrayList<>();
         for (int preference = 0; preference <= LOWEST_PREFERENCE; preference++) {

@@ -10,7 +10,7 @@
  *   <dt>Lagging, saturated<dd>A link lags if the chunks to push on it keep accumulating. A node is saturated if its
  *       uplink is full.
  *   <dt>Backlogged<dd>A relay that receives new chunks from the source faster than it can forward them.
- *   <dt>Deal<dd>A source deals when it ignores the plan, and sends each new chunk to whichever relay can take it.
+ *   <dt>Deal<dd>A source deals chunks if it ignores the plan and sends each new one to any relay that can take it.
  * </dl>
  */
 @NullMarked

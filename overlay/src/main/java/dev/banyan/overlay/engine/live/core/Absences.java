@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks absences: periods in which a member is cut off from the tree, and may publish or miss messages. Each node
  * forwards the absences that it knows of towards the root. The root interrupts subscriptions if an absent member does
- * not return, or if streams were forgotten (are no longer offered) before the member returned. To interrupt a subscription is to
- * notify it that it may have missed messages.
+ * not return, or returns after a stream was <em>forgotten</em> (removed from an archive). To interrupt a subscription
+ * is to notify it that it may have missed messages.
  *
  * <p>A <em>loss</em> is the root's interruption of all subscriptions in its tree. A <em>coverage message</em> ({@link
  * RecoveryMessage.Coverage}) travels down the tree, and states whether the root is missing any member.
@@ -43,8 +43,8 @@ final class Absences {
      * One member's absence.
      *
      * @param sinceNanos the start of the absence, in {@link LiveState#elapsedNanos}
-     * @param forgottenNanos the time, in the same clock, at which the newest stream that the member has forgotten
-     *     entered the member's archive; {@link LiveState#NEVER} if there is no such stream
+     * @param forgottenNanos the latest archiving time, in the same clock, among the streams that the member has
+     *     forgotten; {@link LiveState#NEVER} if there are none
      * @param notedNanos the time at which this node last recorded the absence, in {@link LiveState#nowNanos}
      */
     private record Absence(long sinceNanos, long forgottenNanos, long notedNanos) {}
@@ -63,6 +63,7 @@ final class Absences {
     private final LinkedHashMap<NodeId, Long> lastLossNumberByRoot = new LinkedHashMap<>();
     private @Nullable Loss latestLoss;
     private RecoveryMessage.@Nullable Coverage coverage;
+    /** The time of the last loss that {@link #coverage} counts, in {@link LiveState#elapsedNanos}. */
     private long coverageLossNanos = LiveState.NEVER;
     private long losses;
     private long lossNanos = LiveState.NEVER;
@@ -77,6 +78,7 @@ final class Absences {
     private long lastContactNanos = Long.MAX_VALUE;
 
     private @Nullable PeerLink parent;
+    /** The parent link on which the latest coverage message arrived. */
     private @Nullable PeerLink coverageLink;
     private int ownEvictionCount;
     private boolean wasEvicted;
@@ -170,10 +172,10 @@ final class Absences {
     }
 
     /**
-     * Handles an announced stream for which this node has no room. If its low watermark is above zero, messages were
-     * acknowledged that subscribers which depend on this node may lack. In that case, if the stream came from a child, the
-     * root must interrupt all subscriptions. If it came from a parent, this node interrupts the topic's subscriptions in its
-     * subtree.
+     * Handles an announced stream for which this node has no room. If its low watermark is above zero, some of its
+     * messages are already acknowledged, although subscribers that are reached through this node may lack them. In that
+     * case, if the stream came from a child, the root must interrupt all subscriptions. If it came from a parent, this
+     * node interrupts the topic's subscriptions in its subtree.
      */
     void streamRefused(PeerLink link, LiveFrame.StreamAnnounced stream) {
         if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
@@ -292,9 +294,9 @@ final class Absences {
 
     /** Called before a child's report is applied. */
     void beforeReport(PeerLink child, LiveFrame.Report report) {
-        // Send the coverage message to a child that has just attached. Such a child's report starts with the record of
-        // the child's own membership. This holds for the first report on a link, and also when a child returns to this
-        // link because its link to a newer parent has closed.
+        // Send the coverage message to a child that has just attached. Its report is the first on the link, or starts
+        // with the child's own membership record. The latter happens when a child returns to this link because its
+        // link to a newer parent has closed.
         if (!child.hasReported
                 || (!report.memberRecords().isEmpty()
                         && report.memberRecords().getFirst().node().equals(child.peer))) {
@@ -540,6 +542,7 @@ final class Absences {
                 absence.notedNanos() + LINK_FAILURE_DETECTION_NANOS);
     }
 
+    /** Returns whether the member is back. If so, interrupts subscriptions that may have missed a forgotten stream. */
     private boolean resolveIfReturned(NodeId member, Absence absence) {
         if (!member.equals(state.self) && !roster.isPresent(member)) {
             return false;

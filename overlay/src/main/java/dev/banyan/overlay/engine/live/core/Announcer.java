@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Announces streams to neighbours, and sends them updates of each stream's position (the range of bytes in the log) and
- * low watermark. Only the latest values are sent, so the pending state is bounded.
+ * low watermark (floor). Only the latest values are sent, so the pending state is bounded.
  */
 final class Announcer {
     private static final int ENTRIES_PER_FRAME = 64;
@@ -19,8 +19,8 @@ final class Announcer {
     }
 
     /**
-     * Announces a stream on a link, unless it is already announced there, or was refused and the retry is not due
-     * ({@link Channel#reannounceNanos}).
+     * Announces a stream on a link, unless it is already announced there, or was refused repeatedly and the retry is
+     * not due ({@link Channel#reannounceNanos}).
      */
     void announce(StreamState stream, PeerLink link) {
         Channel channel = link.channel(stream);

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * {@code LiveSettings.tombstoneKeep} or the archive has more than {@code banyan.live.tombstone-limit} entries.
  *
  * <p>A log is pinned, which protects it from eviction, while it is transferred to or from a neighbour, or read by a
- * local subscriber that is not demoted.
+ * local subscription that is not demoted.
  */
 final class Archive {
-    /** The sizes of a log's smallest and largest buffer. */
+    /** The minimum and maximum size of each of the buffers that make up a log. */
     private static final long BUFFER_BYTES_MIN = 1024;
 
     private static final long BUFFER_BYTES_MAX = 65_536;
@@ -58,8 +58,8 @@ final class Archive {
     private long nextSweepNanos = Long.MAX_VALUE;
 
     /**
-     * The newest archiving time among the streams that are no longer offered, in {@link
-     * LiveState#elapsedNanos}. Streams without any bytes are ignored.
+     * The latest time ({@link LiveState#elapsedNanos}) at which a stream that is no longer offered was archived.
+     * Streams without any bytes are ignored.
      */
     long newestWithdrawnArchivedNanos = LiveState.NEVER;
 
@@ -99,6 +99,7 @@ final class Archive {
         }
     }
 
+    /** Archives and offers a stream. {@code ageNanos} is the time since any node first archived it. */
     void add(StreamState stream, long ageNanos) {
         stream.archived = true;
         stream.firstArchivedNanos = state.elapsedNanos() - ageNanos;

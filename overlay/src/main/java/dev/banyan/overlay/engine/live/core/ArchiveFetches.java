@@ -106,6 +106,7 @@ final class ArchiveFetches {
         return activeStreams.stream().anyMatch(stream -> stream.local && !stream.channels.isEmpty());
     }
 
+    /** Advances an archived stream's search, and passes its available bytes to neighbours and subscriptions. */
     void settle(StreamState stream) {
         if (stream.appending) {
             return;
@@ -305,6 +306,7 @@ final class ArchiveFetches {
         state.send(link, new RecoveryMessage.Supply(stream.id, channel.ownAlias, low, stream.lastBoundary.offset()));
     }
 
+    /** Grants credit for the supplied range once memory allows; closes the channel when done or unable to proceed. */
     private void advanceDownload(Channel source, ArchiveSearch search) {
         StreamState stream = source.stream;
         if (source.grantedUntil > 0) {

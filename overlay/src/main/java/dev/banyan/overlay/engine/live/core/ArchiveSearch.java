@@ -21,6 +21,6 @@ final class ArchiveSearch {
     /** The number of the first message that this node is searching for. */
     long fromNumber = Long.MAX_VALUE;
 
-    /** The time until which this node waits for memory for the messages that a neighbour is ready to send. */
+    /** When this node stops waiting for free memory in which to store the messages that a neighbour can send. */
     long memoryDeadlineNanos;
 }

@@ -28,7 +28,7 @@ final class Channel {
     @Nullable
     Floor parentFloor;
 
-    /** The highest offset for which {@link LiveFrame.Awaited} was sent or received on this channel. */
+    /** The highest offset awaiting acknowledgement that a {@link LiveFrame.Awaited} on this channel has carried. */
     long awaitedOffset;
 
     /**
@@ -43,6 +43,7 @@ final class Channel {
     /** The time of the peer's latest {@code Ignored}. */
     long refusedNanos;
 
+    // The peer's log, as far as this node knows: its first and last message boundaries, and its end offset.
     StreamPosition peerFirstBoundary = StreamPosition.START;
     StreamPosition peerLastBoundary = StreamPosition.START;
     long peerLogEnd = NO_LOG;
@@ -55,6 +56,7 @@ final class Channel {
     /** Whether the peer has delivered new bytes since it became the upstream. */
     boolean deliveredAsUpstream;
 
+    /** When the peer became the upstream, or last sent data as the upstream. */
     long upstreamActiveNanos;
 
     /** Whether the child has reported an {@link Extent}, whose components the next three fields hold. */
@@ -68,7 +70,7 @@ final class Channel {
     /** Whether the child is excluded: it is too slow, or it wants the topic but has refused this closed stream. */
     boolean excluded;
 
-    /** Whether this node considers the stream active: towards a child, not ended; towards a parent, published in this subtree. */
+    /** On a link to a child, whether the stream has not ended; otherwise, whether it is published in this subtree. */
     boolean isStreamActive() {
         return link.isChild() ? !stream.isEnded() : stream.isPublishedBelow();
     }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** The position of one reader, a neighbour or a local subscription, in a stream's log. */
 final class Cursor {
     final StreamState stream;
+    /** The reader. */
     final Outlet outlet;
     /** The stream's state on the link if the outlet is a link; null for a subscription. */
     final @Nullable Channel channel;
@@ -23,7 +24,7 @@ final class Cursor {
     /** The last stall ({@link StreamState#stallNumber}) for which this reader was reported as the cause. */
     long reportedStallNumber;
 
-    /** The memory that the stream adds to the subscription's backlog if the stream has ended; otherwise 0. */
+    /** The memory charged to the subscription for an ended stream that it has yet to finish reading; otherwise 0. */
     long backlogBytes;
 
     /** Whether the cursor is in its outlet's queue of cursors that have bytes to send or deliver. */

@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.Optional;
 
 /**
- * A member that acknowledgements no longer wait for, and that may therefore miss acknowledged messages.
+ * A member that is no longer waited for before a message is acknowledged, and so may miss such messages.
  *
  * @param stream the affected stream; empty if the departure is not limited to one stream
  */

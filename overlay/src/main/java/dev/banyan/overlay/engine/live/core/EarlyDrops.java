@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records each topic for which the {@link Archive} has dropped a stream before its retention time was over. Until that stream
- * would have expired, new neighbours are sent {@link RecoveryMessage.Dropped} in place of the offer, and new subscriptions to
- * the topic that start at a message number are interrupted.
+ * would have expired, new neighbours are sent {@link RecoveryMessage.Dropped} instead of an offer of the stream, and
+ * new subscriptions to the topic that start at a message number are interrupted.
  */
 final class EarlyDrops {
     /**

@@ -6,11 +6,11 @@ package dev.banyan.overlay.engine.live.core;
  * @param stream the reporting node's alias for the stream
  * @param least the lowest offset reached by any member that wants the stream and is not demoted; {@link #NOBODY} if
  *     there is no such member; 0 while the progress is uncertain, for example because a child has not reported yet
- * @param most the position of the last message that any member has
+ * @param most the highest position that any member has reached
  * @param published whether the publisher's node is in the subtree and still stores the stream
  * @param demoted the number of demoted members that want the stream; at most {@link SubscriberCount#MEMBERS_MAX}
  */
 public record Extent(int stream, long least, StreamPosition most, boolean published, int demoted) {
-    /** The value of {@code least} if there is no member to wait for; it does not affect a minimum. */
+    /** The value of {@code least} if there is no member to wait for. It is ignored when a minimum is taken. */
     public static final long NOBODY = Long.MAX_VALUE;
 }

@@ -171,6 +171,7 @@ final class FrameDispatcher {
             state.touch(stream);
         }
 
+        /** Returns the stream, after creating or reviving it if necessary; null if this node refuses it. */
         private @Nullable StreamState findOrAdmit(LiveFrame.StreamAnnounced frame) {
             StreamState known = state.streams.get(frame.stream());
             if (known != null) {

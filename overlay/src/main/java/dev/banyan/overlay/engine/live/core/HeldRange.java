@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param alias the sender's alias for the stream
  * @param low the first message boundary from which the sender can serve the stream
- * @param have the end offset of the log; -1 if the sender has none
+ * @param have the end offset of the log; -1 if the sender has no log of the stream
  */
 public record HeldRange(int alias, StreamPosition low, long have) {
     /** Returns the update which states that the sender has no log of the stream. */

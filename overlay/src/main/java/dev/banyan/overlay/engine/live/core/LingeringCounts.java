@@ -20,7 +20,7 @@ final class LingeringCounts {
     /** Limits the wait for a stalled watermark. By default, the publisher has given up after this time. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
-    /** @param offsets the offset up to which this node had each stream at the cancellation */
+    /** A topic's lingering count. {@code offsets} holds the end of each stream's log at the cancellation. */
     private record Pending(Map<StreamId, Long> offsets, long untilNanos) {
         boolean stillApplies(TopicState topic, long nowNanos) {
             boolean isAwaited = false;
@@ -44,7 +44,7 @@ final class LingeringCounts {
     /** Called before the subscription is removed. */
     void cancelled(SubscriptionState subscription) {
         for (TopicState topic : subscription.topic.coveredTopics()) {
-            // Keep no count if messages were missed here. Once the subscription is removed, nothing would record that.
+            // Stop counting this node if it missed messages: without the subscription, nothing would record the loss.
             if (topic.streams.values().stream().anyMatch(StreamState::isMissedLocally)) {
                 pending.remove(topic);
                 topic.isCountPending = false;

@@ -171,7 +171,7 @@ public final class LiveCore {
 
     // ---- the tree
 
-    /** Records whether this node is now the root of the tree; {@code self} is true if so. */
+    /** Records whether this node itself is the root. {@link #treeRootChanged} records which node is the root. */
     public List<LiveEffect> rootChanged(long nowNanos, boolean self) {
         beginInput(nowNanos);
         if (self != state.root) {
@@ -342,7 +342,7 @@ public final class LiveCore {
     }
 
     /**
-     * Interrupts the subscriptions in this subtree, because the monotonic clock stood still, as in a suspended machine.
+     * Reports that the monotonic clock stood still, as during a suspend. Interrupts the subscriptions in this subtree.
      */
     public List<LiveEffect> clockJumped(long nowNanos) {
         beginInput(nowNanos);
@@ -562,7 +562,7 @@ public final class LiveCore {
         }
     }
 
-    /** Discards a log that nobody wants, unless a parent holds irrevocable credit ({@link StreamState#grantAheadChannel}). */
+    /** Discards a log that nobody wants, unless a parent has been granted advance credit, which is irrevocable. */
     private void dropIfUnwanted(StreamState stream) {
         if (stream.hasLog && !stream.local && stream.grantAheadChannel == null && !stream.topic.isWanted()) {
             stream.hasLog = false;

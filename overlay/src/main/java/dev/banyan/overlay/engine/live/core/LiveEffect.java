@@ -104,8 +104,8 @@ public sealed interface LiveEffect {
 
     /**
      * Reports that the stream is stalled by a subscription with the policy {@link SlowPolicy#BLOCK}. This effect is
-     * emitted once per stall by the subscription's node, and by each ancestor of that node at which the subscription holds
-     * up the stream.
+     * emitted once per stall by the subscription's node, and by each ancestor of that node where the subscription
+     * stalls the stream.
      *
      * @param receiver the child whose subtree contains the subscription, or this node if the subscription is local
      * @param stalledNanos a lower bound of the stall's duration so far

@@ -7,11 +7,11 @@ import java.util.function.LongConsumer;
 /**
  * Queues the inputs of a {@link LiveCore}, and has a {@link StreamHost} execute their effects.
  *
- * <p>Inputs are applied in order, except that those which report appended bytes come first, because another input may
- * end the stream. An input that arrives while the host is executing effects is applied after those effects.
+ * <p>Inputs are applied in order, except that those which report bytes appended to a stream come first, because another
+ * input may end that stream. An input that arrives while the host is executing effects is applied after those effects.
  */
 public final class LiveFeed {
-    /** One call of the core, with the time at which it is made. */
+    /** One input: a deferred call of the core. */
     @FunctionalInterface
     public interface Call {
         /** Makes the call and returns the core's effects. */

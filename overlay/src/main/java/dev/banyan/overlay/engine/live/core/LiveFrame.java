@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * A control frame on the link between a parent and a child. Frames are reliable and ordered while the link is open. A
- * new link starts with the full state, followed only by changes. Each end assigns its aliases consecutively from 1.
+ * new link starts with the full state, followed only by changes. Each end numbers the streams that it announces
+ * consecutively from 1; these numbers are their aliases.
  */
 public sealed interface LiveFrame {
     /**
@@ -162,7 +163,7 @@ public sealed interface LiveFrame {
     record Ended(StreamId stream, StreamPosition last, EndCause cause) implements LiveFrame {}
 
     /**
-     * From the root down: orders each node to move an ended stream to its {@link Archive}. All subscribing members that
+     * From the root down: tells each node to move an ended stream to its {@link Archive}. All subscribing members that
      * have not departed have received all messages of the stream that are still available.
      *
      * @param cause the cause of the end as the root knows it. If it is {@link EndCause#LOST}, the publisher's node is
@@ -186,7 +187,7 @@ public sealed interface LiveFrame {
     record Resumed(StreamId stream) implements LiveFrame {}
 
     /**
-     * Demotes the recipient as a reader of the stream or, if {@code on} is false, ends the demotion.
+     * Demotes the recipient, so that the stream no longer waits for it. If {@code on} is false, ends the demotion.
      *
      * @param alias the alias under which the sender of this frame announced the stream
      */

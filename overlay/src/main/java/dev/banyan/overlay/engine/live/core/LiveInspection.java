@@ -11,7 +11,7 @@ public record LiveInspection(LiveCore core) {
         return core.state.memory.usedBytes();
     }
 
-    /** Returns the memory, in bytes, that all streams share beyond the minimum that each is guaranteed. */
+    /** Returns the size of the memory pool that streams share, which excludes each stream's guaranteed minimum. */
     public long sharedBytes() {
         return core.state.memory.sharedBytes();
     }

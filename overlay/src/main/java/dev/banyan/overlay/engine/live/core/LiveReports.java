@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * Reports this node's subtree to the parent, and applies the children's reports. A report contains all changes and is
  * applied atomically, so a subtree's lowest offset always matches the set of members for which it was computed.
  *
- * <p>This class also tracks the <em>omitted</em> members: demoted members, which acknowledgements list by name and do not count.
+ * <p>This class also tracks the <em>omitted</em> members: those that acknowledgements list by name as demoted, and do
+ * not count as subscribers.
  */
 final class LiveReports {
     private static final int ESTIMATED_ENTRY_BYTES = 40;
@@ -28,7 +29,7 @@ final class LiveReports {
 
     private static final int STEADY_TRAFFIC_WINDOW_DIVISOR = 8;
 
-    /** The minimum interval between reports, and between the root's low watermarks, while no change is urgent. */
+    /** The minimum interval between reports, or the root's low watermark updates, while no change is urgent. */
     static final long NON_URGENT_INTERVAL_NANOS = 50_000_000;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -53,7 +54,7 @@ final class LiveReports {
     private boolean hasReported;
     private int reportedHeight;
     private long dueNanos;
-    /** Replaces {@link #dueNanos} under steady traffic, if only offsets have changed. */
+    /** Replaces {@link #dueNanos}, the next report's earliest time, if only offsets change under steady traffic. */
     private long steadyTrafficDueNanos;
 
     private long trafficBytesAtLastReport;
@@ -145,7 +146,7 @@ final class LiveReports {
     }
 
     /**
-     * Excludes a child that wants the topic but has refused a closed stream, so that acknowledgements omit its subtree.
+     * Excludes a child that wants the topic but has refused a closed stream, and reports its subtree as demoted.
      */
     void excludeIfRefusing(Channel channel) {
         StreamState stream = channel.stream;
@@ -183,15 +184,15 @@ final class LiveReports {
     }
 
     /**
-     * Whether acknowledgements may still omit a member that was demoted. A child reports each demotion by name, but not
+     * Whether a member that was demoted may still be omitted. A child reports each demotion by name, but not
      * the end of a demotion; it only reports how many members of its subtree are currently demoted. A member below a
      * child therefore counts as omitted until that number is zero or, if the child is excluded, until its subtree no
      * longer subscribes to the topic. If the roster is full and does not contain the member, the member may be below
      * any child, so all children are checked.
      *
      * <p>There are three other cases. This node itself is omitted while a local subscription misses part of the stream.
-     * A member that has moved or restarted is omitted if a child's outdated reports still include it after the timeout
-     * of {@link StaleCounts}. A disconnected member is omitted if its subtree was already excluded when it was
+     * A member that has moved or restarted is omitted if the child that it left has not reported the change within the
+     * timeout of {@link StaleCounts}. A disconnected member is omitted if its subtree was already excluded when it was
      * disconnected.
      */
     private boolean mayBeOmitted(NodeId member, StreamState stream) {
@@ -360,8 +361,8 @@ final class LiveReports {
         if (audience != null) {
             return audience.members();
         }
-        // The child has requested only a matching pattern, so there is no subscriber count for the topic. A node below
-        // the root still reports one omitted member, because the root lists a subtree's demoted members only while that
+        // The child has requested only a matching pattern, so there is no subscriber count for the topic. A node other
+        // than the root reports 1 instead, because the root lists a subtree's demoted members only while their reported
         // number is positive.
         return !state.root && omitsAnybody(child) ? 1 : 0;
     }

@@ -17,7 +17,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     final StaleCounts staleCounts;
 
     private final LiveState state;
-    /** At the root: for each missing member, the streams from which it was excluded when it was disconnected. */
+    /** At the root: for each missing member, the streams from which it was excluded when it was cut off. */
     private final TreeMap<NodeId, SortedSet<StreamId>> excludedStreamsByMember = new TreeMap<>();
 
     private final List<Departed> departed = new ArrayList<>();

@@ -22,8 +22,8 @@ import java.time.Duration;
  * @param tombstoneLimit the maximum number of ended streams that are remembered; 1..1000000
  * @param tombstoneKeep how long an ended stream is remembered
  * @param retain how long an archived stream is offered; positive
- * @param slowGrace how long a slow reader may hold up a stream. For a child, the time is multiplied by one plus the height of
- *     its subtree; positive
+ * @param slowGrace how long a slow reader may stall a stream; positive. For a child, the time is multiplied by one plus
+ *     the height of its subtree
  * @param slowProgressBytes a reader that is behind and reads fewer bytes than this within {@code slowGrace} counts as
  *     slow; 1..1 GiB
  * @param orphanGrace how long the root waits for a member that has no path to the root; positive
@@ -60,8 +60,7 @@ public record LiveSettings(
         Duration orphanGrace,
         Duration endSettle,
         Duration reportInterval,
-        // A shorter interval speeds up acknowledgements under steady traffic; a longer one spends less CPU on small
-        // frames.
+        // A shorter reportIntervalFlow speeds up acknowledgements; a longer one spends less CPU on small frames.
         Duration reportIntervalFlow,
         long reportBytesPerSecond,
         Duration reportIntervalMax,

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that the components of one {@link LiveCore} share, with the effects of the current input. */
 final class LiveState {
-    /** A time before all others. */
+    /** The time of an event that has not happened; earlier than all other times. */
     static final long NEVER = Long.MIN_VALUE;
 
     /**
@@ -97,9 +97,9 @@ final class LiveState {
     /** The subscriptions that may now be able to start reading an archived or deferred stream. */
     final LinkedHashSet<SubscriptionState> catchingUp = new LinkedHashSet<>();
 
-    /** Whether a parent has ever confirmed a topic. If not, a root cannot tell which streams began before it joined. */
+    /** Whether a parent has ever confirmed a topic. If not, this node as root cannot tell which streams predate it. */
     boolean wasConfirmed;
-    /** The term of the current low watermarks; null before the first. */
+    /** The root's term (its period as root) from which the current low watermarks come; null before the first. */
     @Nullable
     RootTerm term;
     /** The root according to the tree protocol; null before this node has been in a tree. */
@@ -152,7 +152,7 @@ final class LiveState {
                 .toList();
     }
 
-    /** Returns the topic of that name and the patterns that match it; without a name, all topics and patterns. */
+    /** Returns the named topic and the patterns that match it, or all topics and patterns if no name is given. */
     Collection<TopicState> topicsCovering(Optional<String> topic) {
         return topic.isPresent() ? patterns.covering(topic.get()) : topics.values();
     }

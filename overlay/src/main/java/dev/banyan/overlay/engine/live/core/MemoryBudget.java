@@ -11,7 +11,7 @@ final class MemoryBudget {
     private long usedBytes;
     private int openLogCount;
 
-    /** The memory of the pinned logs in the {@link Archive}. Unpinned logs are evicted when open streams need room. */
+    /** The memory of the logs in the {@link Archive} that cannot be evicted when open streams need room. */
     long pinnedBytes;
     /** Whether a stream wants more memory than is available. */
     boolean isShort;
@@ -67,8 +67,9 @@ final class MemoryBudget {
     }
 
     /**
-     * Frees the memory that is reserved for a stream that is no longer being received, unless a parent holds
-     * irrevocable credit. Bytes still in flight are dropped on arrival, unless memory has been reserved again.
+     * Frees the memory that is reserved for a stream that is no longer being received, unless the parent has
+     * irrevocable credit from {@link LiveFrame.GrantAhead}. Bytes still in flight are dropped on arrival, unless memory
+     * has been reserved again.
      */
     void releaseReservation(StreamState stream) {
         if (!stream.local && stream.grantAheadChannel == null) {

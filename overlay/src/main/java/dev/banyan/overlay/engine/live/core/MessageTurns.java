@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number of partially delivered messages of a subscription, so that all of them fit into the subscriber's
- * reassembly buffer. A cursor may deliver part of a message only while it holds one of a limited number of turns. Only
- * {@link #admitNext} and {@link #admitLowest} can give out turns beyond the limit. Cursors need no turn while the subscription
- * reads no more streams than there are turns, and no turn is still held.
+ * reassembly buffer. A cursor (reader of one stream) may deliver part of a message only while it holds a turn, a permit
+ * like a semaphore's. Only {@link #admitNext} and {@link #admitLowest} can give out turns beyond the limit. Turns are
+ * not used while the stream count is within the limit and no turn is held.
  */
 final class MessageTurns {
     /** The assumed size of the reassembly buffer, which is {@code TopicSettings.unfinishedLimitBytes}. */
@@ -26,10 +26,9 @@ final class MessageTurns {
     private final LinkedHashSet<Cursor> waiting = new LinkedHashSet<>();
 
     MessageTurns(LiveSettings settings) {
-        // The buffer holds 'fit' messages of the maximum size, which is a quarter of banyan.live.window. It must hold 2
-        // * limit + 1 of them. Up to 'limit' messages hold a turn, and up to 'limit' more were begun before the
-        // subscription had enough streams to need turns. One more message, which has been received completely, may be
-        // delivered while no turn is free.
+        // A message is at most a quarter of banyan.live.window, and the buffer must hold 2 * limit + 1 messages. Up to
+        // 'limit' messages hold a turn, and up to 'limit' more were begun before the subscription had enough streams to
+        // need turns. One more message, which has been received completely, may be delivered while no turn is free.
         long fit = REASSEMBLY_BUFFER_BYTES * MESSAGES_PER_WINDOW / settings.windowBytes();
         this.limit = (int) Math.max(1, (fit - 1) / 2);
     }

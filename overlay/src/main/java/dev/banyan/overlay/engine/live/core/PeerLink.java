@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A tree link to a neighbour, the peer, with the state of each stream on it. */
+/** A tree link to a neighbour, the peer, with one {@link Channel} for the state of each stream on the link. */
 final class PeerLink extends Outlet {
     final int number;
     final NodeId peer;
@@ -28,7 +28,7 @@ final class PeerLink extends Outlet {
     /** The channels whose low watermark must be sent to the child. */
     final LinkedHashSet<Channel> pendingFloors = new LinkedHashSet<>();
 
-    /** The channels on which {@code Awaited} must be sent. */
+    /** The channels on which to send {@code Awaited}, which says that a publisher waits for an acknowledgement. */
     final LinkedHashSet<Channel> pendingAwaited = new LinkedHashSet<>();
 
     private final LinkedHashMap<Integer, Channel> byPeerAlias = new LinkedHashMap<>();
@@ -36,6 +36,7 @@ final class PeerLink extends Outlet {
     private final int unsentLimitBytes;
     long positionsDueNanos;
     long unsentBytes;
+    /** Whether the link has been silent for too long. */
     boolean suspected;
     /** The height of the child's subtree, from its reports. */
     int height;
@@ -45,7 +46,7 @@ final class PeerLink extends Outlet {
     /** Whether the peer has sent a {@link RecoveryMessage}, which shows that its version supports these messages. */
     boolean supportsRecovery;
 
-    /** The peer's last {@code Acknowledged} for an unknown stream, kept for the {@code Retained} that follows it. */
+    /** The peer's last {@code Acknowledged} for an unknown stream, kept until the peer offers that stream. */
     RecoveryMessage.@Nullable Acknowledged acknowledged;
 
     /**
@@ -56,7 +57,7 @@ final class PeerLink extends Outlet {
     /** Whether the child has confirmed that it knows that this node, the root, is leaving. */
     boolean confirmedRootLeaving;
 
-    /** The peer's last {@code History} for an unknown stream, kept for the announcement that follows it. */
+    /** The publication times that the peer last sent for an unknown stream, kept until it announces that stream. */
     RecoveryMessage.@Nullable History history;
 
     /** The topics that the peer has requested and for which this node has no room yet. */

@@ -38,8 +38,8 @@ final class Receipts {
         }
 
         /**
-         * Returns the departed members, omitting those that are {@code GONE} if the subscriber count shows that they were not
-         * subscribers.
+         * Returns the departed members. Omits the {@code GONE} ones if the root is the same and no subscriber can have
+         * been lost, as they were then not subscribers.
          */
         List<Departed> departedSubscribers() {
             return departed.stream()

@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/** A message with which subscriptions catch up after an outage. Times are sent as ages, so clocks need not agree. */
+/** A message that helps subscriptions catch up after an outage. Times are sent as ages, so clocks need not agree. */
 public sealed interface RecoveryMessage {
     /** The largest age, which stands for "never". */
     long AGE_NANOS_MAX = 1L << 60;
@@ -55,7 +55,7 @@ public sealed interface RecoveryMessage {
      * Answers {@link Fetch} with the range of the stream that the sender can serve. The receiver may start the transfer
      * with {@link LiveFrame.Grant}. Even if it starts no transfer, the receiver must finish with {@link LiveFrame.Revoke}.
      *
-     * @param alias the sender's next alias on this link
+     * @param alias the number that identifies the supplied stream on this link
      * @param low the message boundary at which the range starts
      * @param until the byte offset at which the range ends
      */
@@ -81,14 +81,14 @@ public sealed interface RecoveryMessage {
      * Towards the root: a member is or was cut off from this tree, and may have published or missed messages meanwhile.
      *
      * @param ageNanos the time since the member was cut off
-     * @param forgottenAgeNanos if streams that the member archived while it was cut off have already expired, the time
-     *     since the newest of them was archived; otherwise {@link #AGE_NANOS_MAX}. The root uses this time to decide
-     *     whether to interrupt all subscriptions.
+     * @param forgottenAgeNanos the age of the newest stream that entered and left the member's archive during the
+     *     absence, counted from its archiving; {@link #AGE_NANOS_MAX} if there is none. The root uses this time to
+     *     decide whether to interrupt all subscriptions.
      */
     record Absent(NodeId member, long ageNanos, long forgottenAgeNanos) implements RecoveryMessage {}
 
     /**
-     * From parent to child: orders the recipient to interrupt the subscriptions in its subtree.
+     * From parent to child: tells the recipient to interrupt the subscriptions in its subtree.
      *
      * @param member if present, limits the interruption to this member's subtree
      * @param topic if present, limits the interruption to this topic

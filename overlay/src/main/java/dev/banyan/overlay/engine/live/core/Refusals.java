@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Tracks the refusals in this node's subtree. A refusal states that a member may be subscribed to a topic that one of
- * its ancestors has refused at {@code banyan.live.topic-limit}.
+ * its ancestors has refused because that ancestor has reached {@code banyan.live.topic-limit}.
  *
  * <p>The root never learns of such a subscription, so each node reports the refusals instead, and the topic's
  * acknowledgements list the member as demoted. If there are more than {@link #REFUSALS_MAX} refusals, each member is reported

@@ -3,7 +3,7 @@ package dev.banyan.overlay.engine.live.core;
 /**
  * Decides which bytes a log keeps, and how much credit the stream's source (the local publisher or the upstream) gets.
  *
- * <p>Bytes are needed until all readers and subscribing members that are not demoted have them. Up to
+ * <p>A byte is needed until every reader and subscribing member has it or is demoted. Up to
  * {@code banyan.live.replay} older bytes are kept for late subscribers while memory allows. The window grows with its
  * usage ({@link StreamState#windowUsage}), up to the stream's share of the {@link MemoryBudget}.
  */
@@ -68,7 +68,7 @@ final class Retention {
         long top = Math.max(stream.logEnd, stream.creditEnd);
         boolean memoryIsShort = state.memory.maxLogEnd(stream) <= top;
         // If memory is short, release all bytes that are not needed, even in the middle of a large message. The minimum
-        // window is counted from the first byte in the log, so old bytes would use it up.
+        // window is counted from the log's first byte, so unneeded bytes would leave less of it for new ones.
         long required = memoryIsShort ? needed : Math.min(needed, top - state.memory.bytesPerStreamMax());
         long preferred = memoryIsShort ? needed : Math.max(needed - state.settings.replayBytes(), required);
         if (!memoryIsShort && (state.treeIncomplete || state.nowNanos < state.catchUpUntilNanos)) {

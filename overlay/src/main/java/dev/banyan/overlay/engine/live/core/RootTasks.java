@@ -24,11 +24,13 @@ final class RootTasks {
 
     private long rootSinceNanos;
     private long lastFrozenNanos;
+    /** When the low watermarks (floors) of the changed streams may next be advanced. */
     private long floorsDueNanos;
     /** Replaces {@link #floorsDueNanos} while no change is urgent. */
     private long nonUrgentFloorsDueNanos;
 
     private boolean urgent;
+    /** Whether low watermarks may have to wait, because this root is new or members are missing. */
     private boolean frozen;
 
     RootTasks(
@@ -95,8 +97,8 @@ final class RootTasks {
         List<Departed> news = new ArrayList<>();
         List<Departed> repeated = new ArrayList<>();
         for (Departed member : members) {
-            // Deduplicate only demotions. A member receives the whole list from every new parent, and detects that it
-            // was evicted again only if the list names it more often than before.
+            // Deduplicate demotions, but not evictions. Every new parent resends the whole list, so a member can tell a
+            // new eviction from a resent one only because the list names it more often than before.
             boolean known = member.cause() == Departed.Cause.DEMOTED && departed.remove(member);
             (known && member.stream().isPresent() ? repeated : news).add(member);
             departed.addLast(member);

@@ -120,6 +120,7 @@ final class SlowReaderDetector {
         }
     }
 
+    /** Demotes the subscriber and returns true, unless it only awaits its turn or has the policy {@code BLOCK}. */
     private boolean handleSlowSubscriber(Cursor cursor, long stalledNanos) {
         SubscriptionState subscription = (SubscriptionState) cursor.outlet;
         if (subscription.excuseWaitForTurn(state, cursor)) {

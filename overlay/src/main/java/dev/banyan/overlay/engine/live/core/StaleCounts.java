@@ -13,8 +13,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the members that a child's subscriber counts still include although they have moved or restarted, and that
- * acknowledgements would count twice.
+ * Finds the members that have moved or restarted but are still in a child's subscriber counts. Acknowledgements would
+ * count such members twice.
  *
  * <p>Counts are sums, so they cannot be deduplicated. Instead, this class tracks each child's claims: the members that the
  * child reports in its subtree. A claim is current if the {@link LiveRoster} attributes the member to that child, or if the
@@ -90,7 +90,7 @@ final class StaleCounts {
         return count;
     }
 
-    /** Whether an overdue claim to the member is subtracted from the stream's subscriber count. */
+    /** Whether the member has an overdue claim, and so is subtracted from the stream's subscriber count. */
     boolean isOverdue(NodeId member, StreamState stream) {
         return byName.getOrDefault(member.name(), List.of()).stream()
                 .anyMatch(

@@ -5,9 +5,9 @@ package dev.banyan.overlay.engine.live.core;
  * read from their beginning.
  *
  * <p>A specific message number applies to each existing stream that has reached message {@code number - 1}. A shorter
- * stream is read from its beginning, because the number is assumed to be meant for another stream. As an exception, the
- * number also applies to a shorter stream if this node cannot tell how long the stream was when the subscription started, or
- * if the stream has ended and has no message that was published after that time.
+ * stream is read from its beginning, because the number is assumed to be meant for another stream. The number applies
+ * to a shorter stream in two cases only: this node cannot tell how long the stream was when the subscription started,
+ * or the stream has ended and has no message published since that start.
  *
  * @param number the number of the first message wanted, or the special value of {@link #EARLIEST} or {@link #LATEST}
  */

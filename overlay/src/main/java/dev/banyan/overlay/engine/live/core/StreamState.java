@@ -68,9 +68,10 @@ final class StreamState {
     /** Whether the root holds the low watermark back while it waits for members to attach. */
     boolean frozen;
 
+    /** The number of subscribing members that are not demoted, as counted by the root. */
     int subscriberCount;
 
-    /** The highest final low watermark known, either recorded by this node when it archived the stream or reported by a neighbour. */
+    /** The highest known low watermark at which this node or another archived the stream. */
     RecoveryMessage.@Nullable Acknowledged acknowledged;
 
     @Nullable
@@ -117,7 +118,7 @@ final class StreamState {
     /** Whether the stream is queued to be settled. */
     boolean touched;
 
-    /** The shared {@link MemoryBudget} that the stream uses. */
+    /** The bytes beyond its minimum window that the stream takes from the shared {@link MemoryBudget}. */
     long sharedBytes;
 
     /** The current window. It grows with {@link #windowUsage}, and can shrink when the node redistributes its memory. */
@@ -136,10 +137,11 @@ final class StreamState {
 
     long archivedNanos;
 
-    /** The end of the offer. Like the two times above, it is in {@link LiveState#elapsedNanos}. */
+    /** When the offer ends. Like the two times above, it uses the clock {@link LiveState#elapsedNanos}. */
     long offeredUntilNanos;
 
     long archiveChargeBytes;
+    /** Whether the archived log is in use, and so protected from eviction. */
     boolean pinned;
 
     /**
@@ -148,8 +150,8 @@ final class StreamState {
     long closedUpToSerial;
 
     /**
-     * Subscriptions up to this serial may already have read the stream, because this node may have dropped an earlier
-     * tombstone of it.
+     * Subscriptions up to this serial may already have read the stream, because this node may have archived it before
+     * and then dropped it from the archive.
      */
     long maybeReadUpToSerial;
 
@@ -168,7 +170,7 @@ final class StreamState {
         timeline.dated = local;
     }
 
-    /** Returns the current search, creating it if necessary. */
+    /** Returns the search for a neighbour that has the archived stream, creating it if necessary. */
     ArchiveSearch search() {
         if (search == null) {
             search = new ArchiveSearch();
@@ -329,7 +331,8 @@ final class StreamState {
     }
 
     /**
-     * Returns the window's usage: the bytes beyond {@code needed} or those added in this interval, whichever is more.
+     * Returns the log's bytes beyond the offset {@code needed}, or those added in this interval, whichever is more.
+     * Starts a new interval when one is due, and updates {@link #peakWindowUsage}.
      */
     long windowUsage(long needed, long nowNanos, long intervalNanos) {
         if (nowNanos - intervalStartNanos >= intervalNanos || intervalStartOffset > logEnd) {

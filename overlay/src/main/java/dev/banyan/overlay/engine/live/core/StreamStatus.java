@@ -3,7 +3,7 @@ package dev.banyan.overlay.engine.live.core;
 /**
  * A snapshot of a stream at one node. Offsets are byte offsets in the stream.
  *
- * @param held whether the node has a log
+ * @param held whether the node has a log of the stream
  * @param low the first message boundary from which the log can be read
  * @param stored the offset of the log's first byte, which may be in the middle of a message
  * @param have the end offset of the log

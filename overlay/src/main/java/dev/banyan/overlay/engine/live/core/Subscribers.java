@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 
 /** Manages the local subscriptions, and starts and ends their reading of each stream. */
 final class Subscribers {
-    /** The maximum number of archived streams for which one subscription has a {@link ArchiveSearch} running at a time. */
+    /** The maximum number of concurrent {@link ArchiveSearch}es for one subscription. */
     private static final int SEARCHES_MAX = 32;
 
     final LingeringCounts pendingCounts;

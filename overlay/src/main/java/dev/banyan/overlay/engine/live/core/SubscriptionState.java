@@ -29,7 +29,7 @@ final class SubscriptionState extends Outlet {
     /** For each stream, the latest gap that has not been reported yet. */
     private final LinkedHashMap<StreamId, LiveEffect.GapFound> gaps = new LinkedHashMap<>();
 
-    /** For each stream that was not yet being read when the subscription became ready, its last known message number then. */
+    /** The last known message number of each unstarted stream at the time the subscription became ready. */
     private final LinkedHashMap<StreamId, Long> lastNumbersWhenReady = new LinkedHashMap<>();
 
     /** The positions at which to resume the streams that were reported as lost; at most {@code tombstone-limit}. */
@@ -41,6 +41,7 @@ final class SubscriptionState extends Outlet {
     /** The archived streams that are still to be read. They move to {@link #searching} when their search starts. */
     final LinkedHashSet<StreamState> queuedArchived = new LinkedHashSet<>();
 
+    /** The archived streams whose missing messages are being requested from other nodes. */
     final LinkedHashSet<StreamState> searching = new LinkedHashSet<>();
 
     /** Orders the subscriptions of this node by age. */
@@ -49,7 +50,7 @@ final class SubscriptionState extends Outlet {
     /** The time at which the subscription became ready, in {@link LiveState#elapsedNanos}. */
     long readyNanos;
 
-    /** Whether the subscription became ready at the root, and must thus be checked against later {@link EarlyDrops}. */
+    /** Whether this node was the root at {@link #readyNanos}, and thus had no parent to report {@link EarlyDrops}. */
     boolean readyAtRoot;
 
     private final LiveSettings settings;
@@ -252,10 +253,10 @@ final class SubscriptionState extends Outlet {
     }
 
     /**
-     * Returns whether a cursor that stalls its stream must not be treated as slow, because it waits for one of the
-     * {@link MessageTurns}.
+     * Returns whether a cursor that stalls its stream must not be treated as slow, because it waits for a turn, the
+     * right to deliver part of a message; see {@link MessageTurns}.
      *
-     * <p>If the subscription has been given nothing for half of {@code banyan.live.slow-grace}, the cursor is excused
+     * <p>If the subscription has had no delivery for half of {@code banyan.live.slow-grace}, the cursor is excused
      * only if the subscription has credit. This method then also lets one waiting cursor proceed, which resolves the
      * following deadlock. Two subscriptions have begun messages of the same streams in a different order, and each
      * stalls the streams whose messages the other needs to finish.

@@ -37,7 +37,7 @@ final class TopicState {
      */
     final TreeSet<Integer> requestingParents = new TreeSet<>();
     /**
-     * Whether this node knows all streams that existed when it began to want the topic, so subscriptions can be ready.
+     * Whether this node knows all streams that existed when it requested the topic. Subscriptions are then ready.
      */
     boolean knowsAllStreams;
 

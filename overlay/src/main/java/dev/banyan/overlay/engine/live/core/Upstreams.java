@@ -53,8 +53,8 @@ final class Upstreams {
     /**
      * Repeats the grant if a position update shows that the upstream has more data than this node. A neighbour sends no
      * position updates while it is sending data, so the update suggests that the upstream has rejected the last grant.
-     * The upstream rejects a grant that starts at bytes that the upstream has already sent and released. Those bytes have arrived
-     * here by now, so a new grant starts after them and can succeed.
+     * That happens if the grant starts at bytes that the upstream has already sent and released. Those bytes have
+     * arrived here by now, so a new grant starts after them and can succeed.
      */
     void positionReceived(Channel channel) {
         StreamState stream = channel.stream;
@@ -100,6 +100,7 @@ final class Upstreams {
         return Long.MAX_VALUE;
     }
 
+    /** Whether the upstream has no more data than this node, and has delivered nothing yet or nothing recently. */
     private boolean isIdle(Channel upstream) {
         if (upstream.peerLogEnd > upstream.stream.logEnd) {
             return false;
@@ -165,6 +166,7 @@ final class Upstreams {
         return channel.link.isChild() && !channel.publisherBelow ? Integer.MAX_VALUE : channel.forgeryCount;
     }
 
+    /** Returns 2 if the neighbour has the next needed byte, 1 if it has only later bytes, and otherwise 0. */
     private static int dataRank(Channel channel) {
         StreamState stream = channel.stream;
         if (stream.hasLog && channel.peerLogEnd <= stream.logEnd) {

@@ -26,13 +26,14 @@ final class DepartureDetector {
     /** With fewer members, false positives are cheap. */
     private static final int LARGE_GROUP_MEMBERS = 32;
 
-    /** The incarnations by name: a new one may arrive before the previous one is evicted. */
+    /** The roster's incarnations by member name. A new one may attach before the previous one is evicted. */
     private final TreeMap<String, TreeSet<Long>> members = new TreeMap<>();
     /** The time since which each missing owner has been absent from the roster; earliest first. */
     private LinkedHashMap<String, Long> missingSinceNanos = new LinkedHashMap<>();
 
     private boolean cpuStarved;
     private boolean isRoot;
+    /** Until this time, the root is new, and every member that returns postpones departures. */
     private long newRootUntilNanos;
     /** Departures are postponed until this time, because missing members are still returning. */
     private long growingUntilNanos;

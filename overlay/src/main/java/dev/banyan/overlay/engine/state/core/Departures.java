@@ -66,7 +66,10 @@ final class Departures {
         }
     }
 
-    /** Announces the return of a departed owner that is in the roster. Voids entries that may be forgotten, so the owner rewrites them. */
+    /**
+     * Announces the return of a departed owner that is in the roster. If other members may have forgotten its entries,
+     * the announcement voids them, so that the owner rewrites them.
+     */
     private void retractDeparture(long nowNanos, String owner) {
         Presence known = replica.presences.getWithRemainingGrace(owner, nowNanos);
         if (known != null && known.gone() && detector.isMember(owner)) {
@@ -75,7 +78,7 @@ final class Departures {
         }
     }
 
-    /** Announces the departure of all lives up to that of {@code last}, without a grace period. */
+    /** Announces that the owner of {@code last} has departed, and at once voids its entries up to that life. */
     void announceVoid(long nowNanos, Entry last) {
         announce(nowNanos, last.owner(), true, 0, last.life(), true);
     }
@@ -110,7 +113,7 @@ final class Departures {
         remaining.forEach(entry -> startTimerIfOwnerMissing(nowNanos, entry));
     }
 
-    /** Rewrites this node's entries if its departure is not retracted in time. Presences are unsigned, so the root may have forged it. */
+    /** Rewrites own entries if the root has not retracted this node's departure (unsigned, so maybe forged) in time. */
     void refuteIfDue(long nowNanos) {
         if (nowNanos >= refuteNanos) {
             refuteNanos = TreeProtocol.NEVER;

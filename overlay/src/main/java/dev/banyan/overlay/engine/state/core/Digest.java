@@ -15,6 +15,7 @@ final class Digest {
         return mix(hash);
     }
 
+    /** Hashes an owner, a table and two numbers, such as those that identify a version of an entry. */
     static long of(String owner, String table, long first, long second) {
         return mix(mix(mix(of(owner) + of(table) * 3) + first) + second);
     }

@@ -17,7 +17,7 @@ final class Entries {
 
     private static final int BUCKET_SHIFT = Integer.SIZE - 8;
     private static final int WITHIN_BUCKET_MASK = (1 << BUCKET_SHIFT) - 1;
-    /** The lowest bits of a hash depend on the owner alone, so that a search for an owner's entries dereferences few other entries. */
+    /** These hash bits depend on the owner alone, so a search by owner can skip most other entries unread. */
     private static final int OWNER_TAG_MASK = 0xff;
 
     private static final int INITIAL_CAPACITY = 16;
@@ -46,7 +46,7 @@ final class Entries {
         return Math.max(1, (int) Digest.mix(owner.hashCode()) & OWNER_TAG_MASK);
     }
 
-    /** The size of the entries outside the member table. */
+    /** The total size of all entries except those of {@link StateCore#MEMBER_TABLE}. */
     long valueBytes() {
         return valueBytes;
     }
@@ -69,7 +69,7 @@ final class Entries {
         return sum;
     }
 
-    /** Adds a presence to the digest of its bucket, or removes it again. */
+    /** XORs a presence into its bucket's digest, so a second call removes it. */
     void toggleDigest(Presence presence) {
         digests[bucketOf(presence.owner())] ^= presence.digest();
     }
@@ -156,7 +156,7 @@ final class Entries {
         }
         updateDigestAndSize(held, -1);
         count--;
-        // Backward-shift deletion: later entries of the run move into the gap, unless that precedes their home slot.
+        // Backward-shift deletion: a later entry moves into the gap, unless the gap precedes that entry's home slot.
         for (int next = nextSlot(free); hashes[next] != FREE; next = nextSlot(next)) {
             if (distance(homeSlot(hashes[next]), next) >= distance(free, next)) {
                 hashes[free] = hashes[next];
@@ -178,7 +178,7 @@ final class Entries {
         return own;
     }
 
-    /** All entries, in any order; the visitor must not change them. */
+    /** Visits all entries in any order; the visitor must not change them. */
     void forEach(Consumer<Entry> visitor) {
         for (Entry entry : slots) {
             if (entry != null) {
@@ -193,7 +193,7 @@ final class Entries {
         }
     }
 
-    /** All entries of a bucket, in any order; the visitor must not change them. */
+    /** Visits the entries of a bucket in any order; the visitor must not change them. */
     void forEach(int bucket, Consumer<Entry> visitor) {
         forEach(bucket, 0, 0, visitor);
     }

@@ -63,7 +63,7 @@ public record Entry(
         return new Entry(owner, table, life, number, writtenMillis, value, Optional.of(other));
     }
 
-    /** Whether this is the signed form of a version that {@code other} has without a signature. */
+    /** Whether both entries have the same version, and only this one is signed. */
     boolean isSignedFormOf(Entry other) {
         return seal.isPresent() && other.seal.isEmpty() && life == other.life && number == other.number;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * the budget triggers a retry: a round of anti-entropy ({@link Reconciler}), which fetches the entry from a neighbour again.
  */
 final class EntryBudget {
-    /** The minimum time between retries, which a value of fluctuating size would otherwise cause constantly. */
+    /** The minimum time between retries. Without it, a value of fluctuating size would cause constant retries. */
     private static final long RETRY_INTERVAL_NANOS = 10_000_000_000L;
 
     private static final int NONE = Integer.MAX_VALUE;

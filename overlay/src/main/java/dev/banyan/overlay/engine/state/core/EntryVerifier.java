@@ -72,7 +72,7 @@ final class EntryVerifier {
         verifyNext(nowNanos);
     }
 
-    /** Marks the neighbour as closed. Its queued entries are normally still verified, because they include its own departure. */
+    /** Marks the neighbour as closed. Its queue is normally still verified, as it includes its departure. */
     void linkClosed(Neighbour neighbour) {
         neighbour.closed = true;
         if (waitingNeighbours.size() > WAITING_NEIGHBOURS_MAX) {
@@ -114,6 +114,7 @@ final class EntryVerifier {
         return (entry.owner().equals(self) || !replica.isVoid(entry)) && (known == null || entry.isNewerThan(known));
     }
 
+    /** Merges the valid entries of the batch, given one result per entry, and starts the next verification. */
     void verified(long nowNanos, List<Boolean> valid) {
         hasRejected |= valid.contains(false);
         Neighbour from = Objects.requireNonNull(batchSender, "a verification is running");
@@ -127,7 +128,7 @@ final class EntryVerifier {
         verifyNext(nowNanos);
     }
 
-    /** Returns the entry with the copy of its chain that the owner's other entries use; empty if the owner has too many chains. */
+    /** Deduplicates the entry's certificate chain among its owner's entries; empty if the owner has too many. */
     private Optional<Entry> withSharedChain(Entry entry) {
         Seal seal = entry.seal().orElseThrow();
         Entry member = replica.entries.get(entry.owner(), StateCore.MEMBER_TABLE);

@@ -9,8 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replay protection: remembers the last signed version, the floor, of each entry that this member no longer holds. Older versions stay
- * validly signed, so a relay could otherwise replay one after a tombstone has expired, or after announcing the owner's departure.
+ * Replay protection: remembers the last signed version, the floor, of each entry that this member no longer holds.
+ * Older versions stay validly signed, so a malicious member could otherwise replay one after a tombstone has expired,
+ * or after the owner's departure has been announced.
  */
 final class Floors {
     /** Keeps one owner from displacing the floors of the others. */
@@ -19,7 +20,7 @@ final class Floors {
     private static final int TOTAL_MAX = 50_000;
     private static final Optional<Value> PLACEHOLDER_VALUE = Optional.of(new Value(new byte[0]));
 
-    /** By owner, oldest first. One certificate covers all spellings of a name, so all spellings share one limit. */
+    /** By lower-cased owner, oldest first. One certificate covers a name in any case, so all share one limit. */
     private final LinkedHashMap<String, LinkedHashMap<Key, Entry>> owners = new LinkedHashMap<>();
 
     private int count;

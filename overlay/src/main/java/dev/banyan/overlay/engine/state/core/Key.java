@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.WireBytes;
 
 /** Identifies an owner's entry in a table or, if the table is {@link #PRESENCE_TABLE}, the owner's presence. */
 public record Key(String owner, String table) implements Comparable<Key> {
-    /** No table has this name. */
+    /** The table name in the key of a presence. No real table has this name. */
     static final String PRESENCE_TABLE = "";
 
     /** The approximate size of one item in a message (a version, a presence or a response), excluding its names and values. */

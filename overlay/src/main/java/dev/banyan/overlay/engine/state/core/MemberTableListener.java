@@ -1,11 +1,11 @@
 package dev.banyan.overlay.engine.state.core;
 
-/** Receives the changes of {@link StateCore#MEMBER_TABLE}, in addition to {@link StateActions}. Must not change the core. */
+/** Receives changes of {@link StateCore#MEMBER_TABLE}, as {@link StateActions} does. Must not modify the core. */
 public interface MemberTableListener {
-    /** See {@link StateActions#valueChanged}. */
+    /** An entry has changed, or its owner has departed ({@code alive} is false) or returned. */
     void changed(Entry entry, boolean alive);
 
-    /** See {@link StateActions#valueForgotten}. */
+    /** An entry has been dropped; {@link StateActions#valueForgotten} lists the reasons. */
     void forgotten(Entry entry);
 
     /** Another incarnation with this node's name has overwritten this node's entry, which the core then writes again. */

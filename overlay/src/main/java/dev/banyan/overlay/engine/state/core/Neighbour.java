@@ -7,11 +7,11 @@ import java.util.LinkedHashSet;
 final class Neighbour {
     final int link;
     final boolean isParent;
-    /** The keys to send, oldest first. A value that changes often is queued once, so it delays no other. */
+    /** The keys to send, oldest first. A key that changes often is queued once, so it delays no other key. */
     LinkedHashSet<Key> keysToSend = new LinkedHashSet<>();
 
     long pausedUntilNanos;
-    /** Sent batches whose {@link StateMessage.Taken} has not arrived. */
+    /** The number of sent batches whose acknowledgement ({@link StateMessage.Taken}) has not arrived. */
     int unacknowledgedBatches;
     /** Whether the bucket digests have been sent in the current round of anti-entropy; see {@link Reconciler}. */
     boolean sentBuckets;
@@ -23,7 +23,7 @@ final class Neighbour {
     final UnverifiedEntries unverified = new UnverifiedEntries();
     /** The number of received batches to acknowledge once {@link #unverified} is empty. */
     int acknowledgementsOwed;
-    /** Whether the link has closed while its entries may still be waiting for verification. */
+    /** Whether the link has closed. Entries received over it may still be waiting for verification. */
     boolean closed;
 
     Neighbour(int link, boolean isParent, long nowNanos) {

@@ -29,7 +29,7 @@ final class OwnEntries {
         this.signatures = signatures;
     }
 
-    /** See {@link StateCore#put}. The memory limit does not apply to the member table. */
+    /** Writes or removes a value, or returns why not. The memory limit does not apply to the member table. */
     Optional<String> put(long nowNanos, String table, long writtenMillis, Optional<Value> value) {
         Entry before = replica.entries.get(self, table);
         if (value.isEmpty() && (before == null || before.value().isEmpty())) {
@@ -62,20 +62,20 @@ final class OwnEntries {
         }
     }
 
-    /** Rewrites all entries in a life to which a presence of this node does not apply. */
+    /** Rewrites all entries in a life above that of {@code presence}, so that it no longer applies to them. */
     void rewriteAbove(long nowNanos, Presence presence) {
         life = Math.max(life, presence.life() + 1);
         rewriteAll(nowNanos);
     }
 
-    /** Whether a presence of this node voids one of its entries, or would void the next one. */
+    /** Whether {@code presence}, which is about this node, voids one of its entries or would void the next. */
     boolean areVoidedBy(Presence presence) {
         return presence.isVoid()
                 && (presence.life() >= life
                         || replica.entries.ofOwner(self).stream().anyMatch(presence::voids));
     }
 
-    /** Overrides an entry of another incarnation of this node with the current value, or with a tombstone if there is none. */
+    /** Overrides an entry written by another incarnation of this node with the current value, or else a tombstone. */
     void supersede(long nowNanos, Entry former) {
         Entry own = replica.entries.get(self, former.table());
         if (own != null && !former.isNewerThan(own)) {
@@ -97,7 +97,7 @@ final class OwnEntries {
         unsignedTables.remove(own.table());
     }
 
-    /** Returns the entry, signed if it is this node's and needs a signature. Signing only when sending skips values that are replaced first. */
+    /** Signs the entry, with other unsigned ones, if it needs this node's seal. Deferring skips replaced values. */
     Entry signIfNeeded(long nowNanos, Entry entry) {
         if (signatures == null || entry.seal().isPresent() || !entry.owner().equals(self)) {
             return entry;

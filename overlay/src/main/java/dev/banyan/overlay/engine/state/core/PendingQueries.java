@@ -10,15 +10,15 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks and retries this node's queries, because a member that changes its parent may miss a query or lose its response. Each attempt is
- * a wave. It starts soon after the previous wave has ended or, if that wave does not end, after half of the remaining time. A wave costs
- * every member two messages, so none starts while responses keep arriving, and the pause after a wave is at least as long as the
- * wave took.
+ * Tracks and retries this node's queries, because a member that changes its parent may miss a query or lose its
+ * response. Each attempt is a wave. The next wave starts soon after the previous one has ended or, if that one does not
+ * end, halfway to the query's deadline. A wave costs every member two messages, so none starts while responses keep
+ * arriving, and the pause after a wave is at least as long as the wave took.
  */
 final class PendingQueries {
     /** The pause after the first wave has ended. It doubles with each wave, because dead members never respond. */
     private static final long PAUSE_NANOS = 50_000_000L;
-    /** A wave is still making progress for this long after a new response. */
+    /** After a new response to an unfinished wave, the next wave waits at least this long. */
     private static final long PROGRESS_NANOS = 200_000_000L;
     /** No wave starts with less time left than this. */
     private static final long RETRY_MARGIN_NANOS = 100_000_000L;

@@ -4,7 +4,8 @@ package dev.banyan.overlay.engine.state.core;
  * The root's latest announcement that the owner of state entries has departed or returned. An owner that never departed has none.
  *
  * @param stamp the version; the highest wins
- * @param root breaks a tie between stamps: the digest of the announcing root or, with certificates, a value set by {@link #canonical}
+ * @param root a tie-breaker for equal stamps: a hash of the announcing root or, if the group uses certificates, a value
+ *     set by {@link #canonical}
  * @param gone whether the owner has departed
  * @param graceMillis how much longer its entries are retained
  * @param life the owner's highest life to which this applies
@@ -15,7 +16,7 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
         return stamp != other.stamp ? stamp > other.stamp : root > other.root;
     }
 
-    /** Whether the owner has left and its entries are dropped. Anti-entropy ignores such a presence. */
+    /** Whether the owner has departed and its entries are void. Anti-entropy ignores such a presence. */
     boolean isForgotten() {
         return gone && isVoid;
     }
@@ -29,7 +30,7 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
         return replaced.isVoid && !(isVoid && life >= replaced.life);
     }
 
-    /** Returns a copy with a {@code root} that encodes the content, so that two presences of one version cannot contradict each other. */
+    /** Returns a copy whose tie-breaker encodes its life and state, so that equal versions cannot disagree. */
     Presence canonical(long newStamp) {
         long content = life << 2 | (gone ? 2 : isVoid ? 1 : 0);
         return new Presence(owner, newStamp, content, gone, graceMillis, life, isVoid);

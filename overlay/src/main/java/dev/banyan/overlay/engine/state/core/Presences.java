@@ -38,7 +38,7 @@ final class Presences {
         }
     }
 
-    /** Parallel arrays in no order. The period is null for an owner that is a member. */
+    /** One bucket's presences, in unordered parallel arrays. The period is null for an owner that has not departed. */
     private static final class Bucket {
         int size;
         int[] hashes = new int[2];

@@ -88,7 +88,7 @@ public final class QueryRouter {
     /**
      * Sends a query to all members, including this one; {@link StateActions#responsesReceived} delivers the responses.
      *
-     * @param members the names of the members whose responses end the query before its timeout
+     * @param members the names of the expected responders; the query ends early once all have responded
      */
     public void ask(long nowNanos, StateMessage.Asked question, Collection<String> members) {
         ownQueries.begin(nowNanos, question, members);

@@ -12,7 +12,10 @@ import java.util.TreeMap;
  * then to the versions in the buckets that differ. The child lists its versions, and the parent computes the difference.
  */
 final class Reconciler {
-    /** A scheduled comparison waits this many update intervals, so that it covers many presences and does not overtake them. */
+    /**
+     * A comparison waits this many update intervals, so that the presences that trigger it can spread first, and one
+     * comparison serves them all.
+     */
     private static final int DELAY_INTERVALS = 10;
 
     private final Replica replica;
@@ -35,7 +38,7 @@ final class Reconciler {
         this.actions = actions;
     }
 
-    /** Schedules a comparison with all neighbours, to fetch dropped entries. A neighbour resends an entry only if it changes. */
+    /** Schedules a comparison with neighbours to refetch dropped entries, which are otherwise resent only on change. */
     void scheduleComparison(long nowNanos) {
         dueNanos = Math.min(dueNanos, nowNanos + DELAY_INTERVALS * updates.intervalNanos());
     }

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** This member's copy of all entries and presences. Enforces the memory budgets, and reports changes to {@link StateActions}. */
 final class Replica {
-    /** Enough for the 200,000 members of a full roster. */
+    /** Enough for 200,000 members, the most that the root's roster can list. */
     private static final long MEMBER_TABLE_BYTES_MAX = 32L << 20;
 
     final Entries entries = new Entries();
     final Presences presences = new Presences();
+    /** Forgotten entries, hidden but kept so that a neighbour's older version cannot take their place. */
     final DiscardedEntries discarded = new DiscardedEntries();
     /** Empty on a node without certificates. */
     final Floors floors = new Floors();
@@ -145,7 +146,7 @@ final class Replica {
         }
     }
 
-    /** Drops the oldest discarded entries, so that the rest use only the memory that the visible values leave free. */
+    /** Drops the oldest {@link DiscardedEntries} until the rest fit into the unused part of the value budget. */
     void trimDiscarded(long nowNanos) {
         discarded.trim(nowNanos, valueBudget.freeBytes());
     }

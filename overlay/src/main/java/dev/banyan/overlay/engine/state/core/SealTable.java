@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * ends keep the same table, so the sender omits a certificate chain or a whole seal that the receiver already has.
  */
 final class SealTable {
-    /** Part of the protocol. */
+    /** Part of the protocol: both ends must use the same size. */
     private static final int SLOTS = 1024;
 
     private static final Value OMITTED = new Value(new byte[0]);
     private static final Seal REPEATED = new Seal(OMITTED, OMITTED, OMITTED);
 
-    /** Allocated for the first seal. */
+    /** Allocated lazily, when the first seal is seen. */
     private @Nullable Seal[] slots = new Seal[0];
 
     private int slotOf(Entry entry) {

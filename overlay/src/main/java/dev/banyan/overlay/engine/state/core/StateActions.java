@@ -16,18 +16,19 @@ public interface StateActions {
     /** An entry has changed, or its owner has departed or returned. */
     void valueChanged(Entry entry, boolean alive);
 
-    /** An entry has been dropped: it is void, its signer is distrusted, or its successor does not fit. */
+    /** An entry was dropped: it is void, its signer is distrusted, or there is no memory for its newer version. */
     void valueForgotten(Entry entry);
 
-    /** The memory limit has excluded an entry of another member. */
+    /** An entry of another member was not stored, because of the memory limit. */
     void valueRefused(Entry entry);
 
-    /** A query for this node has arrived; called once per query. {@link QueryRouter#submitOwnResponse} follows at any time. */
+    /** Called once per query for this node. The host responds later, with {@link QueryRouter#submitOwnResponse}. */
     void queryReceived(StateMessage.Asked question);
 
     /**
-     * Responses have arrived for a query of this node that {@linkplain StateMessage.Asked#wantsSignatures wants signatures}. They count only once the
-     * host has passed them to {@link QueryRouter#verified}, in the same order.
+     * Responses have arrived for a query of this node that {@linkplain StateMessage.Asked#wantsSignatures wants
+     * signatures}. The host must pass the authentic ones to {@link QueryRouter#verified}, in the order of these calls.
+     * {@code waveOver} marks a wave's last responses.
      */
     default void verifyResponses(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
 

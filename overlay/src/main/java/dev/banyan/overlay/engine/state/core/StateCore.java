@@ -34,7 +34,7 @@ public final class StateCore {
         StateSignatures signatures = actions.signatures().orElse(null);
         boolean signs = signatures != null;
         Collection<Neighbour> all = neighbours.values();
-        // Half of the limit, because the sizes of keys are estimates.
+        // Fill only half of a message, because the encoded sizes of keys are only estimated.
         int batchBytes = settings.messageBytesMax() / 2;
         this.replica = new Replica(name, settings.totalBytesMax(), signs, actions, memberTable, all, detector);
         this.own = new OwnEntries(self, replica, memberTable, signatures);
@@ -69,7 +69,7 @@ public final class StateCore {
         return refusal;
     }
 
-    /** Sends pending changes without the usual pause, because the links are about to close. */
+    /** Sends pending changes without the usual pause between batches, because the links are about to close. */
     public void flushNow(long now) {
         sender.flushWithoutPause(now);
     }
@@ -132,7 +132,8 @@ public final class StateCore {
     /**
      * The trusted CAs or the revocations have changed. Entries that this node has rejected may be valid now.
      *
-     * @param distrusted the {@link #authors} that are no longer accepted; their entries are dropped, so that they cannot outrank valid ones
+     * @param distrusted the {@link #authors} that are no longer accepted; their entries are dropped, so that their
+     *     versions cannot override valid entries
      */
     public void trustChanged(long now, Set<Author> distrusted) {
         boolean hasRejected = receiver.verifier != null && receiver.verifier.takeRejection();
@@ -155,7 +156,7 @@ public final class StateCore {
         queries.linkClosed(now, link);
     }
 
-    /** This node has become the root, with this roster, or has ceased to be the root. */
+    /** Reports that this node has become, or ceased to be, the root. {@code members} is a new root's roster. */
     public void rootChanged(long now, boolean isRoot, List<NodeId> members) {
         if (isRoot) {
             departures.becameRoot(now, members);
@@ -165,7 +166,7 @@ public final class StateCore {
         }
     }
 
-    /** On the root: members have entered the roster. */
+    /** On the root: members have entered the roster, the list of the members in the tree. */
     public void attached(long now, List<NodeId> members) {
         departures.attached(now, members);
         sender.flush(now);

@@ -30,7 +30,7 @@ public sealed interface StateMessage {
         }
     }
 
-    /** The version of an entry (life and number) or of a presence (stamp and root). */
+    /** A two-part version: an entry's life and number, or a presence's stamp and its tie-breaker. */
     record Version(Key key, long first, long second) {
         boolean isNewerThan(Version other) {
             return first != other.first ? first > other.first : second > other.second;
@@ -44,7 +44,7 @@ public sealed interface StateMessage {
         }
     }
 
-    /** A batch of updates. If {@code more} follow, the receiver acknowledges the batch with {@link Taken}. */
+    /** A batch of updates. If {@code more} is set, others follow, and the receiver replies with {@link Taken}. */
     record Changes(List<Presence> presences, List<Entry> entries, boolean more) implements StateMessage {
         public Changes {
             presences = List.copyOf(presences);
@@ -58,7 +58,7 @@ public sealed interface StateMessage {
     /**
      * One attempt (wave) of a query. The receiver forwards it to its other neighbours, and returns their responses with its own.
      *
-     * @param id random
+     * @param id the query's random ID, which all its waves share
      * @param topic 1 to {@value Entry#TABLE_CHARS_MAX} characters
      * @param atMostMillis the remaining timeout
      * @param to the names of the recipients; empty for all members

@@ -4,7 +4,7 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * The settings in {@code banyan.state}.
+ * The settings in {@code banyan.state}, for the tables of values that all members replicate.
  *
  * @param grace how long the values of a departed member are retained; positive
  * @param valueBytesMax the maximum size of a value that this node writes

@@ -4,18 +4,18 @@ import java.util.List;
 
 /** Signs and verifies entries for the {@link StateCore} of a node with certificates. */
 public interface StateSignatures {
-    /** Returns the time since the Unix epoch, which bounds the versions that other members may claim. */
+    /** Returns the time since the Unix epoch, with which the core rejects versions that lie too far in the future. */
     long nowMillis();
 
     /** Signs 1 to {@value Seal#ENTRIES_MAX} entries of this node. */
     Seal sign(List<Entry> own);
 
-    /** Starts to verify signed entries, and reports those that it rejects. {@link StateCore#verified} follows, after this call has returned. */
+    /** Starts verifying, and reports invalid entries. Calls {@link StateCore#verified} only after returning. */
     void verify(List<Entry> signed);
 
-    /** The core has rejected an entry without a signature. */
+    /** Called when the core has rejected an entry without a signature. */
     void rejectedUnsigned(Entry entry);
 
-    /** The core has rejected an entry or a presence that exceeds a limit. */
+    /** Called when the core has rejected an entry or a presence that exceeds a limit. */
     void rejected(String owner, String reason);
 }

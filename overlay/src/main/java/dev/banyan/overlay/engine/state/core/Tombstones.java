@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Expires tombstones after 10 minutes, so that unused tables free their memory. A member that was partitioned for longer than that restores
- * the removed value briefly, until its owner removes it again.
+ * the removed value briefly, until the value's owner removes it again.
  */
 final class Tombstones {
     private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);

@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.state.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** Merges the entries and presences of neighbours into the replica. A neighbour with an older version is sent the newer one. */
+/** Merges neighbours' entries and presences into the replica, and answers an older version with the newer one. */
 final class UpdateReceiver {
     /** Null on a node without certificates. */
     final @Nullable EntryVerifier verifier;
@@ -42,7 +42,7 @@ final class UpdateReceiver {
         }
     }
 
-    /** Acknowledges the neighbour's batches once none of its entries is queued, and schedules anti-entropy if any were dropped. */
+    /** Acknowledges the batches once none awaits verification. Schedules anti-entropy if that queue overflowed. */
     void acknowledgeBatches(long nowNanos, Neighbour neighbour) {
         if (neighbour.closed) {
             return;
@@ -78,7 +78,7 @@ final class UpdateReceiver {
         } else if (entry.owner().equals(self)) {
             own.supersede(nowNanos, entry);
         } else if (replica.isVoid(entry)) {
-            // The sender has missed the departure. The presence makes it forget the entry or, as its owner, rewrite it.
+            // The sender missed the departure. The presence makes it forget the entry, or rewrite it if it owns it.
             from.keysToSend.add(Key.presence(entry.owner()));
         } else if (known == null) {
             mergeUnknown(nowNanos, entry, from);
@@ -91,7 +91,8 @@ final class UpdateReceiver {
 
     private void mergeUnknown(long nowNanos, Entry entry, Neighbour from) {
         if (entry.value().isEmpty()) {
-            // A member that still has the removed value gets the tombstone from a neighbour that had that value too.
+            // Ignore a tombstone for an unknown entry. A member that still has the removed value gets the tombstone
+            // from a neighbour that had that value too.
             return;
         }
         Entry restored = replica.discarded.newerThan(entry);
@@ -103,8 +104,8 @@ final class UpdateReceiver {
         } else if (floor.value().isEmpty()) {
             replica.storeIfRoom(nowNanos, floor, null, null);
         } else if (replica.entries.ofOwner(entry.owner()).stream().noneMatch(held -> held.life() == floor.life())) {
-            // Voiding makes the sender drop its copy. An owner whose clock was set back then rewrites the entry in a
-            // higher life.
+            // The entry is older than its floor. Voiding it makes the sender drop its copy. If the owner wrote it after
+            // its clock was set back, the owner then rewrites it in a higher life.
             departures.announceVoid(nowNanos, floor);
         }
     }

@@ -99,7 +99,7 @@ final class UpdateSender {
             neighbour.unacknowledgedBatches++;
         } else {
             neighbour.pausedUntilNanos = nowNanos + intervalNanos();
-            // A hash table never shrinks, and this one may have held every key.
+            // Replace the empty set to free its table, which never shrinks and may have held every key.
             neighbour.keysToSend = new LinkedHashSet<>();
         }
         if (more || !presences.isEmpty() || !entries.isEmpty()) {

@@ -7,10 +7,13 @@ import java.util.concurrent.TimeUnit;
  * any honest value and advance with the clock, so no member can claim a version that cannot be superseded a moment later.
  */
 final class VersionLimits {
-    /** About 139 years. Lives start as times in milliseconds. */
+    /** How far a version may exceed the clock: about 139 years. An entry's life starts as a Unix time in ms. */
     private static final long AHEAD_MILLIS = 1L << 42;
 
-    /** Allows for clock skew: an owner must accept every presence that others accept, and they must accept the entries that override it. */
+    /**
+     * Allows for clock skew. Added once for a presence about this node, which must accept any that others accept. Added
+     * twice for an entry, so that others accept the owner's override of such a presence.
+     */
     private static final long SKEW_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private VersionLimits() {}

@@ -28,7 +28,7 @@ public final class BundleContent implements SourceContent {
     /** The CRC-32C of each block when it was first read, by position. */
     private final Map<Long, Long> checksums = new ConcurrentHashMap<>();
 
-    /** Creates a view that keeps no file open. {@code onLost} runs when a part turns out to be unreadable or changed. */
+    /** Creates a view that keeps no file open. {@code onLost} runs if a part is unreadable or changed. */
     public BundleContent(ContentCache store, Bundle bundle, Runnable onLost) {
         this.store = store;
         this.bundle = bundle;

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes labels. A label describes a cache entry, whose file name is only a hash of its key. It is the file {@code .NAME.label}
- * beside the entry. Its lines are the key and a display name; format 2 adds the line {@code format 2}. Blocking; thread-safe.
+ * Reads and writes labels. A label describes a cache entry, whose file name is only a hash of its key. The label is the
+ * file {@code .NAME.label} beside the entry. Its lines are the key, a display name and, if the entry has chunk digests,
+ * {@code format 2}. Blocking; thread-safe.
  */
 final class CacheLabels {
     private static final Pattern LINE_BREAK = Pattern.compile("\\R");
@@ -23,7 +24,7 @@ final class CacheLabels {
     /**
      * The label of an entry.
      *
-     * @param hasDigests whether the entry was written with chunk digests (format 2), so that their absence is damage
+     * @param hasDigests whether the entry was written with chunk digests, so that it is damaged if they are missing
      */
     record Label(String key, String name, boolean hasDigests) {}
 
@@ -34,7 +35,7 @@ final class CacheLabels {
     }
 
     static void write(Path content, Label label) throws IOException {
-        // Keep an identical label: it may already be durable, and its unsynced replacement would not be.
+        // Do not rewrite an identical label: it may already be durable, and its unsynced replacement would not be.
         if (Files.isRegularFile(of(content)) && read(content).equals(Optional.of(label))) {
             return;
         }

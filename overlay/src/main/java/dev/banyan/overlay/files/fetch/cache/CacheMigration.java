@@ -29,7 +29,7 @@ public final class CacheMigration {
 
     private static final int CHUNK_BYTES = 256 * 1024;
 
-    /** An entity tag with the length of an MD5 or SHA-256 hash, as object stores and model hubs send. */
+    /** A key's ETag, if it looks like an MD5 or SHA-256 hash, as those of object stores and model hubs do. */
     private static final Pattern HASH_ETAG = Pattern.compile(" etag \"?(\\p{XDigit}{32}|\\p{XDigit}{64})\"?$");
 
     private static final int MD5_CHARS = 32;
@@ -37,8 +37,8 @@ public final class CacheMigration {
     private CacheMigration() {}
 
     /**
-     * Moves the entries whose keys have changed. Their partial downloads are deleted, because the resume files hold the old key. Can be
-     * repeated after a crash.
+     * Renames the entries whose keys differ in the current format. Their partial downloads are deleted, because the
+     * files for resuming them hold the old key. Can be repeated after a crash.
      */
     public static void upgradeKeys(ContentCache store, SharingRules rules) {
         List<Path> files = store.files();
@@ -70,7 +70,7 @@ public final class CacheMigration {
     }
 
     /**
-     * Writes the {@link DigestFile} of an old or new entry that has none. The content is verified only if its key is a digest.
+     * Writes the {@link DigestFile} of an entry that has none. The content is verified only if its key is a digest.
      *
      * @throws IOException if the content does not match the digest in its key
      */

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * incoming content from the node's {@link DiskBudget}. Thread-safe.
  */
 public final class CacheSpace implements StorageArea {
-    /** Disk space for the resume file, the digests and the label, in addition to a fraction of the content's length. */
+    /** Disk space for an entry's metadata files, in addition to its length divided by {@link #METADATA_DIVISOR}. */
     private static final long METADATA_BYTES = 64 * 1024;
 
     private static final int METADATA_DIVISOR = 256;
@@ -63,7 +63,7 @@ public final class CacheSpace implements StorageArea {
     /** Lengths of incoming content, by entry name. */
     private final Map<String, Long> reservations = new ConcurrentHashMap<>();
 
-    /** The keys of recently cached blobs of pushed images, by digest, so that the download of the image can link them. */
+    /** The keys of recently cached blobs of pushed images, by digest, so that image downloads can hard-link them. */
     private final Map<String, String> pushedKeys = new ConcurrentHashMap<>();
 
     /** The free room at the last directory listing, minus the reservations made since. Guarded by {@code this}. */
@@ -141,6 +141,7 @@ public final class CacheSpace implements StorageArea {
                 && reservations.remove(name) != null;
     }
 
+    /** Evicts content as needed, and records the reservation. Returns the reason if there is no room. */
     private synchronized Optional<String> reserveWithinLimit(String name, long bytes) {
         if (bytes <= SMALL_BYTES
                 && bytes + METADATA_BYTES <= spareBytes
@@ -186,7 +187,7 @@ public final class CacheSpace implements StorageArea {
         return Optional.empty();
     }
 
-    /** Claims disk space. The transfer that writes the content takes the claim over. */
+    /** Claims disk space, or returns why it cannot. The transfer that writes the content takes the claim over. */
     private Optional<String> claim(String key, String name, long bytes) {
         Path path = store.path(key);
         long writtenBytes = bytes <= SMALL_BYTES
@@ -200,6 +201,7 @@ public final class CacheSpace implements StorageArea {
         try {
             SpaceClaim claim = budget.claim(path, name);
             if (CacheKeys.isSegment(key)) {
+                // Only tests that the spare space exists; the next resize returns it.
                 claim.resize(neededBytes + SPARE_SEGMENTS * bytes);
             }
             claim.resize(neededBytes);

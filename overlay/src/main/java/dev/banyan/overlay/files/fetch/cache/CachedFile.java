@@ -31,7 +31,7 @@ public final class CachedFile implements SourceContent, AutoCloseable {
         return verifiedFile;
     }
 
-    /** Evicts the entry after a failed read, unless the read failed only because the file was closed. Returns false in that case. */
+    /** Evicts the entry and returns true, unless the read failed only because the file was closed. */
     public boolean evictAfterFailure(StoreException failure) {
         if (failure.getCause() instanceof ClosedChannelException) {
             return false;

@@ -60,6 +60,7 @@ public final class ContentCache {
      *
      * @param key empty if it is not known
      * @param name for display; empty if it is not known
+     * @param used the time of its last use
      * @param whole whether the content is complete
      */
     public record Item(Path path, String key, String name, long bytes, Instant used, boolean whole) {}
@@ -67,9 +68,9 @@ public final class ContentCache {
     public enum Integrity {
         /** The content matches its digests. */
         RIGHT,
-        /** It is damaged. */
+        /** The content is damaged. */
         WRONG,
-        /** It is incomplete, or an earlier release stored it without digests. */
+        /** The content is incomplete, or an earlier release stored it without digests. */
         UNKNOWN
     }
 
@@ -267,7 +268,7 @@ public final class ContentCache {
         return stat(file).filter(found -> found.bytes() == 0).isPresent();
     }
 
-    /** Writes the label of an entry, before its content. */
+    /** Writes an entry's label: its key and display name. Call before storing the content. */
     public void label(String key, String name) {
         try {
             CacheLabels.write(path(key), new CacheLabels.Label(key, name, true));
@@ -428,12 +429,12 @@ public final class ContentCache {
         }
         try {
             if (item.key().startsWith(Digests.KEY_PREFIX) && !Files.exists(DigestFile.of(item.path()))) {
-                // Write no digest file: this may run as another user, whose file the node could not read.
+                // Write no digest file: this check may run as another user, and the node could not read that file.
                 CacheMigration.requireDigest(item.path(), item.key());
                 return Integrity.RIGHT;
             }
             try (CachedFile file = open(item.path(), () -> {})) {
-                // Unlike an ordinary read, this one does not accept a checksum in place of the SHA-256.
+                // An ordinary read may check only a chunk's checksum. This wrapper forces a check of its SHA-256.
                 VerifiedFile content = file.verifiedFile();
                 new VerifiedFile(content, content.sizeBytes(), content.chunkBytes(), content::digest)
                         .forEachChunk(_ -> {});

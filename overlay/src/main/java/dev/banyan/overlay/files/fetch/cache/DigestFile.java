@@ -21,9 +21,9 @@ import java.util.OptionalInt;
  * The chunk digests of a cache entry, in {@code .NAME.digests} beside it. Blocking; thread-safe.
  *
  * <p>Format 1, big-endian: the bytes {@code BNYD}, the format (4 bytes), the chunk size (4), the length of the content (8), then the SHA-256
- * of each chunk. Format 2 appends the number 2 (4) and the CRC-32 of each chunk (4), which spares readers the SHA-256. Its header still says 1, so
- * that a release that knows only format 1 keeps the entry. The file of a new entry is not synced: at worst, a damaged digest file gets the entry
- * evicted, as damaged content does.
+ * of each chunk. Format 2 appends the number 2 (4) and the CRC-32 of each chunk (4), so that readers need not compute
+ * the SHA-256. Its header still says 1, so that a Banyan release that knows only format 1 keeps the entry. The file of
+ * a new entry is not synced: at worst, a damaged digest file gets the entry evicted, as damaged content does.
  */
 final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
     static final String SUFFIX = ".digests";
@@ -49,6 +49,7 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
                 && read(checksumsOffset - Integer.BYTES, Integer.BYTES).readInt() == FORMAT_WITH_CHECKSUMS;
     }
 
+    /** Returns the path of the digest file for an entry's content file. */
     static Path of(Path content) {
         return content.resolveSibling("." + ContentCache.entryNameOf(content) + SUFFIX);
     }

@@ -43,7 +43,7 @@ public final class DownloadHistory {
     private static final int LAYERS_MAX = 128;
     private static final int MANIFEST_BYTES_MAX = 256 * 1024;
 
-    /** @param family groups versions: a hash of the repository, or of the URL without version numbers (the URL may contain secrets) */
+    /** @param family shared by all versions: the repository, or the URL without versions; hashed to hide secrets */
     private record Request(String family, String key) {}
 
     /** A layer of an image, or a file. */
@@ -59,7 +59,7 @@ public final class DownloadHistory {
         this.file = store.directory().resolve(".history");
     }
 
-    /** Records a client's request for a path on a server. */
+    /** Records a client's request, if it is for a manifest or a large file. {@code key} is the cache key. */
     public void recordRequest(String server, String path, String key, long bytes) {
         Matcher registry = REGISTRY_PATH.matcher(path);
         if (!registry.matches()) {
@@ -158,8 +158,8 @@ public final class DownloadHistory {
     }
 
     /**
-     * Finds the predecessor of {@code wanted}, one of {@code parts}, among the parts that only {@code other} has. Matches by position if
-     * as many parts were added as dropped and the sizes are similar, and otherwise by the closest size.
+     * Finds the part of the request {@code other} that {@code wanted} has replaced in {@code parts}. Only parts of
+     * similar size qualify. Matches by position if as many parts were added as dropped, or else by the closest size.
      */
     private Optional<Part> predecessorIn(Part wanted, List<Part> parts, Request other) {
         List<Part> candidates = other.family().startsWith(IMAGE_FAMILY_PREFIX)

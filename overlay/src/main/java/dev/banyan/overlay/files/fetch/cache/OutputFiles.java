@@ -27,14 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The output files of local clients, from which the node serves segments that have left its cache. The files belong to their users and may
- * change, so every read is verified against the digests that the segment had in the cache. Blocking; thread-safe.
+ * The output files of local clients, from which the node serves segments (parts of a large download) that have left its
+ * cache. The files belong to their users and may change, so every read is verified against the digests that the segment
+ * had in the cache. Blocking; thread-safe.
  */
 public final class OutputFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutputFiles.class);
     private static final int FILES_MAX = 64;
 
-    /** With the default segment size, 64 GiB of content and 8 MiB of digests. The oldest segment is dropped first. */
+    /** By default, this many segments have 64 GiB of content and 8 MiB of digests. The oldest is dropped first. */
     private static final int SEGMENTS_MAX = 1024;
 
     /** An open file keeps its disk space after it is deleted, so it is closed when no member has requested a segment for this time. */

@@ -26,7 +26,7 @@ public final class Pins {
     /** The most distinct entries in all pins of a node together. */
     public static final int ENTRIES_MAX = 100_000;
 
-    /** This and the next limit bound the memory of pins that list the same entries, which {@link #ENTRIES_MAX} counts only once. */
+    /** With {@link #REFERENCES_MAX}, bounds memory use: {@link #ENTRIES_MAX} counts a shared entry only once. */
     private static final int PINS_MAX = 10_000;
 
     private static final int REFERENCES_MAX = 2 * ENTRIES_MAX;
@@ -39,14 +39,14 @@ public final class Pins {
     private static final Pattern SHA256_HEX = Pattern.compile("[0-9a-f]{64}");
     private static final Pattern PRINTABLE_TEXT = Pattern.compile("\\P{Cc}{0,500}");
 
-    /** Rules out an overflow of sums. */
+    /** Small enough that sums of entry lengths cannot overflow. */
     private static final long ENTRY_BYTES_MAX = Long.MAX_VALUE / ENTRIES_MAX / 4;
 
     /**
      * A set of entries. The constructor throws {@link IllegalArgumentException} for invalid values.
      *
      * @param version such as the digest of an image; empty if the set has none
-     * @param entries their lengths in bytes, by {@linkplain ContentCache#entryNameOf name}
+     * @param entries the length of each entry in bytes, by {@linkplain ContentCache#entryNameOf name}
      */
     public record Pin(String name, String version, Map<String, Long> entries) {
         public Pin {
@@ -172,7 +172,7 @@ public final class Pins {
         }
         Permissions.createPrivateDirectories(directory);
         if (dryRun) {
-            // An entry that is cached but not pinned counts as needed, because the budget counts it as evictable.
+            // A cached entry that is not yet pinned also needs room, because the budget treats its bytes as free.
             budget.checkFits(
                     cacheDirectory,
                     "it",

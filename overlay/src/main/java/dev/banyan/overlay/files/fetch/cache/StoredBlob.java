@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file outside the cache that should have a certain digest. The node never writes it. The file is hashed once, as it is first read, and its last
- * chunk is withheld unless the digest matches. Later reads are verified with chunk checksums recorded during hashing. Blocking; thread-safe.
+ * A file outside the cache whose digest should match its key. The node never writes it. The file is hashed once, as it
+ * is first read, and its last chunk is withheld unless the digest matches. Later reads are verified with chunk
+ * checksums recorded during hashing. Blocking; thread-safe.
  */
 public final class StoredBlob {
     private static final Logger LOG = LoggerFactory.getLogger(StoredBlob.class);
@@ -54,7 +55,7 @@ public final class StoredBlob {
     }
 
     /**
-     * Opens the file, which stays readable if its owner deletes it.
+     * Opens the file, and hashes its first chunks. The open file stays readable even if it is deleted.
      *
      * @param onUnusable runs when the file turns out to be damaged or unreadable, now or during a read
      */
@@ -83,7 +84,7 @@ public final class StoredBlob {
         }
     }
 
-    /** Releases the lock after each chunk, so that readers of earlier chunks do not wait for a reader of the end. */
+    /** Hashes the first {@code count} chunks. Locks per chunk, so that readers of earlier chunks need not wait. */
     private void hashUpTo(FileRegion file, int count) throws StoreException {
         ByteBuf buffer = Unpooled.buffer(0, CHUNK_BYTES);
         while (hashedCount < count) {

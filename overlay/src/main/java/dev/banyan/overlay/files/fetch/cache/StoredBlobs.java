@@ -14,12 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds blobs outside the cache, such as the layers of pushed images and of containerd. Anyone who knows a digest can get cached content, so a
- * blob is hidden until an authorized client has requested it. Sharing it then exposes no more than caching that client's download would.
+ * Finds blobs outside the cache, such as the layers of pushed images and those in containerd's store. A blob is hidden
+ * until an authorized client has requested it. From then on, anyone who knows its digest can get it, just as if that
+ * client's download had been cached.
  * Blocking; thread-safe.
  */
 public final class StoredBlobs {
-    /** The least recently used blob is forgotten first, and is hashed again at its next use. */
+    /** The capacity of the LRU map of blobs. An evicted blob must be hashed again at its next use. */
     private static final int REMEMBERED_BLOBS_MAX = 1024;
 
     private static final Pattern PUSHED_KEY =
@@ -36,8 +37,9 @@ public final class StoredBlobs {
     }
 
     /**
-     * Returns a blob that is not known to be damaged. Unless {@code isAuthorized}, an earlier authorized call must have found the
-     * blob, or the key must start with {@link CacheKeys#PUSHED_PREFIX}.
+     * Returns the blob with this key, unless it is known to be damaged. An unauthorized call finds it only if an
+     * earlier authorized call has, or if the key starts with {@link CacheKeys#PUSHED_PREFIX}, which no client can
+     * request.
      */
     public Optional<StoredBlob> find(String key, boolean isAuthorized) {
         String digest = CacheKeys.withoutImage(key);

@@ -18,7 +18,7 @@ public final class BundleJob {
     /** An unused lease is given back after this time, because other members may be waiting for its parts. */
     static final Duration LEASE_IDLE_MAX = Duration.ofMillis(1500);
 
-    /** No download starts later than this after the grant. Other members wait {@link #TIMEOUT} for the bundle, and get no part until the lease ends. */
+    /** No download starts later in a lease: members get no part until it ends, and wait only {@link #TIMEOUT}. */
     static final Duration LEASE_MAX = Duration.ofSeconds(3);
 
     public enum Phase {
@@ -30,7 +30,7 @@ public final class BundleJob {
         RECEIVING,
         /** No further download starts. */
         ENDED,
-        /** The group was too slow. */
+        /** No lease or transfer came, or the transfer did not end, within {@link BundleJob#TIMEOUT}. */
         TIMED_OUT
     }
 
@@ -64,7 +64,7 @@ public final class BundleJob {
         return missingParts.isEmpty();
     }
 
-    /** The group has granted the lease. It is given back at the end even if it came too late to be used. */
+    /** The group has granted the lease. The lease is given back at the end even if it came too late to be used. */
     public void onLeaseGranted(long epoch, long nowNanos) {
         leaseEpoch = epoch;
         if (phase == Phase.CLAIMING) {
@@ -105,7 +105,7 @@ public final class BundleJob {
     /** A client needs the part without downloading it under the lease. Returns whether the client must wait before reading the cache. */
     public boolean onPartNeeded(String part) {
         if (phase == Phase.LEASED && missingParts.contains(part) && !downloadingParts.contains(part)) {
-            // The lease would block this client's own claim.
+            // End the lease, because it would block the client's ordinary download of this part.
             end();
         }
         return downloadingParts.contains(part)

@@ -1,11 +1,12 @@
 package dev.banyan.overlay.files.fetch.core;
 
+/** The reason why the download of a cache entry from its origin has failed. */
 public enum DownloadFailure {
     /** The origin stayed unreachable or overloaded through all retries. */
     OUTAGE,
-    /** The content does not match the digest in its key. */
+    /** The content does not match the digest in its cache key. */
     WRONG_CONTENT,
-    /** The content does not match the digest in its key, but its first part came from another download. */
+    /** As {@link #WRONG_CONTENT}, but the download resumed an earlier one, whose bytes may be at fault. */
     WRONG_AFTER_RESUMING,
     /** The origin rejected the credentials that the download used, or served another version than it had announced. */
     REJECTED,

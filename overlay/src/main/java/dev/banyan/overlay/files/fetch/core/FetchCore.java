@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class FetchCore {
     /** The maximum number of incomplete files that clients wait for. */
     private static final int INCOMPLETE_MAX = 256;
-    /** How long content that this node must not download waits for a member to offer it. */
+    /** How long to wait for a member to offer content that this node must not download from the origin. */
     private static final Duration GROUP_ONLY_TIMEOUT = Duration.ofSeconds(2);
 
-    /** How long a file is not read in segments after its segments failed the digest check. Its client may take a while to retry. */
+    /** How long a file's segments are rejected after a failed digest check. Long, as its client may retry late. */
     private static final Duration WRONG_SEGMENTS_REJECTION_TTL = Duration.ofHours(1);
 
     /** This node's role in a transfer of downloaded content. */
@@ -62,7 +62,7 @@ public final class FetchCore {
         boolean complete;
         /** Whether it has also been renamed into the cache. */
         boolean cached;
-        /** Whether the group's lookup waits for that rename. */
+        /** Whether the answer to the root's cache lookup waits for that rename. */
         boolean lookupPending;
         /** When and why the request fails unless a transfer starts. Set only while {@link #origin} is null. */
         @Nullable
@@ -173,11 +173,11 @@ public final class FetchCore {
 
     // ---- the cache
 
-    /** The cache was searched for the group's lookup. Content that is about to be renamed into the cache is reported after the rename. */
+    /** Answers the root's cache lookup; if the content is about to be renamed into the cache, only afterwards. */
     public List<FetchEffect> onCacheLookup(String key, boolean found) {
         Entry entry = entries.get(key);
         if (entry == null || !entry.complete || entry.bytes == 0) {
-            // An entry of length 0 may stand for a failed download, so rely on the result from the cache.
+            // A failed download of unsized content is recorded with length 0, so rely on the result from the cache.
             answerLookup(key, found && (entry == null || entry.complete));
         } else if (found || entry.cached) {
             answerLookup(key, true);
@@ -288,7 +288,7 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** This node's download has failed for good. Another member that waits takes over. */
+    /** This node's download has failed for good. Another member that wants the content takes over. */
     public List<FetchEffect> onDownloadFailed(
             long nowNanos, TransferHeader header, DownloadFailure failure, String reason) {
         Entry entry = entryOfOwnDownload(header);
@@ -332,7 +332,10 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** A file did not match its digest. Other members may still offer the wrong segment, so requests for its first segment are rejected for a while. */
+    /**
+     * A file read in segments did not match its digest. Members may still offer the wrong segment, so clients bypass
+     * the group for a while: requests for the first segment are rejected.
+     */
     public List<FetchEffect> onWrongSegments(long nowNanos, String firstKey) {
         rejections.addUntil(
                 firstKey,
@@ -410,7 +413,7 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** Until complete content is renamed, a client misses it in the cache; without the entry it would start another download. */
+    /** Until the rename, clients do not find the content in the cache; only the entry prevents a second download. */
     private void forgetUnlessRenamePending(String key, Entry entry) {
         if (entry.cached || entry.openTransfers.isEmpty()) {
             answerPendingLookup(key, entry, true);

@@ -10,7 +10,7 @@ public sealed interface FetchEffect {
     /**
      * Announces a transfer under this lease, and downloads the content into it.
      *
-     * @param preloads whether the transfer goes to the recipients of the waiting preload
+     * @param preloads whether the transfer also serves this key's pending preload, and goes to its recipients
      */
     record StartDownload(String key, long grant, boolean preloads) implements FetchEffect {}
 
@@ -19,9 +19,10 @@ public sealed interface FetchEffect {
     /** Announces a transfer of the cached copy under this lease, or gives the lease back if there is no copy. */
     record ServeCached(String key, long grant) implements FetchEffect {}
 
-    /** Fails the readers of content that is incomplete. {@link Forget} follows. */
+    /** Fails the readers of this key's incomplete content. A {@link Forget} effect follows. */
     record Fail(String key, String reason, Fallback fallback) implements FetchEffect {}
 
+    /** Discards the caller's in-memory state for the key. */
     record Forget(String key) implements FetchEffect {}
 
     /** Calls {@link FetchCore#tick} after this delay. */

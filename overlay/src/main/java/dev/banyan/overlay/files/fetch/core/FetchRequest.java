@@ -5,7 +5,7 @@ package dev.banyan.overlay.files.fetch.core;
  *
  * @param key the cache key
  * @param bytes the length that the origin reported to this client
- * @param origin distinguishes the URLs under which clients request one digest; holds no secrets
+ * @param origin identifies the requested URL, since several URLs can have the same key; contains no secrets
  */
 public record FetchRequest(String key, long bytes, String origin, Mode mode) {
     /** The sources that the client allows. */

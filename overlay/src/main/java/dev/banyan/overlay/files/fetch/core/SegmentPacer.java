@@ -16,7 +16,7 @@ public final class SegmentPacer {
     private int followerCount = 1;
     private OptionalLong deadlineNanos;
 
-    /** No follower is known yet, so the first wait counts from the start. That wait has usually ended by the first eviction. */
+    /** There may be no follower, so the first wait is timed from the start, and usually ends before any eviction. */
     public SegmentPacer(long startNanos) {
         this.deadlineNanos = OptionalLong.of(startNanos + WAIT_MAX_NANOS);
     }
@@ -28,7 +28,7 @@ public final class SegmentPacer {
      */
     public boolean mustWait(long nowNanos, OptionalInt deliveries) {
         if (deliveries.isEmpty()) {
-            // The source reads the file too. Reset the deadline, so that it gets a full wait if it falls behind later.
+            // The segment's source is another reader. Reset the deadline, to allow it a full wait if it lags later.
             deadlineNanos = OptionalLong.empty();
             return false;
         }

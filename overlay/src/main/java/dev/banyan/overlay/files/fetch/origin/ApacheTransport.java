@@ -72,15 +72,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests with Apache HttpClient, over a pool of connections. The caller handles redirects, cookies and retries. */
 final class ApacheTransport implements HttpTransport {
-    /** For each address of a host. */
+    /** Applies separately to each address of a host. */
     private static final Timeout CONNECT_TIMEOUT = Timeout.ofSeconds(10);
 
     private static final Timeout HANDSHAKE_TIMEOUT = Timeout.ofSeconds(30);
-    /** For all addresses of a host, the tunnel and the handshake together. */
+    /** Covers the attempts on all addresses of a host, the proxy tunnel and the TLS handshake. */
     private static final Duration TOTAL_CONNECT_TIMEOUT = Duration.ofMinutes(1);
 
     private static final TimeValue IDLE_MAX = TimeValue.ofSeconds(30);
-    /** Above the concurrent downloads, mirror requests and admin streams of a node together. */
+    /** Exceeds the number of concurrent downloads, mirror requests and admin streams of a node together. */
     private static final int CONNECTIONS_MAX = 1024;
 
     private static final int HEADER_LINE_BYTES_MAX = 24 * 1024;
@@ -99,7 +99,7 @@ final class ApacheTransport implements HttpTransport {
             this.route = route;
         }
 
-        /** An HTTPS proxy must neither receive the origin's client certificate nor be verified with the origin's CAs. */
+        /** Returns the proxy or origin at this address. A proxy must not get the origin's client certificate or CAs. */
         HttpUrl tlsPeer(String host, int port) {
             return route.httpProxy()
                     .filter(proxy -> proxy.bareHost().equalsIgnoreCase(host) && proxy.port() == port)
@@ -138,7 +138,7 @@ final class ApacheTransport implements HttpTransport {
     }
 
     private static PoolingHttpClientConnectionManager connectionPool(OriginTrust trust, Supplier<Socket> sockets) {
-        // The JDK's own check of host names rejects those with an underscore.
+        // Use HttpClient's host name verifier, because the JDK's rejects names with an underscore.
         TlsSocketStrategy tls = (socket, host, port, attachment, context) -> new DefaultClientTlsStrategy(
                         trust.context(CURRENT_EXCHANGE.get().tlsPeer(host, port)),
                         HostnameVerificationPolicy.CLIENT,
@@ -189,7 +189,7 @@ final class ApacheTransport implements HttpTransport {
                 .build());
         Exchange exchange = new Exchange(url, route);
         CURRENT_EXCHANGE.set(exchange);
-        // The timeout applies to each read, so an origin could trickle its headers for ever.
+        // The response timeout applies to each read, so add an overall deadline against slowly sent headers.
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         var _ = answered.orTimeout(timeout.plus(TOTAL_CONNECT_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(_ -> request.cancel());
@@ -238,7 +238,7 @@ final class ApacheTransport implements HttpTransport {
                     UsernamePasswordCredentials login =
                             new UsernamePasswordCredentials(parts[0], parts[1].toCharArray());
                     provider.setCredentials(new AuthScope(host(proxy)), login);
-                    // Some proxies reject the first request without a challenge.
+                    // Authenticate preemptively, because some proxies refuse a request instead of challenging it.
                     BasicScheme basic = new BasicScheme();
                     basic.initPreemptive(login);
                     context.resetAuthExchange(host(proxy), basic);

@@ -55,7 +55,7 @@ public record HttpSettings(
                         .or(() -> Optional.ofNullable(environment.get("SSL_CERT_FILE"))
                                 .filter(file -> !file.isBlank())
                                 .map(Path::of)
-                                // The variable is set for other programs too, and often outlives its file.
+                                // The variable is set for other programs too, and often names a deleted file.
                                 .filter(Files::exists)),
                 Programs.directories(environment.getOrDefault("SSL_CERT_DIR", "")).stream()
                         .filter(directory -> !directory.toString().isBlank())

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 
 /**
- * A byte range that is read from as many responses as the origin needs: each may start earlier and end earlier or later than requested (RFC
- * 9110, 15.3.7). One thread reads; any thread may close it.
+ * A byte range that is read from as many responses as necessary, because each may start earlier, and end earlier or
+ * later, than requested (RFC 9110, 15.3.7). One thread reads; any thread may close it.
  */
 final class MultiResponseBody extends HttpTransport.Body {
     @FunctionalInterface
@@ -62,7 +62,7 @@ final class MultiResponseBody extends HttpTransport.Body {
             throw broken(new EOFException("a range ended at byte " + position + " instead of " + partEnd));
         }
         position += count;
-        // Reading the last chunk also returns the connection to the pool.
+        // Reading to the end of the body also returns the connection to the pool.
         if (position == partEnd && part.body().read() >= 0) {
             throw broken(new IOException("a response is longer than its Content-Range"));
         }

@@ -87,8 +87,8 @@ public final class OriginClient implements AutoCloseable {
     }
 
     /**
-     * Selects the content whose digest, as a Hugging Face hub states it, is trusted as its cache key. An untrusted server could state the digest
-     * of any cached content, and its client would then receive that content.
+     * Selects the content for which the digest stated by a Hugging Face hub is trusted as the cache key. An untrusted
+     * server could state the digest of any cached content, and its client would then receive that content.
      */
     public void trustHubDigests(Predicate<OriginContent> selection) {
         hasTrustedDigest = selection;
@@ -159,7 +159,10 @@ public final class OriginClient implements AutoCloseable {
                 : probeWithGet(request, Optional.of(answer.head()));
     }
 
-    /** Docker Hub authorizes HEAD like GET, and counts every GET of a manifest as a pull. Proxies pass its quota header on. */
+    /**
+     * Whether this is a manifest from Docker Hub, or from a proxy that passes on its quota header. Docker Hub counts
+     * each GET of a manifest as a pull, and authorizes HEAD like GET, so HEAD must suffice.
+     */
     private static boolean isMeteredManifest(OriginRequest request, ResponseHead head) {
         return request.isContentAddressed()
                 && request.url().path().matches(".*/manifests/[^/]+")
@@ -189,8 +192,8 @@ public final class OriginClient implements AutoCloseable {
     private ContentAndBody probeWithGet(OriginRequest request, Optional<ResponseHead> head) throws OriginException {
         OriginResponse answer = send(request, "GET", SharingRules.probeHeaders(head));
         ResponseHead response = answer.head();
-        // A 200 with a single byte may be the probed range under the wrong status, so it is not taken as the whole
-        // content.
+        // The probe requests one byte. Some servers send that range with status 200, so a single byte is not taken as
+        // the whole content.
         if (response.isWhole() && response.contentLength().orElse(Long.MAX_VALUE) > 1) {
             return keepBodyIfUnshareable(toContentAndBody(request, answer));
         }
@@ -217,7 +220,7 @@ public final class OriginClient implements AutoCloseable {
                         && response.header("Retry-After").isPresent());
     }
 
-    /** These statuses are final. Other errors can be a reaction to the probe's range or precondition, so a plain GET follows them. */
+    /** Whether the status is final. Other errors may be due to the probe's headers, so a plain GET is tried next. */
     private static boolean isRegistryDenial(int status) {
         return status == HttpStatus.SC_UNAUTHORIZED || status == HttpStatus.SC_NOT_FOUND;
     }
@@ -319,7 +322,7 @@ public final class OriginClient implements AutoCloseable {
      * @return empty if {@link RangeRules} excludes the content, or other downloads occupy the buffers
      */
     public Optional<InputStream> openParallel(OriginContent content, long offset, Executor threads) {
-        // Segments follow each other, so the size of the whole file decides.
+        // A file's segments are downloaded in sequence, so use the length of the whole file, not of this segment.
         long remainingBytes = content.representation().length().orElse(0) - offset;
         // One range at a time would be slower than one response.
         if (!ranges.allowsParallelDownload(content.request(), content.representation(), remainingBytes)
@@ -348,8 +351,8 @@ public final class OriginClient implements AutoCloseable {
     }
 
     /**
-     * Checks that content can be downloaded in segments, and returns the content identified by its validator, because a digest cannot
-     * identify a segment.
+     * Checks that content can be downloaded in segments, and returns the content identified by its HTTP validator,
+     * because a digest cannot identify a segment.
      *
      * @throws OriginException with the reason if segments cannot be used
      */

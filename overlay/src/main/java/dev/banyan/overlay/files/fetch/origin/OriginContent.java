@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param request holds the client's credentials
  * @param representation the content as the response described it
  * @param segment the part that is downloaded and cached on its own; empty for the whole content
- * @param target the server that offered it, if the request was redirected
+ * @param target the server that offered the content, if the request was redirected
  */
 public record OriginContent(
         OriginRequest request, Representation representation, Optional<Segment> segment, Optional<Target> target) {
@@ -30,7 +30,7 @@ public record OriginContent(
     /**
      * A request for the target of a redirect, with a route that {@link Routes} has checked.
      *
-     * @param request has only the headers that this server has already received
+     * @param request has only the headers that the target was sent when the redirect was followed
      */
     public record Target(OriginRequest request, Routes.Route route) {}
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A request to an origin failed. The message names the URL without its secrets, the cause and the next step. */
+/** A request to an origin failed. The message names the URL without its secrets, the cause and the remedy. */
 public final class OriginException extends IOException {
     private static final long serialVersionUID = 2;
 
@@ -120,12 +120,12 @@ public final class OriginException extends IOException {
         return response == null ? Optional.empty() : response.retryAfter(Instant.now());
     }
 
-    /** The redirect target at which the request failed, if that is another server. Can hold secrets. */
+    /** The redirect target at which the request failed, if that is another server. The URI may contain secrets. */
     public Optional<URI> redirectTarget() {
         return Optional.ofNullable(redirectTarget).map(HttpUrl::toUri);
     }
 
-    /** Whether a retry may succeed: there was no response, or its status was 408, 429 or 5xx. Never a failed certificate check. */
+    /** Whether a retry may succeed: no response, or status 408, 429 or 5xx. False for a failed certificate check. */
     public boolean isOutage() {
         return kind == Kind.UNREACHABLE || isTimeout() || (kind == Kind.STATUS && ResponseHead.isTransient(status()));
     }
@@ -134,7 +134,7 @@ public final class OriginException extends IOException {
         return kind == Kind.TIMEOUT;
     }
 
-    /** Whether this is an outage that a prompt retry may outlast. Timeouts are excluded, because each retry would wait as long again. */
+    /** Whether this is an outage other than a timeout. After a timeout, each retry would wait as long again. */
     public boolean isWorthRetrying() {
         return isOutage() && !isTimeout();
     }

@@ -25,7 +25,7 @@ public final class OriginResponse implements AutoCloseable {
         this.body = body;
     }
 
-    /** All lines of a header in the last response of the requested server, which may have been a redirect to another server. */
+    /** All lines of a header in the requested server's last response, even if that response is a redirect. */
     public List<String> headersOfRequestedServer(String name) {
         ResponseHead first = chain.getFirst();
         return chain.stream()
@@ -55,7 +55,7 @@ public final class OriginResponse implements AutoCloseable {
         return chain;
     }
 
-    /** The server that sent this response, if the request was redirected. */
+    /** The final request and its route, if the request was redirected. */
     Optional<OriginContent.Target> redirectTargetOf(OriginRequest request) {
         return head.url().equals(request.url())
                 ? Optional.empty()

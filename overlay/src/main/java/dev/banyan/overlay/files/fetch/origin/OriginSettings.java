@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param directory the directory of the cache; empty if there is none
  * @param bytesMax size limit of the cache
  * @param segmentBytes the unit in which content that does not fit into the cache is shared; 1 MiB to 1 GiB
- * @param reuseAuthorization how long the registry mirror reuses the check of a blob request; zero to 60 s
+ * @param reuseAuthorization how long the mirrors reuse the origin's authorization of a request; zero to 60 s
  * @param tls the CAs and client certificates of individual servers
  */
 public record OriginSettings(

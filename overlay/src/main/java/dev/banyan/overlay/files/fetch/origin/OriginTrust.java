@@ -43,7 +43,7 @@ final class OriginTrust {
 
     private static final char[] NO_PASSWORD = {};
 
-    /** Servers without files of their own share one context. */
+    /** Bounds the cache of contexts. Servers without TLS files of their own share one context. */
     private static final int CONTEXTS_MAX = 64;
 
     private record CachedContext(List<Long> times, SSLContext context) {}
@@ -77,8 +77,9 @@ final class OriginTrust {
     }
 
     /**
-     * Restricts the caching of a response for which the server requested a client certificate, a fact that no request header shows. The response is never
-     * served without asking the origin, and only a digest or a strong ETag proves that all clients get the same bytes.
+     * Adds {@code Cache-Control} directives if a client certificate was sent, which no request header would show.
+     * The response is then never served without asking the origin. It is shared only if a digest or a strong ETag
+     * proves that all clients get the same bytes.
      */
     static void restrictCachingIfClientCertified(@Nullable SSLSession session, Map<String, List<String>> headers) {
         if (session != null && session.getLocalCertificates() != null) {
@@ -124,7 +125,7 @@ final class OriginTrust {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             SSLContextBuilder context = SSLContextBuilder.create().loadTrustMaterial(store, null);
-            // Only the JVM's default context reads this client certificate by itself.
+            // A custom context ignores this system property, so load its client certificate explicitly.
             File keyStore = new File(System.getProperty("javax.net.ssl.keyStore", ""));
             if (!serverFiles.clients().isEmpty()) {
                 context.loadKeyMaterial(clientKeys(server, serverFiles), NO_PASSWORD);

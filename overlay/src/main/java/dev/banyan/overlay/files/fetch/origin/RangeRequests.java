@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends HTTP range requests for one version of a file. It reuses the target of a redirect until that fails, because hubs limit the rate of
- * requests and their signed URLs expire. If the redirect no longer leads to that version, it asks the server that first offered the content. Blocking;
- * thread-safe.
+ * Sends HTTP range requests for one version of a file. Reuses a redirect's target, because servers such as model hubs
+ * limit the request rate. If the target fails, as when a signed URL expires, requests the original URL again. If that
+ * no longer leads to the version, tries the first redirect target. Blocking; thread-safe.
  */
 final class RangeRequests {
     private static final Logger LOG = LoggerFactory.getLogger(RangeRequests.class);
@@ -78,7 +78,7 @@ final class RangeRequests {
     }
 
     private OriginResponse requestRest(long offset) throws OriginException {
-        // Without a length, a part that ends early could not be distinguished from the complete remainder.
+        // The identity proves the version. Without the length, a truncated response would look complete.
         boolean isProvable =
                 expected.identity().isPresent() && offset <= expected.length().orElse(0);
         for (int attempt = 0; attempt < MATCH_ATTEMPTS && isProvable; attempt++) {
@@ -140,7 +140,7 @@ final class RangeRequests {
         }
         answer.close();
         if (isPartial && !expected.isSameAs(found) && headers.containsKey("If-Range")) {
-            // RFC 9110, 15.3.7: only without If-Range must a 206 repeat the fields that identify the version.
+            // Retry without If-Range, which lets a 206 omit the fields that identify the version (RFC 9110, 15.3.7).
             sendsIfRange = false;
             return send(target, span);
         }
@@ -156,8 +156,7 @@ final class RangeRequests {
 
     private boolean covers(ResponseHead head, Span span) {
         if (head.isWhole()) {
-            // A 200 may hold the whole content, or only the range under the wrong status. Only Content-Length tells
-            // which.
+            // A faulty server may send only the range with status 200. Only Content-Length reveals that.
             return span.bytes().isEmpty()
                     && (span.offset() == 0 || head.contentLength().isPresent());
         }

@@ -27,9 +27,7 @@ final class RedirectChain {
     private static final Set<Integer> REDIRECT_STATUSES = Set.of(301, 302, 303, 307, 308);
     private static final Set<Integer> METHOD_PRESERVING_STATUSES = Set.of(307, 308);
     private static final String AUTHORIZATION = "Authorization";
-    /**
-     * Headers that follow any redirect. They hold no secret, and the final server needs them to choose the response.
-     */
+    /** Headers sent to any redirect target. They hold no secret, and it needs them to choose the response. */
     private static final List<String> FORWARDED_HEADERS = List.of("Accept", "Range", "If-Range", "User-Agent");
     /** Headers that a client cannot set. They belong to the connection, or would address another resource. */
     private static final Set<String> RESERVED_HEADERS =
@@ -73,7 +71,7 @@ final class RedirectChain {
         return this;
     }
 
-    /** Continues the chain of a redirect that was not followed. */
+    /** Follows a redirect at which an earlier chain has stopped; see {@link #stoppingAt}. */
     OriginResponse resume(OriginResponse redirect, String method, Map<String, String> extraHeaders)
             throws OriginException {
         responses.addAll(redirect.responses());
@@ -86,7 +84,7 @@ final class RedirectChain {
         return follow("GET", extraHeaders);
     }
 
-    /** Sends a client's own request and follows redirects. */
+    /** Sends a request whose URL was given by the client, not by a server, and follows redirects. */
     OriginResponse follow(String method, Map<String, String> extraHeaders) throws OriginException {
         return follow(method, extraHeaders, routes.routeForClientUrl(request.url()));
     }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class ResponseBody extends HttpTransport.Body {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseBody.class);
 
-    /** Longest silence within a body that can be resumed. */
+    /** The read timeout once a resumable body has begun to arrive. */
     private static final Timeout STALL_TIMEOUT = Timeout.ofSeconds(10);
     /** Reading this much of a redirect or an error page is cheaper than a new connection. */
     private static final int DRAIN_BYTES_MAX = 4096;
@@ -34,7 +34,7 @@ final class ResponseBody extends HttpTransport.Body {
 
     private boolean hasStarted;
     private boolean stallTimeoutPending;
-    /** Once this is set, the connection may serve another request. */
+    /** Whether the body has ended or been aborted. The connection may then belong to another request. */
     private volatile boolean ended;
 
     /** @param entity null for a response without a body */

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 public final class Retries {
     /** Before the first byte, a server that cannot be reached is more likely a mistyped URL than an outage. */
     private static final Duration UNREACHABLE_RETRY_TIME = Duration.ofSeconds(2);
-    /** The time limit before the first byte, for a server that answers 429 or 5xx without Retry-After. */
+    /** A client's time limit before the first byte, if the server answers 429 or 5xx without Retry-After. */
     private static final Duration OVERLOADED_RETRY_TIME = Duration.ofSeconds(10);
 
     private static final Duration MID_DOWNLOAD_RETRY_TIME = Duration.ofMinutes(1);

@@ -81,7 +81,7 @@ public final class Routes {
         return new Route(proxy, proxy.isPresent() ? resolve(proxy.get(), "the proxy ") : addresses, isPrivate);
     }
 
-    /** Returns the addresses that need no DNS lookup. Behind a proxy, lookups of outside names often fail only after a long timeout. */
+    /** Returns the addresses known without DNS, which behind a proxy often fails only after a long timeout. */
     private List<InetAddress> addressesWithoutDns(HttpUrl url) throws OriginException {
         if (url.hasLiteralHost()) {
             return resolve(url, "the host ");
@@ -123,7 +123,8 @@ public final class Routes {
         InetAddress address = unwrapNat64(original);
         int first = address.getAddress()[0] & 0xff;
         int second = address.getAddress()[1] & 0xff;
-        // fc00::/7; 0.0.0.0/8 and carrier-grade NAT, 100.64.0.0/10. Local NAT64 is 64:ff9b:1::/48.
+        // Ranges that InetAddress does not classify: unique local (fc00::/7), "this network" (0.0.0.0/8),
+        // carrier-grade NAT (100.64.0.0/10) and, below, local NAT64 (64:ff9b:1::/48).
         boolean isReserved = address instanceof Inet6Address
                 ? (first & 0xfe) == 0xfc
                 : first == 0 || (first == 100 && second >> 6 == 1);

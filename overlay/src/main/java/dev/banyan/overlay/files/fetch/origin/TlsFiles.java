@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  * The CA files and client certificates that apply to one origin server only.
  *
  * @param authorities CA files, which are trusted in addition to those for all origins
- * @param clients offered if the server requests a client certificate
+ * @param clients the client certificates to offer if the server requests one
  */
 public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) {
-    /** The {@code Cache-Control} line that is added to a response for which a client certificate was presented. */
+    /** The {@code Cache-Control} directive that this node adds to a response if it sent a client certificate. */
     public static final String CLIENT_CERTIFICATE_DIRECTIVE = "client-certificate";
 
     public static final TlsFiles NONE = new TlsFiles(List.of(), List.of());
@@ -34,7 +34,7 @@ public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) 
     record Directory(Optional<Path> root) implements Source {
         @Override
         public TlsFiles of(HttpUrl server) {
-            // Windows does not allow a colon in a name; Docker omits it there too.
+            // Windows does not allow a colon in a file name; Docker omits it there too.
             String name = OperatingSystem.current() == OperatingSystem.WINDOWS
                     ? server.authority().replace(":", "")
                     : server.authority();

@@ -1,13 +1,14 @@
 package dev.banyan.overlay.files.release.core;
 
 /**
- * The persisted high-water mark of a {@link ReleaseClock}. Most readings need no mark, because the wall clock has passed them after a restart. A mark is
- * due for a reading that is ahead of the wall clock, and once a minute in case the wall clock is set back.
+ * The persisted high-water mark of a {@link ReleaseClock}, which keeps that clock from going backwards in a restart.
+ * Most readings need no new mark, because the wall clock passes them during a restart. A new mark is due for a reading
+ * that is ahead of the wall clock, and once a minute in case the wall clock is set back.
  *
- * <p>One case is not covered: a wall clock that is set back by less than a minute, to a time after the mark was made.
+ * <p>Readings can still go backwards if the wall clock is set back by less than a minute, to a time after the mark.
  *
- * @param millis no reading up to the time of the mark was higher
- * @param wallMillis the wall clock at that time
+ * @param millis an upper bound of all readings before the mark was made
+ * @param wallMillis the wall-clock time at which the mark was made
  */
 public record ClockMark(long millis, long wallMillis) {
     /** The mark of a node that has stored none. */
@@ -16,10 +17,10 @@ public record ClockMark(long millis, long wallMillis) {
     /** How far a reading may be ahead of the wall clock without a mark. Shorter than a restart, and longer than normal clock skew. */
     private static final long SLACK_MILLIS = 250;
 
-    /** How far readings may pass the time of the mark while they follow the wall clock. */
+    /** How long after a mark was made the readings that follow the wall clock need no new mark. */
     private static final long INTERVAL_MILLIS = 60_000;
 
-    /** A mark for the highest reading so far. If the clock is far ahead, the mark also covers its next readings, which are 1 ms apart. */
+    /** A mark for the highest reading. If that is far ahead, the slack is added to cover the next ones, 1 ms apart. */
     public static ClockMark of(long readingMillis, long wallMillis) {
         boolean isAhead = readingMillis > wallMillis + SLACK_MILLIS;
         return new ClockMark(isAhead ? readingMillis + SLACK_MILLIS : readingMillis, wallMillis);
@@ -32,8 +33,8 @@ public record ClockMark(long millis, long wallMillis) {
     }
 
     /**
-     * The reading at which a restarted clock continues. It skips the elapsed part of the minute after the mark, or the whole minute
-     * if the wall clock was set back.
+     * The reading at which a restarted clock continues. Readings in the minute after the mark may not be stored, so
+     * this skips the elapsed part of that minute, or all of it if the wall clock was set back to before the mark.
      */
     public long resumeMillis(long nowMillis) {
         if (equals(NONE)) {

@@ -8,10 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides which transfers of single files a member applies: each at most once, and none for which a later one of the same name was announced.
+ * Decides which transfers of single files a member applies: each at most once, and none after a later transfer to the
+ * same path has been announced.
  *
- * <p>Stamps (logical clock readings) are compared only between transfers that are on offer at the same time. A sender knows those stamps
- * and takes a higher stamp, whereas it may not know the stamp of a transfer that has ended. Not thread-safe.
+ * <p>Stamps (logical clock readings) are compared only between transfers that are on offer at the same time. A sender
+ * knows the stamps of all transfers on offer and chooses a higher one, but may not know the stamp of a transfer that
+ * has ended. Not thread-safe.
  */
 public final class FileOrder {
     /**
@@ -23,10 +25,10 @@ public final class FileOrder {
     public record Key(String transfer, String target) {}
 
     /**
-     * Why a transfer is not applied from now on.
+     * How a transfer has ended on this member: finished or superseded. Either way, it must not be applied any more.
      *
      * @param supersededBy ID of the later transfer; empty if this one was finished
-     * @param fingerprint of the finished file, to tell whether it was modified since
+     * @param fingerprint the finished file's fingerprint, for detecting later modifications; empty if superseded
      */
     public record Outcome(String supersededBy, String fingerprint) {
         /** Whether the file was committed. */
@@ -51,14 +53,14 @@ public final class FileOrder {
      * Records that a transfer to this member is on offer.
      *
      * @param group the transfer's group; stamps are compared only within a group, where senders see each other's transfers
-     * @param millis its clock reading; 0 if it has none, in which case the order of the announcements decides
+     * @param millis the transfer's stamp; 0 if none, in which case the order of the announcements decides
      * @return the transfers that are superseded from now on, which may include this one
      */
     public List<Key> recordAnnouncement(Key key, String group, long millis) {
         ReleaseStamp stamp = new ReleaseStamp(millis, key.transfer());
         List<Key> superseded = new ArrayList<>();
-        // A transfer with an outcome is announced again, as after a restart, so its arrival says nothing about its
-        // order.
+        // If the transfer already has an outcome, this announcement is a repeat, as after a restart, and its arrival
+        // says nothing about the order.
         boolean isNew = !outcomes.containsKey(key);
         offers.forEach((other, offer) -> {
             if (other.equals(key)
@@ -81,7 +83,7 @@ public final class FileOrder {
         return outcomes.putIfAbsent(earlier, new Outcome(later.transfer(), "")) == null;
     }
 
-    /** The transfer is no longer on offer. Its outcome is kept, because it may be announced again. */
+    /** Records that the transfer is no longer on offer. Its outcome is kept, because it may be announced again. */
     public void recordOfferEnded(Key key) {
         offers.remove(key);
     }
@@ -91,7 +93,7 @@ public final class FileOrder {
         outcomes.put(key, outcome);
     }
 
-    /** Returns whether the transfer was finished or superseded; empty if it is still to be applied. */
+    /** Returns the transfer's outcome; empty if the transfer is still to be applied. */
     public Optional<Outcome> outcome(Key key) {
         return Optional.ofNullable(outcomes.get(key));
     }

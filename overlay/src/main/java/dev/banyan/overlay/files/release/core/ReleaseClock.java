@@ -3,11 +3,12 @@ package dev.banyan.overlay.files.release.core;
 import java.time.Duration;
 
 /**
- * Hybrid logical clock that orders releases and rollbacks (Kulkarni et al. 2014). A reading is later than every reading that the node has
- * observed, so wall clocks only order commands whose senders could not learn of each other. Thread-safe.
+ * Hybrid logical clock that orders releases and rollbacks (Kulkarni et al. 2014). A new reading is later than every
+ * reading that the node has observed, so wall clocks only order commands whose senders could not learn of each other.
+ * Thread-safe.
  */
 public final class ReleaseClock {
-    /** How far a reading may be ahead of the wall clock. An absolute limit would not do, because a reading at it would have no successor. */
+    /** A reading's maximum lead over the wall clock. With a fixed maximum, a reading could have no successor. */
     private static final Duration AHEAD_MAX = Duration.ofDays(365_000);
 
     private long latestMillis;

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * The plan for a rollback of a directory: the version to restore, and the members on which it changes nothing.
  *
- * @param offer the part of the plan that the rollback's announcement carries, besides the manifest digest
+ * @param offer the part of the plan that is announced to the members
  * @param unaffected selected members that do not have the directory; their failures do not count
  * @param unchanged selected members on which the version is already current
  */
@@ -21,7 +21,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
     /**
      * Plans a rollback.
      *
-     * @param name of the directory, for messages
+     * @param name the name of the directory, for messages
      * @param selection names of the members that are to roll back; empty for all
      * @param digits leading digits of a version ID; empty to undo the latest release that a selected member runs
      */
@@ -51,7 +51,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                         member -> currentOf(survey.historyOf(member)).id().equals(version)));
     }
 
-    /** Whether the latest release of the selected members is current on none of them, so that a rollback without a version would go back a second time. */
+    /** Whether the selected members have already left their latest release, so another undo would go back further. */
     public static boolean isAlreadyRolledBack(VersionSurvey survey, List<String> selection) {
         List<VersionHistory> running = survey.members().stream()
                 .filter(member -> selection.isEmpty() || selection.contains(member))
@@ -68,7 +68,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
     }
 
     /**
-     * The members that this plan would switch if it applied to all, although the named or undone release was sent only to other members.
+     * The members that this plan would switch if applied to all, but that the named or undone release did not target.
      *
      * @param isNamed whether the user has named the version, rather than asked to undo the latest release
      */
@@ -90,7 +90,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                                 : !currentOf(survey.historyOf(member)).id().equals(concerned)));
     }
 
-    /** The result of a member as it counts for this rollback; empty if it does not count. */
+    /** Returns {@code reported}, or empty for an {@link #unaffected} member that has not verified the version. */
     public Optional<MemberState> countedState(String member, MemberState reported) {
         return reported instanceof MemberState.Verified || !unaffected.contains(member)
                 ? Optional.of(reported)
@@ -145,7 +145,10 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                         + "' lists the versions, and --version-id selects one"));
     }
 
-    /** The most recently released current version. If older nodes stored no stamps, prefers one that no current version replaced, then the most common. */
+    /**
+     * The most recently released current version. If a release time is unknown (older nodes store none), prefers a
+     * version that no current one replaced, then the most common.
+     */
     private static VersionId latestCurrentVersion(VersionSurvey survey, List<VersionHistory> running) {
         List<VersionId> current =
                 running.stream().map(history -> currentOf(history).id()).toList();

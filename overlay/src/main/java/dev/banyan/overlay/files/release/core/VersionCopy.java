@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param replaced the version that was current when this one was last released
  * @param released stamp of the last release of this version; rollbacks do not change it
  * @param forAll whether that release was addressed to all members
- * @param keepVersions previous versions to keep while this one is current
- * @param lastUseMillis when it arrived or stopped being current, by the member's wall clock
+ * @param keepVersions the number of previous versions to keep while this one is current
+ * @param lastUseMillis when this copy arrived or stopped being current, by the member's wall clock
  */
 public record VersionCopy(
         int number,

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The stored versions of one directory on one member, and the rules for releases, rollbacks and pruning. Immutable. The member stores all
- * of it, so the rules hold across restarts.
+ * The stored versions of one directory on one member, and the rules for releases, rollbacks and pruning. Immutable. The
+ * member persists this record, so the rules hold across restarts. A version may be stored in several numbered copies.
  *
  * @param currentNumber the number of the copy to which the directory's symbolic link points; {@link #NONE} if there is none
  * @param applied stamp of the last release or rollback that took effect
@@ -135,7 +135,7 @@ public record VersionHistory(
         return stored.or(() -> replaced.matches(current.id()) ? others.stream().findFirst() : Optional.of(replaced));
     }
 
-    /** The best copy that can be this version: an exact match before a possible one, then the current copy, then the newest. */
+    /** Finds a copy that matches the ID. Prefers an exact match, then the current copy, then the newest. */
     public Optional<VersionCopy> find(VersionId id) {
         return currentOrNewest(versions.stream().filter(version -> version.id().equals(id) && id.isExact()))
                 .or(() -> currentOrNewest(

@@ -9,12 +9,12 @@ package dev.banyan.overlay.files.release.core;
 public record VersionId(String manifest, String content) {
     private static final int SHORT_DIGITS = 12;
 
-    /** Whether the ID covers the contents. */
+    /** Whether the ID includes the content digest, and not only the manifest digest. */
     public boolean isExact() {
         return !content.isEmpty();
     }
 
-    /** Whether both IDs can denote the same version: the manifest digests are equal, and so are the content IDs if both are known. */
+    /** Whether the manifest digests are equal, and also the content digests if both are known. */
     public boolean matches(VersionId other) {
         return manifest.equals(other.manifest) && (!isExact() || !other.isExact() || content.equals(other.content));
     }
@@ -33,7 +33,7 @@ public record VersionId(String manifest, String content) {
         return abbreviate(text());
     }
 
-    /** Returns the leading digits that messages show of an ID given as {@link #text}. */
+    /** Shortens a result of {@link #text} to the leading digits that messages show. */
     public static String abbreviate(String text) {
         return text.substring(0, SHORT_DIGITS);
     }

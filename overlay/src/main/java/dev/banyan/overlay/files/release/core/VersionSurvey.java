@@ -36,7 +36,7 @@ public final class VersionSurvey {
         return members.getOrDefault(member, VersionHistory.EMPTY);
     }
 
-    /** The members that lack the latest release, if it was addressed only to others; sorted. */
+    /** The members that lack the latest released version, sorted; empty if it was released to all members. */
     public List<String> membersOutsideLatestRelease() {
         return versions()
                 .max(Comparator.comparing(VersionCopy::released))

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  * time of a file no longer matches the manifest.
  */
 public final class DirectoryContent implements SourceContent {
-    /** The size above which {@link #flush} pays off. Rereading a smaller directory costs less than syncing the whole file system. */
+    /** The size above which {@link #flush} is a cheaper way to detect changes than reading the directory again. */
     private static final long FLUSH_BYTES_MIN = 256 << 20;
 
     /** The timestamp resolutions of CIFS, exFAT and ext3. */
@@ -44,12 +44,12 @@ public final class DirectoryContent implements SourceContent {
     private final ManifestIndex index;
     private final FileOpener opener;
 
-    /** Runs when a stored version proves identical to one that is sent again. */
+    /** Runs when an incoming directory proves identical to this stored one, which is then kept. */
     private final CommitGuard.Step onIdentical;
 
     private final boolean bypassesCache;
 
-    /** Finds the file of a relative path in the manifest. */
+    /** Maps a relative path from the manifest to the file on disk. */
     private UnaryOperator<Path> locator;
 
     private boolean checksTimes = true;

@@ -6,10 +6,10 @@ import java.time.Instant;
 /**
  * One file, directory or link in the manifest of a transferred directory.
  *
- * @param path below the directory, as {@link RawNames raw} bytes separated by '/'; empty for the directory itself
- * @param mode POSIX bits, 0..07777; -1 if the source has none
+ * @param path relative to the directory, as {@link RawNames raw names} separated by '/'; empty for the directory itself
+ * @param mode POSIX permission bits, 0..07777; -1 if the source has none
  * @param sizeBytes 0 unless it is a file
- * @param target raw: the text of a symbolic link, or, for a hard link, the path of the file's first entry
+ * @param target a symbolic link's target or, for a hard link, the path of the file's first entry; in raw names
  * @param owner name or number of the user; empty if it is not sent
  * @param group name or number of the group; empty if it is not sent
  */

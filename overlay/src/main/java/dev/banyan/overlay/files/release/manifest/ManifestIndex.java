@@ -40,7 +40,7 @@ public final class ManifestIndex {
         this.entryCount = entryCount;
     }
 
-    /** Returns this index for a copy of the manifest. */
+    /** Returns the same index, but reading from an identical copy of the manifest. */
     ManifestIndex forCopy(ManifestReader.Bytes copy) {
         return new ManifestIndex(copy, manifestBytes, manifestPositions, contentPositions, entryCount);
     }
@@ -101,7 +101,7 @@ public final class ManifestIndex {
     /**
      * Visits the parts of the files in a range of the contents, in order.
      *
-     * @param position in bytes after the manifest
+     * @param position the start of the range in the concatenated contents of all files
      */
     public void forEachPiece(long position, int length, PieceVisitor piece) throws IOException {
         if (length == 0) {

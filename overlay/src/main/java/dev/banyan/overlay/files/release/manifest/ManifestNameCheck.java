@@ -14,14 +14,15 @@ import java.util.Optional;
 public final class ManifestNameCheck {
     private ManifestNameCheck() {}
 
-    /** Tests whether the file system treats two raw names as one. */
+    /** Tests whether the file system treats two {@linkplain RawNames raw names} as one. */
     @FunctionalInterface
     public interface CollisionTest {
         boolean collide(String raw, String otherRaw) throws IOException;
     }
 
     /**
-     * Checks all entries. Holds the names of the directories that lead to the current entry, so the manifest's size bounds the memory.
+     * Checks all entries. Keeps in memory only the names in the current entry's ancestor directories, which the
+     * manifest's size bounds.
      *
      * @param fileSystem is asked only about names that differ in case or normalization
      * @throws StoreException if a name cannot be stored, or two would be one file

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 
-/** Reads a manifest, starting at any entry that has its full path. {@link ManifestWriter} defines the format. */
+/** Reads a manifest from any entry whose path is not prefix-compressed. {@link ManifestWriter} defines the format. */
 public final class ManifestReader {
     /** The maximum length of a path or link target, as on Linux. */
     public static final int PATH_BYTES_MAX = 4095;

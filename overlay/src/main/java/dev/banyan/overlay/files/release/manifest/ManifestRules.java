@@ -6,13 +6,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Validates an untrusted manifest. The parent of every entry must be a directory in the manifest, not a link; no path may leave the
- * directory; no name may occur twice. Entries are sorted by name, with each directory immediately before its contents.
+ * Validates an untrusted manifest. The parent of every entry must be a directory in the manifest, not a link; no path
+ * may escape the root; no name may occur twice. Entries are sorted by name, with each directory immediately before its
+ * contents.
  */
 final class ManifestRules {
     private static final int NAME_BYTES_MAX = 255;
 
-    /** The directories that contain the last entry, innermost first. */
+    /** The ancestors of the previous entry, innermost first, preceded by that entry if it is a directory. */
     private final Deque<String> openDirectories = new ArrayDeque<>();
 
     private String previousPath = "";
@@ -69,7 +70,7 @@ final class ManifestRules {
         }
     }
 
-    /** Compares paths name by name, so that the contents of a directory directly follow it. */
+    /** Compares paths component by component, so that the contents of a directory directly follow it. */
     private static int compare(String one, String other) {
         int end = Math.min(one.length(), other.length());
         for (int at = 0; at < end; at++) {
@@ -81,7 +82,7 @@ final class ManifestRules {
         return one.length() - other.length();
     }
 
-    /** Sorts the separator first. No name contains a zero byte. */
+    /** Ranks the separator before all other characters. Rank 0 is free, because no name contains a zero byte. */
     private static int rank(char c) {
         return c == '/' ? 0 : c;
     }

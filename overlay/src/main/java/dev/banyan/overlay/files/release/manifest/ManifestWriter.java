@@ -15,9 +15,9 @@ import java.util.HexFormat;
  * Writes the manifest of a directory: the list of its files, subdirectories and links, with their metadata.
  *
  * <p>An entry consists of its kind (one byte), the length of the prefix that its path shares with the previous one, the
- * rest of the path, mode + 1, the seconds and nanoseconds of its time, a file's size or a link's target, owner and
- * group. Texts are length-prefixed. Numbers are LEB128, and the seconds are zigzag-coded. Every {@value #BLOCK_ENTRIES} entries
- * a path is written in full, so that reading can begin there.
+ * rest of the path, its mode + 1 (0 for none), the seconds and nanoseconds of its modification time, a file's size or a
+ * link's target, owner and group. Texts are length-prefixed. Numbers are LEB128, and the seconds are zigzag-coded.
+ * Every {@value #BLOCK_ENTRIES} entries a path is written in full, so that reading can begin there.
  */
 public final class ManifestWriter {
     /** The number of entries in a block. Only the first entry of a block is guaranteed to have its full path. */

@@ -10,8 +10,8 @@ import java.util.Optional;
  * Describes a version of a directory that a release or rollback is about to make current, or has found to be current already.
  *
  * @param target the path in the receive directory that links to the current version
- * @param files the current location of the version's root directory, which may still move
- * @param version the version ID, as 64 digits
+ * @param files the version's root directory; a copy that has just arrived is moved after the listener is called
+ * @param version the version ID, as 64 hexadecimal digits
  * @param senders in a rollback, the nodes that released this version and the one that it replaces
  * @param damage in a rollback, how the copy differs from what was sent
  */
@@ -22,11 +22,11 @@ public record Activation(
         SWITCH,
         /** The target already links to this copy. */
         NONE,
-        /** This same transfer took effect earlier, so it has succeeded here even if its bytes cannot be stored or served again. */
+        /** The transfer took effect here earlier, so it counts as successful even if it cannot be stored again. */
         REPEAT
     }
 
-    /** Called before the target's link is switched. Blocking; on the disk pool. */
+    /** Called before a version is activated, even if the link stays the same. May block; on the disk pool. */
     @FunctionalInterface
     public interface Listener {
         /** Throws to prevent the change. */

@@ -128,7 +128,7 @@ final class DirectoryFinisher {
         applyMetadata(left.entry, left.path);
     }
 
-    /** Throws if a file of the directory was finished early and has disappeared. */
+    /** Throws if a non-empty file of the directory has disappeared; {@link #finish} skips those that were finished. */
     private void requireFilesOf(ManifestEntry directory) throws IOException {
         ManifestReader entries = index.newReader();
         while (entries.hasNext()) {
@@ -153,8 +153,8 @@ final class DirectoryFinisher {
     }
 
     /**
-     * Sets the time and mode of a completely written file, so that little work remains at the end. The parent of the
-     * tree keeps other users out meanwhile. A later write changes the time, which {@link #finish} detects.
+     * Sets the time and mode of a completely written file, so that little work remains at the end. The root's private
+     * parent keeps other users out meanwhile. A later write changes the time, which {@link #finish} detects.
      */
     static void applyMetadataEarly(ManifestEntry file, Path path) throws IOException {
         applyTime(file, path);

@@ -16,13 +16,17 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 
-/** Creates the empty subdirectories of an incoming directory, accessible only to this node's user. */
+/**
+ * Creates the empty subdirectories of an incoming directory, accessible only to this node's user.
+ *
+ * @param holder the version's directory, which encloses the incoming directory
+ */
 record DirectorySkeleton(Path holder, ManifestIndex index) {
     private static final int OWNER_ONLY = 0700;
 
     void create() throws IOException {
         Path root = Versions.filesIn(holder);
-        // Only POSIX permissions: an ACL would remain, because no mode replaces it later.
+        // Restrict access only with POSIX permissions. An ACL would not be undone when the final mode is applied.
         FileAttribute<?>[] attributes = Permissions.arePosix(root)
                 ? Permissions.creationAttributes(root, Permissions.PRIVATE_DIRECTORY)
                 : new FileAttribute<?>[0];
@@ -42,7 +46,7 @@ record DirectorySkeleton(Path holder, ManifestIndex index) {
         try {
             Files.createDirectory(directory, attributes);
         } catch (FileAlreadyExistsException e) {
-            // This node created it before a restart, and may have applied its final mode.
+            // This node created the directory before a restart, and may have applied its final mode.
             if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
                 throw e;
             }

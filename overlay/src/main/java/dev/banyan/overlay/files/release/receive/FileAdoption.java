@@ -32,11 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adopts (reuses) local files that an incoming directory also contains. The blobs of an image are verified and hard-linked. Other files
- * are cloned or copied, because applications modify them, and are only candidates whose chunks must still be verified. Blocking; one thread.
+ * Adopts (reuses) local files that an incoming directory also contains. The blobs of an image are verified and
+ * hard-linked. Other files are cloned (reflinked) or copied, because applications modify them; the caller must verify
+ * their chunks. Blocking; one thread.
  *
  * @param versions the stored versions of the incoming directory
- * @param verifiedLayout see {@link ReceivedDirectories#withBlobsLinkedFrom}
+ * @param verifiedLayout a local OCI layout with trusted blobs; see {@link ReceivedDirectories#withBlobsLinkedFrom}
  */
 record FileAdoption(TransferHeader header, Versions versions, ContentIndex stored, Optional<Path> verifiedLayout) {
     private static final Logger LOG = LoggerFactory.getLogger(FileAdoption.class);
@@ -46,7 +47,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
 
     private static final int FILES_MAX = 10_000;
 
-    /** Unrelated files, such as the shards of a model, often have the same length if it is a multiple of this. */
+    /** A length that is a multiple of this is no evidence of equal content: shards of a model often share it. */
     private static final int ROUND_LENGTH_UNIT_BYTES = 1024;
 
     /** The mode of every file of a pushed image, and therefore of every blob that may be linked: hard links share one mode. */
@@ -55,8 +56,8 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
     /**
      * A local file that may have the content of a manifest entry.
      *
-     * @param position of the entry's content in the stream
-     * @param isLink whether other names share the file, so that it must not be written
+     * @param position the offset of the entry's content in the directory's stream
+     * @param isLink whether the file is a hard link to another, so that it must not be written
      */
     record LocalFile(ManifestEntry entry, long position, Path file, boolean isLink) {
         LocalFile withFile(Path other, boolean linked) {
@@ -64,7 +65,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         }
     }
 
-    /** Whether the content is a pushed image, whose manifest a signed record has named. */
+    /** Whether the content is a pushed image that this node has requested, as named by a signed record. */
     private boolean isImage() {
         return header.kind().isRequestedCopy()
                 && StoredImages.isRepositoryName(
@@ -89,7 +90,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
     /**
      * Links, clones or copies the reusable files into the new directory {@code staging}, and returns them.
      *
-     * @param room see {@link DirectoryCopy#reuseStoredFiles}
+     * @param room reserves disk space for the copies; if it fails, nothing is copied
      */
     List<LocalFile> stage(ManifestIndex index, Path staging, DirectoryCopy.SpaceReservation room) throws IOException {
         Files.createDirectory(staging);
@@ -112,7 +113,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         return staged;
     }
 
-    /** Whether the copies fit on the disk. A full disk is left for the transfer to report, because a resumed transfer needs less space. */
+    /** Reserves disk space for the copies. A failure is no error yet, because a resumed transfer needs less space. */
     private static boolean fits(List<LocalFile> copied, DirectoryCopy.SpaceReservation room) {
         try {
             room.reserve(copied.stream()
@@ -218,7 +219,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         }
     }
 
-    /** Files with the same name go to different directories, so that each directory takes one run of {@link Clones#cloneInto}. */
+    /** Files with the same name go to different directories, because {@link Clones#cloneInto} needs distinct names. */
     private static List<LocalFile> cloneAll(List<LocalFile> sources, Path staging) throws IOException {
         Map<Path, Integer> counts = new HashMap<>();
         Map<Integer, List<LocalFile>> rounds = new TreeMap<>();

@@ -40,7 +40,7 @@ final class IncomingContentHasher {
         this.stored = stored;
     }
 
-    /** Adds bytes that have just been stored. The caller must hold no lock that a read needs. */
+    /** Adds bytes that have just been stored. May read chunks back, so the caller must hold no lock that reads need. */
     void add(long position, ByteBuf bytes) throws IOException {
         if (position % header.chunkBytes() != 0) {
             return;
@@ -78,8 +78,9 @@ final class IncomingContentHasher {
     }
 
     /**
-     * Keeps a chunk in memory if there is room. Returns whether the writer should wait because hashing lags although no
-     * chunk is missing. Without waiting, chunks would have to be read back from disk, which would make hashing lag further.
+     * Marks a chunk as written, and copies it if there is room. Returns whether the writer should wait because hashing
+     * lags although no chunk is missing. Without waiting, chunks would have to be read back from disk, which would make
+     * hashing lag further.
      */
     private boolean bufferChunk(int chunk, ByteBuf bytes) {
         int countMax = WAITING_BYTES_MAX / header.chunkBytes();
@@ -116,7 +117,7 @@ final class IncomingContentHasher {
         nextChunk++;
     }
 
-    /** Reads the chunks that are not hashed yet, and returns the ID. Call once. */
+    /** Hashes the remaining chunks, and returns the ID. Call once. */
     String finish() throws IOException {
         hashLock.lock();
         try {

@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * stream file. The contents are then moved into their files, and later chunks are written there directly, so the directory needs its size
  * on disk only once.
  *
- * <p>Links are created only after the last byte, and every subdirectory is created here, so no write can escape the directory.
+ * <p>Symbolic links are created only after the last byte, and this class creates every subdirectory itself, so no write
+ * can escape the directory. To <em>adopt</em> a file is to reuse a local file as part of this copy.
  */
 final class IncomingDirectory implements DirectoryCopy {
     /** The bytes that are moved out of the stream file at a time, unless a chunk is larger. Only this much is on disk twice. */
@@ -77,7 +78,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private final IncomingContentHasher id;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /** Chunks that arrived before the manifest was complete. */
+    /** Chunks that arrived before the manifest was complete, or before a restart. */
     private final BitSet chunksInStreamFile;
 
     /** Chunks that have been written into their files since the node started. */
@@ -94,7 +95,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private @Nullable IOException moveFailure;
 
     private @Nullable ChunkFile committedStream;
-    /** The transfer was aborted, and its files are deleted or being deleted. */
+    /** Whether the transfer was aborted, so that its files are deleted or being deleted. */
     private boolean removed;
     /** Whether the files are being given their final modes. */
     private volatile boolean finishing;
@@ -107,8 +108,8 @@ final class IncomingDirectory implements DirectoryCopy {
          *
          * @param holder contains the manifest and the files, and is moved
          * @param withOwners whether the files have the owners of the originals
-         * @param content its {@link ContentId}
-         * @return its stream at the new location
+         * @param content the directory's {@link ContentId}
+         * @return the directory's stream at the new location
          */
         ChunkFile commit(Path holder, ManifestIndex index, boolean withOwners, String content) throws IOException;
     }
@@ -185,7 +186,7 @@ final class IncomingDirectory implements DirectoryCopy {
         id.add(position, bytes);
     }
 
-    /** Deletes earlier hard links to image blobs, so that a resumed transfer cannot write through them. Adoption links them again. */
+    /** Deletes hard links to image blobs, which a resumed transfer could overwrite. Adoption links them again. */
     private void unlinkBlobs(ManifestIndex known) throws IOException {
         for (ManifestReader entries = known.newReader(); entries.hasNext(); ) {
             ManifestEntry entry = entries.next();
@@ -227,6 +228,7 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
+    /** Moves the staged files into place, and returns the chunks that they cover completely. */
     private BitSet adopt(List<FileAdoption.LocalFile> staged) throws IOException {
         BitSet chunks = new BitSet();
         long runStart = 0;
@@ -365,7 +367,7 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    /** The manifest's paths were validated, so it must not be replaced. */
+    /** Fails if the bytes differ from the stored manifest, whose paths were validated and so must not change. */
     private void requireSameManifest(long position, ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
         ByteBuf known = BufferPools.FILES.directBuffer(length, length);
@@ -456,7 +458,7 @@ final class IncomingDirectory implements DirectoryCopy {
             }
             return true;
         } catch (IOException e) {
-            return false; // Reading the copy back reports the cause.
+            return false; // The copy is then read back, which reports the cause.
         } finally {
             lock.readLock().unlock();
         }
@@ -475,7 +477,7 @@ final class IncomingDirectory implements DirectoryCopy {
         if (known == null) {
             throw new IllegalStateException(header.id() + " is not complete");
         }
-        // Before the files get their final modes, which may forbid this node to read them.
+        // Finish hashing before the files get their final modes, which may forbid this node to read them.
         String content = id.finish();
         finishing = true;
         boolean withOwners = directoryHeader.withOwners() && ownersAllowed;

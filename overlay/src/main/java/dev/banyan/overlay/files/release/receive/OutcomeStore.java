@@ -15,7 +15,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores the outcomes of file transfers, one per file. I/O errors are only logged; a restart may then reapply a transfer. Blocking. */
+/** Stores each transfer's outcome in a file. Blocking. Only logs I/O errors; a restart may then reapply a transfer. */
 record OutcomeStore(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomeStore.class);
     private static final String SUFFIX = ".json";
@@ -23,7 +23,7 @@ record OutcomeStore(Path directory) {
     /** How long a damaged outcome file is kept: far longer than a transfer is on offer. */
     private static final Duration DAMAGED_FILE_RETENTION = Duration.ofDays(7);
 
-    /** All outcomes, oldest first. Deletes the unreadable files, except those that {@link #has} still needs. */
+    /** All outcomes, oldest first. Deletes unreadable files, except recent damaged ones, which {@link #has} counts. */
     List<StoredOutcome> load() {
         List<StoredOutcome> outcomes = new ArrayList<>();
         if (!Files.isDirectory(directory)) {

@@ -38,10 +38,10 @@ final class PartialFiles {
         this.opener = opener;
     }
 
-    /** Writes a part of a file. With its last missing bytes, the file gets its length, time and mode. */
+    /** Writes a part of a file. The write that completes the file also sets its length, time and mode. */
     void write(ManifestEntry file, Path path, long position, ByteBuf bytes) throws IOException {
         if (bytes.readableBytes() == file.sizeBytes()) {
-            // Only a file that ends with a hole can be too short.
+            // Trailing zeros may be skipped as a hole, so only a file that ends with a zero needs to be extended.
             write(file, path, position, bytes, bytes.getByte(bytes.writerIndex() - 1) == 0);
             DirectoryFinisher.applyMetadataEarly(file, path);
             return;
@@ -65,8 +65,8 @@ final class PartialFiles {
         try (FileChannel channel = PrivateFile.open(path, opener);
                 DirectFile direct = DirectFile.open(path, channel, position + bytes.readableBytes(), opener)) {
             if (file.sizeBytes() > DirectFile.CACHED_BYTES) {
-                // Only direct writes need this protection: they wait for the disk, so one is in progress for most of
-                // the transfer.
+                // The change time cannot reveal a modification during a write, so keep other programs out. Only direct
+                // writes need this: they wait for the disk, so one is in progress for most of the transfer.
                 ChangeWatch.setReadOnly(path);
             }
             SparseFile content = new SparseFile(direct, file.sizeBytes());

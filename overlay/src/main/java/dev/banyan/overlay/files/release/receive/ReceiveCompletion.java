@@ -29,7 +29,10 @@ public final class ReceiveCompletion implements Activation.Listener {
     private volatile boolean sawFinalState;
     private volatile Optional<String> requiredContent = Optional.empty();
 
-    /** @param isAuthentic whether the transfer may start a hook; a repeated release is reported before its signature is verified */
+    /**
+     * @param isAuthentic whether the transfer's signature, if required, has been verified; otherwise no hook starts.
+     *     For a repeat, {@link #activating} can be called before that verification.
+     */
     public ReceiveCompletion(ReceiveStorage storage, TransferHeader header, BooleanSupplier isAuthentic) {
         this.isAuthentic = isAuthentic;
         this.hooks = storage.hooks();
@@ -64,7 +67,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         return Objects.requireNonNullElse(delivery, CommitGuard.ALWAYS);
     }
 
-    /** The transfer is no longer on offer here. */
+    /** Records that this member no longer offers the transfer to others. */
     public void offerEnded() {
         Optional.ofNullable(delivery).ifPresent(ReceivedFiles.Delivery::ended);
     }
@@ -73,12 +76,12 @@ public final class ReceiveCompletion implements Activation.Listener {
         return Optional.ofNullable(delivery).filter(ReceivedFiles.Delivery::isRepeat);
     }
 
-    /** Whether the state says that a file which was received earlier has been modified or removed since. */
+    /** Whether a repeat of a file has failed, which means that the stored file has been modified or removed. */
     public boolean isModifiedRepeat(MemberState state) {
         return state instanceof MemberState.Failed && repeatedFile().isPresent();
     }
 
-    /** A file is about to be committed. Directories are reported through {@link #activating}. Blocking. */
+    /** Checks that a file may be committed, and prepares its hook; see {@link #activating} for directories. Blocks. */
     public void beforeFileCommit(Path target, Path staged, boolean wasThere) throws StoreException {
         if (header.kind().isDirectory() || repeatedFile().isPresent()) {
             return;
@@ -109,7 +112,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
     }
 
-    /** Stores the clock reading and the pending hook, which must survive a crash after the commit. */
+    /** Stores the transfer's stamp and the pending hook, which must survive a crash after the commit. */
     private void prepareCommit(Path target, Path staged, String version, boolean wasThere) throws StoreException {
         clock.raise(header.stamp().millis());
         unchanged = wasThere;
@@ -130,7 +133,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /**
-     * Runs the hook once the copy is complete.
+     * Forwards this member's new state. Runs the pending hook on success, and drops it on failure.
      *
      * @param next receives this member's state now, and again when the hook has ended; must not block
      */
@@ -156,7 +159,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
     }
 
-    /** The transfer has ended and its disk work is done. A commit that was under way reports no state, so its hook is started here. */
+    /** Call after all disk work. Starts the hook if the transfer ended during a commit, without a final state. */
     public void transferEnded() {
         Hooks.PendingRun pending = hook;
         if (pending != null && !sawFinalState) {
@@ -178,8 +181,8 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /**
-     * Reports a skipped hook, because the application then does not learn of the new content. A rollback needs the hook only if it ran for
-     * the restored or the replaced version.
+     * Returns a "skipped" result if the source may not start the hook, as the application then misses the new content.
+     * For a rollback, does so only if the hook is enabled for the sender of the restored or the replaced version.
      */
     private Optional<HookRun> skippedHook() {
         Activation known = activation;

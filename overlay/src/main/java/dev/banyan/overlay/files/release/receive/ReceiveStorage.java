@@ -22,7 +22,7 @@ public record ReceiveStorage(
         Hooks hooks,
         DiskPool disk,
         Supplier<Optional<Path>> currentDirectory) {
-    /** The start of {@link #NO_DIRECTORY} in every Banyan release. Sources match on it, so it must not change. */
+    /** The start of {@link #NO_DIRECTORY}. Senders of all Banyan versions look for it, so it must not change. */
     public static final String NO_DIRECTORY_PREFIX = "no receive directory is set:";
 
     /** The result that a member without a receive directory reports. */
@@ -34,7 +34,7 @@ public record ReceiveStorage(
         return currentDirectory.get();
     }
 
-    /** The reason why no file, release or rollback may change a name, which is unsafe or reserved; empty if it may be changed. */
+    /** Returns why a name in the receive directory must not be written (it is unsafe or reserved); else empty. */
     public Optional<String> refusal(String name) {
         return directory()
                 .flatMap(path -> SafeName.refusal(NameRules.current(), name)

@@ -44,8 +44,8 @@ public final class ReceivedDirectories implements DirectoryStore {
     /** The longest name that common file systems accept. */
     private static final int NAME_BYTES_MAX = 255;
     /**
-     * The number of version ID digits in a {@link #supplyName}. With the '@', they lengthen a name no more than the name of its hidden
-     * versions directory does, so the supply name of every valid directory fits the length limit.
+     * The number of version ID digits in a {@link #supplyName}. It keeps a supply name no longer than the name of the
+     * hidden versions directory, which {@link #requireNameFits} checks against the length limit.
      */
     private static final int SUPPLY_DIGITS = 9;
 
@@ -109,7 +109,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         return reservations;
     }
 
-    /** The file name of a {@link TransferKind.Supply}. It differs from the directory's name, so that it supersedes no release. */
+    /** The file name of a {@link TransferKind.Supply}. Under the directory's name, it would supersede a release. */
     public static String supplyName(String name, VersionId version) {
         return supplyName(name, version.text());
     }
@@ -223,7 +223,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 TransferKind.Directory.of(activations.header()).directory();
         Versions versions = activations.versions();
         Optional<StoredVersion> known = versions.findAndReserve(new VersionId(directory.version(), ""));
-        // Files that the application has added require a fresh copy, unless the release is a repeat.
+        // A stored copy that was modified, as by added files, is reused only if the release is a repeat.
         if (known.isEmpty() || !(activations.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
             return Optional.empty();
         }
@@ -334,7 +334,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         }
     }
 
-    /** Call when a node starts. Prunes, and computes the missing content IDs of versions that share a manifest. */
+    /** Call at node start. Prunes, and computes missing content IDs where versions have equal manifests. */
     public void pruneAndIdentifyAll(Path receiveDirectory) {
         try {
             for (String name : VersionLayout.names(receiveDirectory)) {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Lets a node commit each transfer of a single file at most once, and not at all if a later transfer supersedes it. {@link FileOrder}
- * decides; this class stores the outcome of each transfer, so that the decisions survive a restart. Any thread.
+ * decides; this class stores the outcome of each transfer, so that the decisions survive a restart. Thread-safe.
  */
 public final class ReceivedFiles {
     /** The number of outcomes that are kept: far more than the transfers that are on offer at once. */
@@ -67,14 +67,14 @@ public final class ReceivedFiles {
         }
     }
 
-    /** The highest clock reading of the files, releases and rollbacks that this node knows. It is stored beside the outcomes. */
+    /** The logical clock: the highest stamp of any known file, release or rollback. Stored beside the outcomes. */
     public StoredClock clock() {
         return clock;
     }
 
     /** Records that a file is offered to this member, until {@link Delivery#ended}. Does not block. */
     public Delivery announced(String group, Path directory, TransferHeader header) {
-        // Not resolved as a path, because the store has yet to check the name.
+        // The file name is not validated yet, so append it as text instead of resolving it as a path.
         FileOrder.Key key = new FileOrder.Key(
                 header.id().toString(), directory.toAbsolutePath().normalize() + File.separator + header.fileName());
         List<FileOrder.Key> superseded;
@@ -136,7 +136,10 @@ public final class ReceivedFiles {
         }
     }
 
-    /** One transfer of a file to this member. A repeat is admitted only to compare an unmodified file and serve it to other members. */
+    /**
+     * One transfer of a file to this member. If the member has finished this transfer before, the transfer is allowed
+     * only while the file is unmodified, so that the member can verify the file and serve it to others.
+     */
     public final class Delivery implements CommitGuard {
         private final FileOrder.Key key;
         private final AtomicBoolean hasEnded = new AtomicBoolean();

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** The names that a deployment manages in any group of a node. No file, release or rollback may change them. Thread-safe; no method blocks. */
+/**
+ * Protects the names in a node's receive directories that a deployment in any group manages: no received file, release
+ * or rollback may change them. Thread-safe; no method blocks.
+ */
 public final class Reservations {
     /** The deployed names of one group. */
     @FunctionalInterface

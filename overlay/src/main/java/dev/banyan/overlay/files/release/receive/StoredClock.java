@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the highest reading of a node's hybrid logical clocks as one {@link ClockMark} for all its groups, so that a send after a
- * restart is ordered after all sends that the node knew before. I/O errors are only logged, and void that guarantee. Any thread.
+ * Stores one high-water mark ({@link ClockMark}) for the hybrid logical clocks of all of a node's groups, so that a
+ * send after a restart is ordered after all sends that the node knew before. I/O errors are only logged, and void that
+ * guarantee. Any thread.
  */
 public final class StoredClock {
     private static final Logger LOG = LoggerFactory.getLogger(StoredClock.class);
@@ -39,7 +40,7 @@ public final class StoredClock {
      * Reads the mark. Blocking.
      *
      * @param directory created when needed; if empty, nothing is stored
-     * @param disk stores readings that arise on an event loop; may reject a task
+     * @param disk runs the writes of {@link #raiseInBackground}; may reject a task
      */
     public StoredClock(Optional<Path> directory, Executor disk, InstantSource wallClock) {
         this.directory = directory;

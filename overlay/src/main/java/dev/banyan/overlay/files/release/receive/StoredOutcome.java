@@ -5,10 +5,12 @@ import dev.banyan.overlay.files.release.core.FileOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of a {@link FileOrder.Outcome}.
+ * The stored form of a {@link FileOrder.Outcome}: a transfer to a path has finished or was superseded.
  *
- * @param number orders the outcomes of a node by age
- * @param hook the last known state of the file's hook; null if none was due
+ * @param number a sequence number that orders this node's outcomes by age
+ * @param supersededBy the ID of the later transfer; empty if this one has finished
+ * @param fingerprint shows whether the finished file has been modified since
+ * @param hook the last known state of the file's hook; null if no hook had to run
  */
 record StoredOutcome(
         int format,

@@ -47,7 +47,7 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
         return verdict == Verdict.REPEAT;
     }
 
-    /** Reports a release that took effect earlier, and returns the exception that stops a second copy from being stored. */
+    /** Notifies the listener of a repeated release, and returns the exception that refuses a second copy. */
     StoreException reportRepeatAndRefuse() throws IOException {
         reportRepeat();
         return StoreException.nameRefused(versions.target() + " was received earlier and has been modified since");
@@ -91,7 +91,7 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
         }
     }
 
-    /** Makes a stored copy current that has proved identical to what was sent. */
+    /** Activates an already stored copy, which the caller has found to be identical to what was sent. */
     void releaseStoredCopy(StoredVersion stored) throws IOException {
         if (isRepeat(versions.history())) {
             reportRepeat();
@@ -150,7 +150,7 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
     /** Verifies the version of a rollback and makes it current. A modified copy is activated too, because this member has no better one. */
     void rollBack() throws IOException {
         versions.requireNameUsable();
-        isRepeat(versions.history());
+        isRepeat(versions.history()); // Throws early if the rollback is superseded.
         StoredVersion target = requireRollbackTarget();
         Optional<String> damage = Integrity.findDamage(target, versions.opener());
         synchronized (versions.lock()) {

@@ -1,7 +1,8 @@
 /**
- * Receives files and directories, and applies them in order. File access blocks and runs on the disk pool.
+ * Receives files and directories, and activates their versions in order. Blocking file access runs on the disk pool.
  *
- * <p>In: chunks in any order. Out: stored versions, activations and their outcomes. Not here: the choice of chunks and peers.
+ * <p>Chunks arrive in any order. The results are stored versions, and the outcomes of making them current. This package
+ * does not choose which chunks to request, or from which peers.
  */
 @NullMarked
 package dev.banyan.overlay.files.release.receive;

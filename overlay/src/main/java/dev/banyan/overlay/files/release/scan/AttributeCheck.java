@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds file capabilities, ACLs and extended attributes, none of which are sent. Java cannot read the first two, so this runs {@code getfattr},
- * or else {@code getcap} and {@code getfacl}. These are installed wherever the programs that set such attributes are. Blocking; one thread.
+ * or else {@code getcap} and {@code getfacl}. These tools are packaged with the ones that set such attributes.
+ * Blocking; one thread.
  */
 public final class AttributeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(AttributeCheck.class);
@@ -126,7 +127,7 @@ public final class AttributeCheck {
         return RawNames.text(raw.startsWith("./") ? raw.substring(2) : raw);
     }
 
-    /** Runs a program on all paths, through xargs because names need not be text. Returns false if it cannot be run. */
+    /** Runs a program on all paths through xargs, as names may be invalid text. Returns false if it cannot be run. */
     private boolean run(Consumer<String> output, String name, String... options) {
         Optional<Path> program = findProgram(name);
         Optional<Path> xargs = findProgram("xargs");
@@ -173,7 +174,7 @@ public final class AttributeCheck {
                         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)),
                         Stream.of("/usr/sbin", "/sbin"))
                 .map(directory -> Path.of(directory, program))
-                // A relative entry would find a program in the directory that is sent.
+                // A relative PATH entry could run a program from the directory that is being sent.
                 .filter(file -> file.isAbsolute() && Files.isExecutable(file))
                 .findFirst();
     }

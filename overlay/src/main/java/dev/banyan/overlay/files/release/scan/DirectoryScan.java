@@ -81,7 +81,7 @@ public final class DirectoryScan {
      *
      * @param version SHA-256 of the manifest
      * @param contentBytes the total size of all files
-     * @param excluded the first {@value #EXCLUDED_MAX} raw paths that the selection excluded
+     * @param excluded the first {@value #EXCLUDED_MAX} excluded paths, in {@link RawNames} form
      * @param devices sockets, pipes and devices, which are not in the manifest
      * @param specialCount files whose setuid or setgid bit is not in the manifest
      */
@@ -150,7 +150,7 @@ public final class DirectoryScan {
             Path file = directory.resolve(RawNames.toPath(name));
             String below = path.isEmpty() ? name : path + "/" + name;
             if (!rules.includes(below, false) && !rules.includes(below, true)) {
-                exclude(rules, path, below); // No stat, because it may vanish meanwhile.
+                exclude(rules, path, below); // No stat, because an excluded file may vanish.
                 continue;
             }
             FileStatus status = FileStatus.of(file);
@@ -248,8 +248,8 @@ public final class DirectoryScan {
     }
 
     /**
-     * Checks that the manifest matched the directory when its last name was read. The time of a directory with excluded
-     * entries is ignored, because changes to those entries may update it.
+     * Checks that no entry of the manifest has changed since it was scanned. The modification time of a directory with
+     * excluded entries is ignored, because changes to those entries may update it.
      */
     private void requireUnchanged(FileChannel file) throws IOException {
         ManifestReader reader = ManifestReader.of(file);

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Recognizes the empty output of a failed build or dump. All methods block. */
 public final class EmptyContent {
-    /** The files of a build directory before the build has run. */
+    /** The names of the files that a build directory may contain before the build has run. */
     private static final Set<String> PLACEHOLDERS =
             Set.of(IgnoreRules.IGNORE_FILE_NAME, ".gitignore", ".gitkeep", ".keep", ".DS_Store");
 
@@ -33,7 +33,7 @@ public final class EmptyContent {
                                 .matches());
     }
 
-    /** Whether the stream of a directory has only directories, empty files and placeholders such as {@code .gitkeep}. */
+    /** Whether a serialized directory has only subdirectories, empty files and {@link #PLACEHOLDERS}. */
     public static boolean isEmptyDirectory(SourceContent stream, DirectoryHeader header) throws IOException {
         for (ManifestReader entries = new ManifestReader(stream::read, 0, header.manifestBytes(), 0);
                 entries.hasNext(); ) {

@@ -14,7 +14,7 @@ final class GitIndex {
     /** "DIRC". */
     private static final int SIGNATURE = 0x44495243;
 
-    /** The status of a file and its SHA-1, which precede the flags of an entry. */
+    /** The size of an entry's stat data and SHA-1, which precede its flags. */
     private static final int FIXED_BYTES = 60;
 
     private static final int EXTENDED_FLAG = 0x4000;
@@ -24,8 +24,8 @@ final class GitIndex {
     private GitIndex() {}
 
     /**
-     * Returns the raw paths of the tracked files. The result is empty if the index is missing or damaged, or has one of the optional formats: version 4 or
-     * SHA-256.
+     * Returns the paths of the tracked files, undecoded, with one character per byte. The result is empty if the index
+     * is missing or damaged, or has an unsupported format: version 4 or SHA-256.
      */
     static Set<String> paths(Path index) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(Files.isRegularFile(index) ? Files.readAllBytes(index) : new byte[0]);

@@ -23,9 +23,9 @@ final class IgnoreFile {
     private IgnoreFile() {}
 
     /**
-     * The lines as {@link RawNames raw} UTF-8. Follows symbolic links.
+     * Returns the lines as {@link RawNames raw} UTF-8, with one character per byte. Follows symbolic links.
      *
-     * @throws StoreException if it is not a readable text file
+     * @throws StoreException if the file is not a readable text file
      */
     static List<String> lines(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
@@ -37,7 +37,7 @@ final class IgnoreFile {
                                     + ", which is missing or inaccessible; repair or remove the link");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            // The usual pattern for the folder icons of macOS, whose name ends with a carriage return.
+            // macOS's icon files are named "Icon" plus CR. Bracket that CR, so that it does not end the line.
             String text = TextFile.readVerbatim(in, BYTES_MAX).replace("Icon\r\r\n", "Icon[\r]\n");
             return LINE_END.splitAsStream(RawNames.ofText(text)).toList();
         } catch (CharConversionException e) {

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One line of a {@code .gitignore} (https://git-scm.com/docs/gitignore). Names are raw, so a character is a byte.
+ * One line of a {@code .gitignore} (https://git-scm.com/docs/gitignore). Names are {@linkplain RawNames raw}: each
+ * character stands for one byte.
  *
  * @param regex matches the path below the ignore file's directory if {@code isPath}, and otherwise its last component
  * @param isException whether the pattern starts with "!", so that it includes its matches instead of excluding them
@@ -43,7 +44,7 @@ record IgnorePattern(
                         suffix));
     }
 
-    /** Returns a raw name in Unicode NFC. macOS may store an accent as a separate character, which looks the same. */
+    /** Returns a raw name in Unicode NFC. macOS may store names decomposed, so that equal-looking names differ. */
     static String toNfc(String raw) {
         String text = RawNames.decoded(raw);
         return Normalizer.isNormalized(text, Normalizer.Form.NFC)

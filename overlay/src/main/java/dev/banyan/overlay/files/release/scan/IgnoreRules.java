@@ -28,7 +28,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
     private record Checks(
             Path root, PatternCheck patterns, SecretCheck secrets, ScanFindings misnamed, ScanFindings metadata) {}
 
-    /** Last line first. */
+    /** In reverse order, because the last matching pattern wins. */
     private final List<IgnorePattern> patterns;
 
     private final String directory;
@@ -149,7 +149,10 @@ final class IgnoreRules implements DirectoryScan.Selection {
         };
     }
 
-    /** True if a line includes the path, false if one excludes it. Empty if no line matches, or the match is an ignore file's {@code !*}. */
+    /**
+     * True if a pattern includes the path, false if one excludes it. Empty if none matches, or if the match is an
+     * ignore file's {@code !*}, which is too broad to override the defaults for secrets and version control metadata.
+     */
     private Optional<Boolean> explicitDecision(String path, boolean isDirectory) {
         Optional<IgnorePattern> line = optionRules.match(path, isDirectory);
         for (IgnoreRules rules = this; line.isEmpty() && rules != null; rules = rules.outer) {

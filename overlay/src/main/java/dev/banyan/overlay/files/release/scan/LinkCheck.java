@@ -28,7 +28,7 @@ final class LinkCheck {
     /**
      * @param root real path of the directory that is sent
      * @param given its absolute path as the user wrote it
-     * @param excluded raw paths that are not sent
+     * @param excluded the relative paths that are not sent, in the encoding of {@link RawNames}
      */
     LinkCheck(Path root, Path given, Set<String> excluded) {
         this.root = root;
@@ -36,7 +36,7 @@ final class LinkCheck {
         this.excluded = excluded;
     }
 
-    /** The git working tree that contains a directory, or else the directory. Build tools link to files anywhere in it. */
+    /** The enclosing git working tree, or else the directory. Build tools link to files anywhere in that tree. */
     static Path workingTreeOf(Path directory) {
         for (Path above = directory; above != null && above.getParent() != null; above = above.getParent()) {
             if (Files.exists(above.resolve(".git"))) {

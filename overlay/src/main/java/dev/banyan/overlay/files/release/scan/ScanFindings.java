@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Counts findings of one kind and keeps the first few for a message. One thread at a time. */
+/** Counts the files with one kind of problem in a scan, and keeps a few as examples. One thread at a time. */
 final class ScanFindings {
     private static final int KEPT_MAX = 5;
 

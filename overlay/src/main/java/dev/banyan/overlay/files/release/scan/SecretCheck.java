@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the secrets that a directory probably contains by accident: credential files that Git ignores or that only a parent
- * of the sent directory protects, private keys that their owner has hidden from other users, and Banyan's tokens and backups. Only
- * private files and those with a typical name are read. Used for one scan, on one thread.
+ * of the sent directory protects, private keys that their owner has hidden from other users, and Banyan's tokens and
+ * backups. Only private (not world-readable) files and those with a name that is typical of secrets are read. Used for
+ * one scan, on one thread.
  */
 public final class SecretCheck {
     private static final Pattern CREDENTIALS = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"

@@ -13,7 +13,7 @@ final class SendWarnings {
     private SendWarnings() {}
 
     /**
-     * One sentence for each kind of finding.
+     * Returns one warning for each kind of difference.
      *
      * @param root real path of the directory
      * @param given its path as the user wrote it

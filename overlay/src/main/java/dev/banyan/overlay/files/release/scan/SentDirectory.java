@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * A directory that is to be sent.
  *
- * @param content its stream, read from the files while it is sent
+ * @param content the manifest followed by the file contents, which are read while they are sent
  * @param header describes the version to the recipients
  * @param notes warnings for the person who sends it
  * @param signature the original signature, if this is a stored version that arrived signed
@@ -30,15 +30,15 @@ public record SentDirectory(
         SourceContent content, DirectoryHeader header, List<String> notes, Optional<ReleaseSignature> signature) {
 
     /**
-     * Scans a directory and writes its manifest. Refuses a node's state, and {@linkplain SecretCheck secrets} that are not included
-     * explicitly.
+     * Scans a directory and writes its manifest. Refuses a node's state directory, and {@linkplain SecretCheck secrets}
+     * that are not included explicitly.
      *
      * @param exclude patterns in {@code .gitignore} syntax
      * @param include exceptions to {@code exclude}
-     * @param executable patterns of files that are sent as executable; each must match
-     * @param manifest an empty file, which is closed with the content or if this fails
-     * @param withOwners as in {@link DirectoryHeader}
-     * @param keepVersions as in {@link DirectoryHeader}
+     * @param executable patterns of files that are sent as executable; each must match at least one file
+     * @param manifest an empty file to write to; closed when the content is closed, or if this method fails
+     * @param withOwners whether received files get the owners and the setuid and setgid bits of the originals
+     * @param keepVersions the number of previous versions that recipients keep
      */
     public static SentDirectory open(
             Path directory,
@@ -80,7 +80,7 @@ public record SentDirectory(
     /**
      * Scans a regular file as a directory that contains only this file. A symbolic link is followed.
      *
-     * @param manifest an empty file, which is closed with the content or if this fails
+     * @param manifest an empty file to write to; closed when the content is closed, or if this method fails
      */
     public static SentDirectory ofFile(
             Path file, List<String> executable, boolean withOwners, int keepVersions, FileChannel manifest)
@@ -101,7 +101,7 @@ public record SentDirectory(
     }
 
     /**
-     * Validates the stream of a directory that another machine has scanned. No name in it reaches the file system.
+     * Validates the stream of a directory that another machine has scanned. Its paths are not accessed locally.
      *
      * @param stream the manifest, followed by the contents of all files; stays open if this fails
      * @param manifestBytes 1 to the size of the stream

@@ -25,7 +25,7 @@ public record SentFile(SourceFile content, List<String> notes) {
             StateDirectoryCheck.requireOutside(file);
             SentModes modes = new SentModes(executable);
             int mode = modes.ofFile(file, RawNames.of(file), content.metadata().mode());
-            // A non-executable file from a system without modes gets its mode from each recipient's umask.
+            // Other files keep their own mode. If this system has no POSIX modes, each recipient's umask decides.
             if (SentModes.isExecutable(mode)) {
                 content.overrideMode(mode);
             }

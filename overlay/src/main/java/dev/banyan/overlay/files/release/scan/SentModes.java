@@ -16,9 +16,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Chooses the POSIX modes of the files that are sent. The sender can mark files as executable. Where its system has no modes, scripts
- * and Linux programs are recognized by their first bytes, and everything gets the mode that the usual umask would give it. These modes are
- * written into the manifest, so they are the same on all recipients, whichever Banyan release they run. Used for one scan, on one thread.
+ * Chooses the POSIX modes of the files that are sent. The sender can mark files as executable. If the sender's file
+ * system has no modes, scripts and Linux programs are recognized by their first bytes, and everything gets the mode
+ * that the usual umask would give it. These modes are written into the manifest, so they are the same on all
+ * recipients, whichever Banyan release they run. Used for one scan, on one thread.
  */
 final class SentModes {
     private static final int DEFAULT_DIRECTORY_MODE = 0755;
@@ -26,7 +27,7 @@ final class SentModes {
     private static final int OWNER_EXECUTES = 0100;
     private static final int ALL_READ = 0444;
 
-    /** Linux reads no more of a script's first line. */
+    /** The number of leading bytes to inspect. Linux reads at most this much of a script's first line. */
     private static final int HEAD_BYTES = 256;
 
     private static final String SHEBANG = "#!";
@@ -36,7 +37,7 @@ final class SentModes {
     private final Set<String> unmatched;
     private final ScanFindings windowsScripts = new ScanFindings();
 
-    /** @param globs in {@code .gitignore} syntax; one that matches a directory applies to all files below it */
+    /** @param globs the files, or whole directories, to mark as executable, in {@code .gitignore} syntax */
     SentModes(List<String> globs) {
         unmatched = new LinkedHashSet<>(globs);
         for (String glob : globs) {
@@ -50,7 +51,7 @@ final class SentModes {
         return ownMode == FileModes.NONE ? DEFAULT_DIRECTORY_MODE : ownMode;
     }
 
-    /** @param path raw, below the directory that is sent */
+    /** Also records scripts with CRLF line ends. {@code path} is a raw name, relative to the sent directory. */
     int ofFile(Path file, String path, int ownMode) throws IOException {
         boolean isMarkedExecutable = isMarkedExecutable(path);
         if (!isMarkedExecutable && ownMode != FileModes.NONE) {
@@ -69,7 +70,7 @@ final class SentModes {
                 : mode;
     }
 
-    /** A hard link gets the mode of the file's first path. */
+    /** A hard link gets the mode of {@code firstPath}, the path under which the scan first found the file. */
     int ofHardLink(Path file, String path, String firstPath, int ownMode) throws IOException {
         if (isMarkedExecutable(path) && !isMarkedExecutable(firstPath) && (ownMode & OWNER_EXECUTES) == 0) {
             throw new StoreException(
@@ -84,6 +85,7 @@ final class SentModes {
         return (mode & OWNER_EXECUTES) != 0;
     }
 
+    /** Also removes the patterns that match from {@link #unmatchedGlobs}. */
     private boolean isMarkedExecutable(String path) {
         boolean isMarkedExecutable = false;
         for (Map.Entry<String, IgnorePattern> pattern : patterns.entrySet()) {

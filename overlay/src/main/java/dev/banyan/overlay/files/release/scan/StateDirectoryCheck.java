@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Keeps the state of a node out of transfers. A state directory is recognized by its files, so that a remote client, and
- * a node that shares its machine with others, protect it too.
+ * Keeps the state of a node out of transfers. A state directory is recognized by its files, not by its configured path,
+ * so that the check also works in a remote client and for other nodes on the same machine.
  */
 final class StateDirectoryCheck {
     /** The entries of a state directory that must not be sent. Others may be an application's files, a receive directory or cached downloads. */
@@ -34,7 +34,7 @@ final class StateDirectoryCheck {
         }
     }
 
-    /** @param relation the part of the message that precedes the words "the state directory" */
+    /** @param relation how {@code sent} relates to the state directory, such as "it is part of DIR," */
     static StoreException refusal(Path sent, String relation, String advice) {
         return new StoreException(
                 StoreException.Kind.IO,

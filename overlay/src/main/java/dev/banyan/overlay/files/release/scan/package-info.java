@@ -1,7 +1,8 @@
 /**
  * Scans a directory that is to be sent. Blocking.
  *
- * <p>In: a directory and ignore patterns. Out: its manifest, its stream and warnings. Not here: changes to the directory.
+ * <p>Applies the ignore patterns, and produces the directory's manifest, its content as one byte stream, and warnings.
+ * Never modifies the directory.
  */
 @NullMarked
 package dev.banyan.overlay.files.release.scan;

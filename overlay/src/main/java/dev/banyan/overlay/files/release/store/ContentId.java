@@ -12,9 +12,10 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Computes the content ID of a version: the SHA-256 of its stream, which is the manifest followed by the contents of all files. Receivers
- * compute it, so it depends neither on the chunk size nor on what senders and relays support. The digest of a manifest alone is computed in
- * the same way. Blocking; not thread-safe.
+ * Computes the content ID of a version: the SHA-256 of its stream, which is the manifest followed by the contents of
+ * all files. Each receiver computes the ID from that stream, so it depends neither on the chunk size nor on the
+ * features of senders and relays. The digest of a manifest alone is computed in the same way. Blocking; not
+ * thread-safe.
  */
 public final class ContentId {
     private static final int BUFFER_BYTES = 256 * 1024;

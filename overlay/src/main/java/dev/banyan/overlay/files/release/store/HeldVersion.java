@@ -15,10 +15,12 @@ import java.util.Optional;
  * A member's report of one version that it stores. {@link VersionMetadata} describes the components that are not listed here.
  *
  * @param present whether it is the current version
+ * @param bytes the total size of its files
  * @param names the number of entries below the directory
+ * @param owners whether its files have the owners of the originals
  * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
- * @param content the content ID; empty if unknown, as is {@code beforeContent}
- * @param keepVersions empty if the member runs Banyan 0.3.0
+ * @param content the content ID; empty if unknown
+ * @param keepVersions the number of previous versions to keep; empty if the member runs Banyan 0.3.0
  */
 public record HeldVersion(
         String name,

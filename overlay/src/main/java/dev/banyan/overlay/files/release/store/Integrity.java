@@ -29,7 +29,7 @@ public final class Integrity {
     private final StoredVersion version;
     private final FileOpener opener;
     private final ContentId id = new ContentId();
-    /** False if only metadata can be compared: the version has no content ID, or its modes forbid this node to read it. */
+    /** False if only metadata can be compared: the version has no content digest, or a file's mode denies reading. */
     private boolean comparesDigest;
     /** The first file with a new modification time; the likely cause of a different digest. */
     private Optional<String> firstFileWithNewTime = Optional.empty();

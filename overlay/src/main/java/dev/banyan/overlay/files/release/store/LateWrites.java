@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the files that an application wrote to a version after their path had been copied to the shared storage, and before the
- * application restarted. They are set aside rather than merged, because the new version may have the shared file open. Blocking.
+ * Saves late writes: files that an application wrote into its version after their path was copied to the storage that
+ * all versions share, but before it restarted. They are set aside rather than merged, because the new version may have
+ * the shared file open. Blocking.
  *
  * @param holder the directory of the version
  */
@@ -39,7 +40,7 @@ record LateWrites(Path holder, SharedStorage storage) {
                 JsonFile.write(holder.resolve(FILE), new Copies(FORMAT, since));
             }
         } catch (IOException e) {
-            // A rollback must work on a full disk.
+            // Only warn, because a rollback must work on a full disk.
             LOG.warn("later writes to {} in {} will not be saved: {}", relative, holder, e.toString());
         }
     }
@@ -95,7 +96,7 @@ record LateWrites(Path holder, SharedStorage storage) {
         // The status change time, unlike the modification time, also reveals a file that was moved here.
         boolean isChanged = FileStatus.changeTime(own).toEpochMilli() >= sinceMillis;
         if (Files.isDirectory(own, LinkOption.NOFOLLOW_LINKS)) {
-            // The directory may have been moved here, which does not change the times of its files.
+            // A changed directory may have been moved here, which keeps its files' times, so check all of them.
             try (DirectoryStream<Path> children = Files.newDirectoryStream(own)) {
                 for (Path child : children) {
                     save(files, relative.resolve(child.getFileName()), isChanged ? Long.MIN_VALUE : sinceMillis);

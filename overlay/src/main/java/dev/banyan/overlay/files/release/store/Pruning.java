@@ -15,18 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes surplus versions when they are due. Any thread.
+ * Deletes the old versions of a directory that exceed its retention limit. Any thread.
  *
  * @param clock a wall clock, because it is compared with file times
  * @param disk runs the deletions; may reject a task
- * @param discarded the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
+ * @param discarded names of files added to a version that are deleted with it, not saved first ({@code
+ *     banyan.storage.discard})
  */
 public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String> discarded) {
     private static final Logger LOG = LoggerFactory.getLogger(Pruning.class);
-    /** Pruning runs this long after the grace period has ended. */
+    /** Pruning runs this long after the grace period, during which a replaced version is kept. */
     private static final Duration SLACK = Duration.ofSeconds(5);
 
-    /** The names with a surplus version that a process still uses. Each has exactly one retry scheduled. */
+    /** The directories with an old version that a process still uses. Each has exactly one retry scheduled. */
     private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
     /** Prunes in the background, because deleting a large version takes long and a transfer must not wait for that. */

@@ -105,7 +105,7 @@ public final class ReceivedArea implements StorageArea {
 
     @Override
     public List<Path> withLength(Set<Long> lengths) {
-        // Hidden files are left out: closing a partial copy would release the lock that this process has on it.
+        // Skip hidden files. They may be partial copies, and opening and closing one releases this process's lock.
         Stream<Path> files = directories.get().stream()
                 .flatMap(directory -> ContentIndex.list(directory, ContentIndex.LISTED_MAX).stream())
                 .filter(file -> !String.valueOf(file.getFileName()).startsWith(".")

@@ -8,11 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Protects versions from deletion until they become current or pinned: those just stored, and those returned by {@link Versions#findAndReserve}.
- * Eviction skips all of them. Pruning checks only for those just stored, whose last use comes from the file system's clock, which may
- * differ from the node's; the others are safe because their last use is recent. Shared by all nodes of the JVM; thread-safe.
+ * Eviction skips all of them. Pruning spares any recently used version, so it consults this class only for those just
+ * stored: their time of last use comes from the file system's clock, which may differ from the node's. Shared by all
+ * nodes of the JVM; thread-safe.
  */
 final class ReservedVersions {
-    /** By the directory of the version; {@code hasArrived} marks those just stored. Entries expire after {@link VersionHistory#PRUNING_GRACE}. */
+    /** The reservations, by version directory. They expire after {@link VersionHistory#PRUNING_GRACE}. */
     private static final Map<Path, Entry> ENTRIES = new ConcurrentHashMap<>();
 
     private record Entry(long sinceNanos, boolean hasArrived) {

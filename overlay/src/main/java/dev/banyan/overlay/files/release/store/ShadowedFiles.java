@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the new or changed files of a version that its application does not see, because their path links to shared storage. Blocking. */
+/** Finds a version's new or changed files that links to shared storage hide from the application. Blocking. */
 public final class ShadowedFiles {
     private static final int NAMED_MAX = 3;
 
@@ -22,7 +22,7 @@ public final class ShadowedFiles {
      * Lists the files for an operator; empty if there are none. A file that is identical in the replaced version is omitted, because it is
      * usually a template that the operator has filled in.
      *
-     * @param version a version whose shared paths are linked
+     * @param version a version whose shared paths have already been replaced by links
      */
     public static Optional<String> describe(StoredVersion version, Optional<StoredVersion> replaced)
             throws IOException {
@@ -54,7 +54,7 @@ public final class ShadowedFiles {
     private static boolean isIdenticalIn(Path file, Path relative, Optional<StoredVersion> version) {
         return version.filter(other -> {
                     Path original = new SharedPaths(other.directory()).sentLocation(relative);
-                    // If that version has no such file, the path leads into the shared storage.
+                    // Do not follow links: if that version lacks the file, the path may link to the shared storage.
                     return Files.isRegularFile(original, LinkOption.NOFOLLOW_LINKS) && hasSameContent(file, original);
                 })
                 .isPresent();

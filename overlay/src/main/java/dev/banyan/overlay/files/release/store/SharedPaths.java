@@ -26,13 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Links paths of one version to storage that outlives it. Idempotent at every step, and nothing is deleted. Blocking.
+ * Symlinks paths of a release's version to storage that outlives it. Each step is idempotent and deletes no data.
+ * Blocking.
  *
  * <pre>
  * NAME.shared/logs               the shared storage
  * NAME.versions/2/files/logs     a link to it
- * NAME.versions/2/shipped/logs   the version's own logs, if it has any; verification and transfers read them here
- * NAME.versions/2/shared         the list of linked paths
+ * NAME.versions/2/shipped/logs   what the version had at that path, if anything; verification and transfers read it
+ * here NAME.versions/2/shared         the list of linked paths
  * </pre>
  *
  * @param holder the directory of the version
@@ -58,7 +59,7 @@ public record SharedPaths(Path holder) {
         return List.of(Versions.filesIn(holder), holder.resolve(SHIPPED));
     }
 
-    /** The files and directories with which an application had replaced a link. */
+    /** The files and directories that an application put in place of a link, and that relinking moved aside. */
     List<Path> displacedFiles() {
         return ContentIndex.list(holder, Integer.MAX_VALUE).stream()
                 .filter(path -> String.valueOf(path.getFileName()).startsWith(DISPLACED))
@@ -145,8 +146,9 @@ public record SharedPaths(Path holder) {
     }
 
     /**
-     * Links these paths for a hook that runs before the activation, such as a migration. A path that the running version does not share
-     * yet is linked into that version, because a copy would diverge before the activation. {@link #link} replaces such links.
+     * Links these paths for a hook that runs before the activation, such as a migration. If the running version does
+     * not share a path yet, the link points to that version's data, because a copy would diverge before the activation.
+     * {@link #link} replaces such links.
      */
     public void linkProvisionally(SharedStorage shared, List<String> paths, Optional<StoredVersion> running)
             throws IOException {
@@ -162,8 +164,8 @@ public record SharedPaths(Path holder) {
                 unlink(Path.of(path), storage);
             }
         }
-        // Check before writing the list: a listed path with an invalid parent could not be unlinked, which would block
-        // the version.
+        // Check before writing the list: a listed path with an invalid parent could not be unlinked, so all later calls
+        // for this version would fail.
         requireDirectoryParents(Versions.filesIn(holder), paths);
         if (!before.equals(paths)) {
             JsonFile.write(holder.resolve(LIST), paths);
@@ -211,7 +213,7 @@ public record SharedPaths(Path holder) {
             }
             if (Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
                 Path shipped = createParents(holder, Path.of(SHIPPED).resolve(relative));
-                // If the link has been replaced since an earlier activation, the original is already there.
+                // If the original is already saved, an application has replaced the link; keep its file as well.
                 Path saved = Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
                         ? holder.resolve(DISPLACED + UUID.randomUUID())
                         : shipped;

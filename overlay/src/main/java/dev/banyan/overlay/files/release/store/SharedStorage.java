@@ -31,13 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory {@code NAME.shared}, which holds the data that outlives the versions of a name; see {@link SharedPaths}. The operator
- * may replace it, or a shared path in it, with a link. Blocking.
+ * The directory {@code NAME.shared}, which holds the data that outlives the versions of deployment NAME; see {@link
+ * SharedPaths}. The operator may replace it, or a shared path in it, with a link. Blocking.
  */
 public final class SharedStorage {
     public static final String SUFFIX = ".shared";
 
-    /** Holds the older of two files that were both in use at one shared path, and {@link LateWrites}. */
+    /** Holds the older of two conflicting files at a shared path, and the files saved by {@link LateWrites}. */
     private static final String REPLACED = ".replaced";
 
     /** Holds the {@link UnsharedFiles} of pruned versions, in a directory for each. */
@@ -58,7 +58,10 @@ public final class SharedStorage {
         return root;
     }
 
-    /** Fails if sharing a path would lose data, or if the storage is itself a received directory, whose sender need not be a deployer. */
+    /**
+     * Fails if sharing a path would lose data. Also fails if the storage is itself a directory received in a transfer,
+     * because its sender might not be authorized to deploy.
+     */
     public void requireShareable(String path, Optional<StoredVersion> running) throws IOException {
         Path files = running.map(StoredVersion::files).orElse(null);
         if (files != null
@@ -79,7 +82,7 @@ public final class SharedStorage {
      * Creates or updates the shared copy of a path from the running version, or else from the new one. Idempotent.
      *
      * @param path relative; it ends with a slash if it is known to be a directory
-     * @param running the current version. If the path is not shared in it, the application's data is there
+     * @param running the current version, which holds the application's data unless it already shares the path
      * @param files the root of the version to be activated
      */
     void prepare(String path, Optional<StoredVersion> running, Path files) throws IOException {
@@ -133,7 +136,7 @@ public final class SharedStorage {
         return Files.exists(files.resolve(relative));
     }
 
-    /** The version's unmodified files, which are not merged into existing storage. Empty if the version shares a path below this one. */
+    /** The version's unmodified files, which a merge skips. Empty if it shares a path below {@code relative}. */
     private Set<Path> skippedByMerge(StoredVersion version, Path relative) throws IOException {
         boolean isWidened = new SharedPaths(version.directory())
                 .linkedPaths().stream().anyMatch(path -> Path.of(path).startsWith(relative));
@@ -176,12 +179,12 @@ public final class SharedStorage {
         LOG.warn("{} and {} differ; the older one has been saved as {}", from, to, saved);
     }
 
-    /** Keeps a copy of a file that is not used at its shared path, and returns the copy. Idempotent. */
+    /** Saves a superseded file of a shared path under {@link #REPLACED}, and returns the copy. Idempotent. */
     Path setAside(Path unused, Path relative) throws IOException {
         long modifiedMillis =
                 Files.getLastModifiedTime(unused, LinkOption.NOFOLLOW_LINKS).toMillis();
         Path saved = root.resolve(REPLACED).resolve(relative).resolve(Long.toString(modifiedMillis));
-        // Different files have the same time if the application preserves times.
+        // Different files can have the same modification time if the application preserves it when copying.
         for (int copy = 1;
                 Files.exists(saved, LinkOption.NOFOLLOW_LINKS)
                         && !Files.isDirectory(unused, LinkOption.NOFOLLOW_LINKS)

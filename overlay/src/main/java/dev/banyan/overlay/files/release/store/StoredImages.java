@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The names and layout of pushed images on disk. A repository is stored like a directory, with an OCI layout as each version. */
+/**
+ * The names and layout of pushed images on disk. A repository is stored like a received directory; each version is an
+ * OCI layout.
+ */
 public final class StoredImages {
     public static final String BLOBS = "blobs/sha256";
 

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A complete version on disk.
+ * A complete version of a received or deployed directory, on disk.
  *
  * @param directory holds its files, manifest and metadata
  * @param lastUse when it arrived or stopped being current
@@ -39,7 +39,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         return Versions.filesIn(directory);
     }
 
-    /** The location of an entry as it was sent, even if its path is shared now. */
+    /** Where the original copy of an entry is stored, even if its path now links to shared storage. */
     public Path sentLocation(ManifestEntry entry) {
         return new SharedPaths(directory).sentLocation(RawNames.toPath(entry.path()));
     }
@@ -62,12 +62,12 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         return open(opener, () -> {});
     }
 
-    /** Opens the stream for a recipient that verifies it against the content ID, so that changed modification times do not matter. */
+    /** Opens the stream without checking modification times, for a recipient that verifies the content ID itself. */
     public DirectoryContent openIgnoringTimes(FileOpener opener) throws IOException {
         return open(opener).withLocator(new SharedPaths(directory)::sentLocation, false);
     }
 
-    /** The directory or file to which the name points while this version is current. */
+    /** The directory or file that the symbolic link to the current version points to, if this one is current. */
     public Path linkTarget() throws IOException {
         Path file = directory.resolve(SINGLE_FILE_MARKER);
         try {

@@ -52,6 +52,7 @@ public final class UnsharedFiles {
     private boolean foundChangedTime;
 
     private boolean ignoresTimes;
+    /** Whether a traversal deletes everything but the unshared files. */
     private boolean deletesSentAndDiscarded;
 
     private UnsharedFiles(Path holder, List<String> discarded, FileOpener opener) {
@@ -115,7 +116,7 @@ public final class UnsharedFiles {
         new SharedPaths(holder).linkedPaths().forEach(path -> linked.add(Path.of(path)));
         copied.addAll(LateWrites.copiedPaths(holder));
         traverse();
-        // Hooks often change only the times.
+        // Hooks often change only modification times. If the content is intact, count again and ignore the times.
         if (foundChangedTime && isIntact()) {
             ignoresTimes = true;
             traverse();

@@ -89,8 +89,8 @@ final class VersionIndex {
             ManifestReader entries = Integrity.entries(version, manifest);
             while (entries.hasNext() && files.size() < FILES_PER_VERSION_MAX) {
                 ManifestEntry entry = entries.next();
-                // Only image blobs are indexed by digest. An application may modify any other file, so it must not be
-                // hard-linked.
+                // A file found by digest may be hard-linked. That is safe only for image blobs, because an application
+                // may modify any other file.
                 Optional<String> digest = versions.holdsImages() ? StoredImages.digestOf(entry) : Optional.empty();
                 if (digest.isPresent() || entry.sizeBytes() >= ContentIndex.FILE_BYTES_MIN) {
                     files.add(new IndexedFile(version.sentLocation(entry), entry.sizeBytes(), digest));

@@ -24,16 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directories that hold the versions of one name. Blocking.
+ * The on-disk layout of the versions of one received directory, NAME. Blocking.
  *
  * <pre>
  * NAME                            link to the current version: NAME.versions/2/files
  * NAME.versions/banyan-state      {@link State}; also marks the directory as Banyan's
  * NAME.versions/banyan-deployment {@code DeploymentFile}, if the name is deployed
  * NAME.versions/2/files           the directory as it was sent
- * NAME.versions/2/table           its names, modes, times and links
+ * NAME.versions/2/table           the manifest: its names, modes, times and links
  * NAME.versions/2/about           {@link VersionMetadata}
- * .NAME.versions/1/...            written by an older node; never moved, because programs may be running there
+ * .NAME.versions/1/...            hidden variant, from older nodes or if NAME.versions is taken; never moved,
+ *                                 because programs may be running there
  * </pre>
  */
 public final class VersionLayout {
@@ -51,7 +52,7 @@ public final class VersionLayout {
     private final Path visible;
     private final Path hidden;
 
-    /** The part of a {@link VersionHistory} that belongs to no single version: the last applied stamp, and the good versions' numbers. */
+    /** From {@link VersionHistory}: the last applied stamp, and the numbers of versions whose hook succeeded. */
     record State(int format, long appliedMillis, String appliedTransfer, List<Integer> good) {
         static final int FORMAT = 1;
         static final State INITIAL = of(VersionHistory.EMPTY);
@@ -197,7 +198,7 @@ public final class VersionLayout {
     }
 
     /**
-     * Deletes the directories that hold nothing any more. Files of other programs stay.
+     * Deletes leftover temporary links, then the versions directories that are empty. Other programs' files stay.
      *
      * @param withState whether the name has no version left, so that its state file is deleted too
      */

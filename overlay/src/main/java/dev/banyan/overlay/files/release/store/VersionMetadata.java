@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The metadata file of a version. Its modification time is the version's last use. Files written by older nodes lack
- * the fields after {@code before}.
+ * The metadata file of a stored version of a directory. Its modification time is the version's last use. Files written
+ * by older nodes lack the fields after {@code before}.
  *
  * @param version SHA-256 of the manifest
  * @param transfer the ID of the transfer that delivered the version
@@ -24,9 +24,9 @@ import java.util.Optional;
  * @param keepVersions previous versions to keep while this one is current
  * @param withOwners whether files have the owners of the originals
  * @param before manifest digest of the version that this one replaced; empty if there was none
- * @param content content ID; empty if unknown
+ * @param content content ID: SHA-256 of the manifest and all files; empty if unknown
  * @param beforeContent content ID of the version that this one replaced; empty if unknown
- * @param sentMillis clock reading of the release; 0 if unknown
+ * @param sentMillis the send time by the sender's clock, which orders releases; 0 if unknown
  * @param forAll whether the release was addressed to all members
  */
 public record VersionMetadata(

@@ -45,14 +45,14 @@ public final class Versions {
     private static final List<Object> LOCKS =
             Stream.generate(Object::new).limit(64).toList();
 
-    /** Held while the marked versions of a name are deleted, which takes long. Never held together with one of {@link #LOCKS}. */
+    /** Held during the slow deletion of versions renamed to *.removed. Never held together with {@link #LOCKS}. */
     private static final List<Object> DELETION_LOCKS =
             Stream.generate(Object::new).limit(64).toList();
 
     /** Counts the versions that the nodes of this JVM have added. */
     static final AtomicLong ADDED_COUNT = new AtomicLong();
 
-    /** The unreadable versions that have been logged. Every operation on a name lists its versions several times. */
+    /** The unreadable versions that have been logged, to avoid a warning each time the versions are listed. */
     private static final Set<Path> REPORTED = ConcurrentHashMap.newKeySet();
 
     private static final int REPORTED_MAX = 1024;
@@ -179,7 +179,7 @@ public final class Versions {
     private VersionHistory historyOf(List<StoredVersion> all) throws IOException {
         Optional<VersionCopy> current = currentOf(all).map(StoredVersion::asVersion);
         VersionLayout.State state = layout.readState();
-        // The state is written after the link, and not at all by older nodes.
+        // Also use the current version's stamp: the state file is written after the link, and never by older nodes.
         ReleaseStamp released = current.map(VersionCopy::released).orElse(ReleaseStamp.NONE);
         if (!state.applied().isKnown() && isCurrentUnreadable(all)) {
             // The state file and the current version's metadata are lost. Use a stamp after all stored releases, so
@@ -310,7 +310,7 @@ public final class Versions {
         if (replaced.isEmpty() && linked.isPresent() && damaged().contains(linked.get())) {
             Files.setLastModifiedTime(linked.get().resolve(METADATA_FILE), FileTime.from(Instant.now()));
         }
-        // Nodes that share the receive directory switch to the same release together, each under its own number.
+        // The temporary link includes the number, because nodes that share the receive directory switch concurrently.
         Path link = parent.resolve(VersionLayout.NEXT + "." + version.number());
         Path receiveDirectory = parent.resolve("..").normalize();
         AtomicFile.at(target, opener).replaceWithLink(receiveDirectory.relativize(version.linkTarget()), link);
@@ -455,7 +455,7 @@ public final class Versions {
         return StoredImages.isRepositoryName(String.valueOf(target.getFileName()));
     }
 
-    /** The candidates that are not pinned, and have not just arrived. */
+    /** The candidates that are not pinned, and have not just arrived. Also ends the reservations of pinned versions. */
     private List<StoredVersion> unprotected(List<StoredVersion> all, List<VersionCopy> candidates, Pins pins)
             throws IOException {
         List<StoredVersion> unclaimed = new ArrayList<>();

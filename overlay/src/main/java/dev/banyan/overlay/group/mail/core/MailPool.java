@@ -39,13 +39,13 @@ public final class MailPool<M> {
     /** A link on which nothing has arrived for this long is closed. */
     public static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The limit on concurrent dials, not counting slow ones; twice the number of probes that a search for a parent sends at once. */
+    /** The limit on concurrent dials, excluding slow ones: twice the probes that a parent search sends at once. */
     static final int DIALS_MAX = 16;
 
-    /** A dial that takes this long is probably to a machine that is down, and must not delay others. It still occupies its slot. */
+    /** A dial this slow is probably to a dead machine, and must not delay others. It still counts as a link. */
     private static final long SLOW_DIAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Slots that inbound links cannot take, so that a node that many others dial can still send. */
+    /** The part of the link limit reserved for outbound links, so that a node can send even if many dial it. */
     static final int OUTBOUND_RESERVE = 8;
 
     static final int QUEUED_PER_PEER_MAX = 16;
@@ -65,7 +65,7 @@ public final class MailPool<M> {
     /** Replaces {@link #IN_USE_NANOS} when a link in regular use would be evicted to make room for an inbound link. */
     private static final long IN_REGULAR_USE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    /** A link in any state, including one that waits for its dial to start. */
+    /** The pool's entry for one link in any state, including a link that waits for its dial to start. */
     private final class Slot {
         final int number = ++lastNumber;
         final Route route;
@@ -74,12 +74,13 @@ public final class MailPool<M> {
         /** Empty for an inbound link. */
         final String address;
 
-        /** Null until a dial to an address has been answered. */
+        /** Null while a dial to whichever node listens at an address is unanswered. */
         @Nullable
         NodeId peer;
 
         boolean open;
         int received;
+        /** Until the link is open, the time at which its dial was queued or started. */
         long lastUsedNanos;
         long lastReceivedNanos;
 
@@ -95,12 +96,12 @@ public final class MailPool<M> {
     private final Actions<M> actions;
     private final DialBackoff backoff;
 
-    /** Links that have a socket. */
+    /** The links that have a socket, by number. */
     private final Map<Integer, Slot> slots = new LinkedHashMap<>();
 
     private final ArrayDeque<Slot> waitingToDial = new ArrayDeque<>();
 
-    /** The link used for sending to each peer. Using only one keeps the messages in order. */
+    /** The link for sending to each node or address. Using only one keeps the messages in order. */
     private final Map<Route, Slot> routes = new LinkedHashMap<>();
 
     private int lastNumber;
@@ -214,7 +215,7 @@ public final class MailPool<M> {
     }
 
     /**
-     * A peer has dialled. If it is accepted, {@link #opened} or {@link #closed} follows.
+     * Admits an inbound link, evicting others if needed. If admitted, {@link #opened} or {@link #closed} follows.
      *
      * @return the number of the link; empty to refuse it as busy
      */
@@ -252,7 +253,7 @@ public final class MailPool<M> {
         startDials(nowNanos);
     }
 
-    /** Makes an open link the route to its peer, unless the peer has an open route. Messages that wait for a dial to the peer move to this link. */
+    /** Sends to the peer over this link, including queued messages, unless another open link is used for that. */
     private void preferAsRoute(Slot slot, Route route) {
         Slot current = routes.get(route);
         if (current == null || !current.open) {
@@ -276,7 +277,7 @@ public final class MailPool<M> {
             slot.received = Math.min(REGULAR_USE_MESSAGES, slot.received + 1);
             slot.lastUsedNanos = nowNanos;
             slot.lastReceivedNanos = nowNanos;
-            // Route over this link if the previous route has closed, or if the peer dialled both links and may have
+            // Send over this link if the previous one has closed, or if the peer dialled both links and may have
             // abandoned the other.
             Route route = Route.to(slot.peer);
             Slot current = routes.get(route);

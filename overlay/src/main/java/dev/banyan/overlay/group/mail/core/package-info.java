@@ -1,7 +1,9 @@
 /**
- * The pool of mail links, as a pure state machine: {@link dev.banyan.overlay.group.mail.core.MailPool}.
+ * The pool of mail links, which carry the control messages of edge nodes, as a pure state machine: {@link
+ * dev.banyan.overlay.group.mail.core.MailPool}.
  *
- * <p>In: messages to send, and events of links. Out: dials, writes and closes. Must not be here: sockets, clocks, threads, encodings.
+ * <p>Its inputs are messages to send and link events. Its effects dial, write to and close links. It must not use
+ * sockets, clocks, threads or codecs.
  */
 @NullMarked
 package dev.banyan.overlay.group.mail.core;

@@ -7,9 +7,9 @@ package dev.banyan.overlay.group.membership.core;
  * @param status the name of its status in Pekko Cluster
  * @param active whether it is up or weakly up
  * @param leaves whether it is leaving or exiting
- * @param older whether it has been a member for longer than this node
+ * @param older whether it is active and has been a member for longer than this node
  * @param version its version of Banyan
- * @param outdated whether it runs a release that this node refuses
+ * @param outdated whether it runs a release that is too old for this node to accept
  */
 public record ClusterPeer(
         String name,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSearch {
     private static final int DIAGNOSES_MAX = 4;
 
-    /** How long a node searches before it diagnoses the first candidates. */
+    /** How long a node searches before it checks why the first candidates do not admit it (a diagnosis). */
     private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(3);
 
     /**
@@ -147,7 +147,7 @@ final class ClusterSearch {
         cutOff = true;
     }
 
-    /** Lets a former member wait longer before it founds a cluster. A starting node checks the ports of its seeds instead. */
+    /** Delays a former member's founding turn. A starting node needs no delay, as it checks its seeds' ports first. */
     void postponeRefounding(long nanos) {
         if (wasMember) {
             turnsBeganNanos += nanos;
@@ -188,8 +188,9 @@ final class ClusterSearch {
     }
 
     /**
-     * Restarts this node's wait before founding if an earlier seed is also searching, because that seed will found the cluster. Stops doing
-     * so after a staggered time, because the other node may have a different list of seeds and be waiting for this node.
+     * Restarts this node's wait before founding if an earlier seed is also searching, because that seed will found the
+     * cluster. Stops doing so after a time that differs between nodes, because the other node may have a different list
+     * of seeds and be waiting for this node.
      */
     private void deferToEarlierSeed(long nowNanos, String address) {
         if (!wasMember && joinAddresses.isEarlierSeed(address)) {
@@ -200,7 +201,7 @@ final class ClusterSearch {
         }
     }
 
-    /** Until the target times out, a node joins only at its target, because members of the cluster that it has left respond too. */
+    /** Until the target address times out, joins only there, because members of the former cluster respond too. */
     private void joinAt(long nowNanos, String address) {
         boolean wanted = target == null || targetTimedOut || address.equals(target);
         boolean due = joinRequestedNanos == null || nowNanos - joinRequestedNanos >= JOIN_TIMEOUT.toNanos();
@@ -210,7 +211,7 @@ final class ClusterSearch {
         }
     }
 
-    /** See {@link MembershipCore#portChecked}. */
+    /** Records whether a port is open, and may then found a cluster; see {@link MembershipCore#portChecked}. */
     void portChecked(long nowNanos, String address, PortState state) {
         probes.portChecked(nowNanos, address, state == PortState.OPEN);
         if (founding.portChecked(nowNanos, address, state)) {
@@ -218,7 +219,7 @@ final class ClusterSearch {
         }
     }
 
-    /** See {@link MembershipCore#quarantined}. */
+    /** Records the first candidate that Pekko has quarantined; see {@link MembershipCore#quarantined}. */
     void quarantined(long nowNanos, String address) {
         if (quarantined == null && candidateSet.contains(address)) {
             quarantined = address;
@@ -234,14 +235,14 @@ final class ClusterSearch {
                 .filter(_ -> !founded && !hasRecentMemberResponse(nowNanos));
     }
 
-    /** See {@link MembershipCore#incompatible}. */
+    /** Records and logs that a node has an incompatible version; see {@link MembershipCore#incompatible}. */
     void incompatible(String address, String obstacle) {
         if (incompatible.size() < INCOMPATIBLE_MAX && incompatible.put(address, obstacle) == null) {
             warn("ignores an incompatible node: " + obstacle);
         }
     }
 
-    /** See {@link MembershipCore#diagnosed}. */
+    /** Records and logs why a node cannot admit this one, if known; see {@link MembershipCore#diagnosed}. */
     void diagnosed(String address, Optional<String> obstacle) {
         if (obstacle.isEmpty()) {
             obstacles.remove(address);
@@ -361,7 +362,7 @@ final class ClusterSearch {
             // longer, to try all other candidates.
             return (targetTimedOut ? 2 * foundAfterNanos : rootWaitNanos) + staggered;
         }
-        // By name, because the node has another incarnation in a group that it has rejoined.
+        // Only the root founds. Compare names, because a node that has rejoined a group has a new incarnation there.
         return self.name().equals(roots.values().iterator().next().name()) ? rootWaitNanos : Long.MAX_VALUE;
     }
 

@@ -20,7 +20,7 @@ public interface CoreCluster {
     /** Whether edge nodes have been admitted to the cluster. */
     boolean hasEdges();
 
-    /** Whether a member that this node probes has not responded yet, for example because it still resolves this node's former IP address. */
+    /** Whether a probed member has yet to respond, for example because it uses this node's former IP address. */
     default boolean awaitsResponses() {
         return false;
     }

@@ -30,7 +30,7 @@ public final class CoreDirectory {
     /** Sorted by address. */
     private List<ClusterPeer> peers = List.of();
 
-    /** The addresses of the members that this node refuses. */
+    /** The addresses of the members that run a release which this node refuses. */
     private List<String> outdated = List.of();
 
     private int probeCursor;
@@ -60,6 +60,7 @@ public final class CoreDirectory {
         return epoch;
     }
 
+    /** Whether edge nodes have been admitted, which an odd epoch signifies. */
     public boolean hasEdges() {
         return epoch % 2 == 1;
     }

@@ -3,12 +3,13 @@ package dev.banyan.overlay.group.membership.core;
 /**
  * The part of a discovery probe that concerns edge nodes.
  *
- * @param edgeEpoch a counter that is odd once the cluster has admitted edge nodes. The highest wins. Only 0.3.0 advances it to an even number.
+ * @param edgeEpoch a counter that is odd once the cluster has admitted edge nodes. Each core node adopts the highest
+ *     value that it receives. Only release 0.3.0 advances it to an even number.
  * @param linkAddress {@code host:port} of the sender's link port
  * @param seesEdges whether the cluster has edge nodes; read only by nodes of 0.3.0, which keep the epoch odd while any core node sends true
  */
 public record CoreGreeting(long edgeEpoch, String linkAddress, boolean seesEdges) {
-    /** Far more than any cluster reaches. */
+    /** The highest valid edge epoch; far more than any cluster reaches. */
     public static final long EPOCH_MAX = 99_999_999_999_999L;
 
     private static final int ADDRESS_CHARS_MAX = 253 + 1 + 5;

@@ -14,13 +14,13 @@ import java.util.TreeSet;
  * The split-brain resolver: decides which members to down, that is, to declare dead so that Pekko Cluster removes them.
  *
  * <ul>
- *   <li>A member that has been unreachable and silent for {@code down-after} is downed, whatever happens to others
- *       meanwhile.
+ *   <li>A member that has been unreachable for {@code down-after}, and has not seen recent gossip, is downed, whatever
+ *   happens to others meanwhile.
  *   <li>Only the larger partition downs members. Those of the smaller one down themselves, so a node with a broken network
  *       loses only its own membership. The lowest address breaks a tie. If both partitions have one member, neither downs
  *       itself: usually the other has crashed, and otherwise the two find each other again.
- *   <li>A member that only some others cannot reach is alive. It stays until the cluster must converge to remove another
- *       member. Then one end of the broken path is downed, not both.
+ *   <li>A member that only some others cannot reach is alive. It stays until its unreachability blocks the removal of
+ *   another member, for which gossip must converge. Then one end of the broken path is downed, not both.
  * </ul>
  *
  * <p>Not thread-safe. Time never decreases.
@@ -49,7 +49,7 @@ final class Downing {
         this.downAfterNanos = downAfter.toNanos();
     }
 
-    /** All members reach each other again. */
+    /** Resets all timers. Called when all members reach each other again. */
     void allReachable() {
         lostSince.clear();
         seenGossipAt.clear();
@@ -141,7 +141,7 @@ final class Downing {
         return active;
     }
 
-    /** Detects an isolated node early. Each node monitors only a few members, so it is slow to mark all as unreachable. */
+    /** Detects isolation early, from gossip. A node monitors few members, so is slow to mark all unreachable. */
     private boolean isIsolated(long nowNanos) {
         long seenNanos =
                 seenGossipAt.values().stream().mapToLong(Long::longValue).max().orElse(unreachableSince);

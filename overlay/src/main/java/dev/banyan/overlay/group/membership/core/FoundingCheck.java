@@ -11,16 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a starting node from founding a new cluster while a seed that has not responded may already be in one.
  *
- * <p>Pekko remoting responds over a connection of its own, to the advertised host name. After a restart with a new IP address, responses
- * go to the old address until DNS caches expire. Silence therefore does not show that a seed is down, but a failed connection does.
+ * <p>With Pekko remoting, a seed responds over a new connection to this node's host name. If this node has restarted
+ * with a new IP address, responses go to the old one until DNS caches expire. Silence therefore does not show that a
+ * seed is down, but a failed connection does.
  */
 final class FoundingCheck {
     enum Verdict {
-        /** No seed is running that could be in a cluster. */
+        /** The node may found a cluster: no silent seed seems to be running, or the wait has timed out. */
         CLEAR,
         /** Connection attempts are in flight. */
         PENDING,
-        /** A seed may be in a cluster. */
+        /** Founding is postponed, because a seed may be in a cluster. */
         HOLD
     }
 
@@ -75,7 +76,7 @@ final class FoundingCheck {
         return hold ? Verdict.HOLD : Verdict.CLEAR;
     }
 
-    /** A connection attempt has ended. Returns whether it was the last one in flight. */
+    /** Records the result of a connection attempt. Returns whether it was the last one in flight. */
     boolean portChecked(long nowNanos, String address, PortState state) {
         if (!checking.remove(address)) {
             return false;

@@ -31,8 +31,8 @@ final class JoinAddresses {
     }
 
     /**
-     * Alternates between the lowest addresses, whose nodes found the cluster after all nodes have restarted, and the members seen last,
-     * which are most likely to be alive if addresses change often.
+     * Interleaves two orders: lowest address first, because those nodes re-create the cluster after all nodes have
+     * restarted, and most recently seen first, because those are most likely to be alive if addresses change often.
      *
      * @param members the most recently seen last
      */
@@ -72,7 +72,7 @@ final class JoinAddresses {
         return List.copyOf(addresses);
     }
 
-    /** Whether this node has the first turn to found the cluster. */
+    /** Whether this node is the first that may found (create) the cluster: it is the first seed, or has no seeds. */
     boolean isFirstSeed() {
         return seeds.isEmpty() || seeds.getFirst().equals(self.address());
     }

@@ -33,7 +33,7 @@ public final class MemberSearch {
         this.self = self;
     }
 
-    /** Returns whether to ask this cluster member now, before the next round; if so, counts the question in the current round. */
+    /** Returns whether this cluster member may be asked in the current round; if so, counts the question. */
     public boolean tryReserveQuestion(String address) {
         if (listingArrived
                 || !introduced.isEmpty()
@@ -80,7 +80,7 @@ public final class MemberSearch {
         }
     }
 
-    /** Forgets a node that is unreachable or removed. If it was the only other member, no listing would ever arrive to correct the answers. */
+    /** Forgets an unreachable or removed node. If it was the only other member, no listing will come to do so. */
     public void memberLost(String address) {
         introduced.removeIf(member -> member.address().equals(address));
     }

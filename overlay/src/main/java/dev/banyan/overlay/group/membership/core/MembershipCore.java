@@ -41,7 +41,7 @@ public final class MembershipCore {
     /** The maximum number of rounds in which other members are asked for their groups. */
     private static final int GROUP_QUESTIONS_MAX = 5;
 
-    /** How many times longer a starved node waits. Bounded, so that it still removes dead members. */
+    /** How many times longer a node waits while short of CPU time. Bounded, so that it still downs dead members. */
     private static final int STARVED_SLOWDOWN = 8;
 
     private static final int NAMES_SHOWN_MAX = 10;
@@ -56,7 +56,7 @@ public final class MembershipCore {
 
     /** The members that were downed while this ActorSystem has run, and have sent no probe or response since. */
     private final Set<String> downedPeers = new LinkedHashSet<>();
-    /** By address of a downed member: since when its port has been open although it does not respond. */
+    /** For each downed member that does not respond, by address: when its port was first found open. */
     private final TreeMap<String, Long> silentSince = new TreeMap<>();
 
     private final TreeSet<String> othersGroups = new TreeSet<>();
@@ -65,6 +65,7 @@ public final class MembershipCore {
     private List<String> savedAddresses = List.of();
     private List<ClusterPeer> peers = List.of();
     private Set<String> peerAddresses = new TreeSet<>();
+    /** Why this node is about to leave its cluster and rebuild; null if it is staying. */
     private @Nullable String moveReason;
     private boolean started;
     private boolean member;
@@ -138,8 +139,8 @@ public final class MembershipCore {
     }
 
     /**
-     * Downing an outdated member is useless, because other nodes have admitted it and would do so again. Instead, a starting node
-     * stops, and a node that is already serving logs a warning.
+     * If a member runs a release that is too old, stops this node if it is starting, and otherwise warns. Downing that
+     * member would be useless, because other nodes would admit it again.
      */
     private void refuseOutdated(List<ClusterPeer> others) {
         List<String> known = describeOutdated(peers);
@@ -251,7 +252,7 @@ public final class MembershipCore {
         return new TreeSet<>(roots.keySet());
     }
 
-    /** Another member is in these groups; follows {@link MembershipEffect.AskGroups}. */
+    /** Receives another member's groups, in response to {@link MembershipEffect.AskGroups}. */
     public void groupsReceived(Collection<String> groups) {
         othersGroups.addAll(groups);
     }
@@ -325,7 +326,7 @@ public final class MembershipCore {
 
     /**
      * This node has quarantined the node at this address, or vice versa. They exchange no message until one of them has a new ActorSystem.
-     * A member gets a new ActorSystem by being downed; a node that is still searching must decide to rebuild.
+     * A member will be downed and so gets one; a node that is still searching must itself decide to rebuild.
      */
     public void quarantined(long nowNanos, String address) {
         if (isSearching() && peers.isEmpty()) {
@@ -449,6 +450,7 @@ public final class MembershipCore {
         if (!probed.isEmpty()) {
             effects.add(new MembershipEffect.Probe(List.copyOf(probed)));
         }
+        // Only the member with the highest address checks ports, so that only one member moves first.
         if (!downedPeers.isEmpty() && hasHighestAddress()) {
             // Addresses that were open are checked again first, until they close or respond.
             List<String> portChecked = Stream.concat(silentSince.keySet().stream(), probed.stream())

@@ -2,7 +2,7 @@ package dev.banyan.overlay.group.membership.core;
 
 import java.util.List;
 
-/** An action that a {@link MembershipCore} requires of its host. */
+/** An action that a {@link MembershipCore} requires of its host, the code that runs the state machine. */
 public sealed interface MembershipEffect {
     /** Joins the cluster of the node at this {@code host:port}, and cancels any other attempt. */
     record Join(String address) implements MembershipEffect {}
@@ -10,14 +10,14 @@ public sealed interface MembershipEffect {
     /** Starts a new cluster, by joining this node to itself. */
     record FoundCluster() implements MembershipEffect {}
 
-    /** Downs members that are in another partition, or at one end of a broken path. */
+    /** Marks cluster members as down, because they are in another partition or at one end of a broken path. */
     record Down(List<String> addresses) implements MembershipEffect {
         public Down {
             addresses = List.copyOf(addresses);
         }
     }
 
-    /** Downs this node, so that the other members do not wait for it; {@link MembershipCore#selfRemoved} follows. */
+    /** Marks this node as down, so that nobody waits for it; {@link MembershipCore#selfRemoved} follows. */
     record DownSelf() implements MembershipEffect {}
 
     /** An effect that concerns the whole node, and so is executed outside the ActorSystem. */
@@ -26,10 +26,10 @@ public sealed interface MembershipEffect {
     /** Replaces the ActorSystem while links and transfers go on, then calls {@link MembershipCore#started}. */
     record Rebuild(String cause) implements NodeEffect {}
 
-    /** Stops the node, and reports the reason to its owner. */
+    /** Stops the node, and reports the reason to the code that started it. */
     record StopNode(String reason) implements NodeEffect {}
 
-    /** The node is a member again after a {@link Rebuild}. */
+    /** Reports that the node is a cluster member again after a {@link Rebuild}. */
     record Restored(int members, long absenceNanos) implements NodeEffect {}
 
     /** Saves the addresses of the known members for the node's next incarnation. */

@@ -6,8 +6,9 @@ import java.time.Duration;
 /**
  * The settings in {@code banyan.membership}.
  *
- * @param downAfter how long a member may be unreachable before it is downed
- * @param foundAfter how long a downed root searches for a cluster before it founds one
+ * @param downAfter how long a member may be unreachable before it is downed (removed from the cluster)
+ * @param foundAfter how long a tree's root that has lost its cluster searches for one before it founds a new one; other
+ *     nodes derive their delays from this
  * @param probeInterval how often a member sends discovery probes to find other partitions ({@code hail-every})
  * @param nameConflictAfter how long a node tolerates an older member with its name before it stops
  * @param warningInterval the first interval between the warnings of a node that cannot join

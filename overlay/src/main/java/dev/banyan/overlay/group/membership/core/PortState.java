@@ -6,6 +6,6 @@ public enum PortState {
     OPEN,
     /** Nothing listens there. */
     CLOSED,
-    /** The host name does not resolve or leads to no machine, which a stale DNS cache also causes; or a proxy has closed the connection. */
+    /** Inconclusive: the host is unknown or unreachable (DNS may be stale), or a proxy closed the connection. */
     UNCERTAIN
 }

@@ -34,7 +34,7 @@ final class ProbeSchedule {
     private final SplittableRandom random;
     private final Effects<MembershipEffect> effects;
     private final Set<String> checking = new LinkedHashSet<>();
-    /** When each open address was found or last answered; the one to probe next comes first. */
+    /** By address with an open port, when it was found or last answered. The next to probe comes first. */
     private final LinkedHashMap<String, Long> open = new LinkedHashMap<>();
 
     private int scanIndex;

@@ -2,11 +2,13 @@
  * Cluster membership as a pure state machine: where to join, when to found a cluster, and when to rebuild the control
  * plane.
  *
- * <p>To <i>found</i> a cluster is to start a new one as its first member. Seeds and former members may do so in a fixed order of time slots, their
- * <i>turns</i>. To <i>rebuild</i> is to replace the node's ActorSystem. A <i>discovery probe</i> asks another node which cluster it is in.
+ * <p>To <i>found</i> a cluster is to start a new one as its first member. Seeds and former members may do so one after
+ * another, each in its own time slot, or <i>turn</i>. To <i>rebuild</i> is to replace the node's ActorSystem. A
+ * <i>discovery probe</i> asks another node which cluster it is in.
  *
  * <p>In: cluster events, discovery probes, the roots of the node's groups, time. Out:
- * {@link dev.banyan.overlay.group.membership.core.MembershipEffect}s. Must not be here: Pekko, clocks, unseeded randomness.
+ * {@link dev.banyan.overlay.group.membership.core.MembershipEffect}s. This package must not use Pekko, clocks or
+ * unseeded randomness.
  */
 @NullMarked
 package dev.banyan.overlay.group.membership.core;

@@ -20,14 +20,15 @@ import org.jspecify.annotations.Nullable;
  * Replicates a node's records over its links. The ends of a new link compare digests, and a new record is offered on all links. A record is sent only
  * on request and verified before it is stored or offered, so a peer can neither forge records nor flood the network with them.
  *
- * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Links are reliable and ordered; the caller numbers them.
+ * <p>A pure, single-threaded state machine whose effects are calls of {@link Actions}. Links are reliable and ordered;
+ * the caller numbers them.
  */
 public final class RecordCore {
     /** Executes the effects of {@link RecordCore}. Must not call back into it. */
     public interface Actions {
         void send(int link, RecordMessage message);
 
-        /** Applies a record before it returns, and persists it or adds it to {@link #unsaved}. */
+        /** Applies a record synchronously, and either persists it or adds it to {@link #unsaved}. */
         void store(DurableRecord record);
 
         /** The slots whose latest change is not on disk yet. Their records are relayed, but not reported to peers as stored. */
@@ -35,7 +36,7 @@ public final class RecordCore {
 
         void delete(RecordId id);
 
-        /** The peer has stored and applied those of this node's records that the predicate matches. Do not keep the predicate. */
+        /** The peer has stored and applied the local records that {@code which} matches. Do not keep the predicate. */
         void peerHolds(int link, Predicate<RecordStamp> which);
 
         /** Both ends have exchanged all records that they had when the link opened. Called at most once per link. */
@@ -61,7 +62,7 @@ public final class RecordCore {
 
         final TreeSet<RecordId> requested = new TreeSet<>();
 
-        /** The digests of invalid records of nodes, and the author IDs of CAs with an invalid record. */
+        /** For each invalid record from this peer: its digest, or its author ID if the author is a CA. */
         final TreeSet<String> rejected = new TreeSet<>();
 
         /** The offer that awaits the peer's answer, or null. */
@@ -74,6 +75,7 @@ public final class RecordCore {
         int rejectedCount;
         boolean sentAlteredDigest;
         boolean receivedSummary;
+        /** Whether the offer that completes the initial exchange has yet to be sent. */
         boolean owesLastOffer;
         boolean receivedAllOffers;
         boolean reconciled;
@@ -128,7 +130,7 @@ public final class RecordCore {
         return holds(record.stamp());
     }
 
-    /** Records that were invalid may have become valid, so they are requested when they are offered again. */
+    /** Lets rejected records be requested again when they are offered, because they may have become valid. */
     public void forgetRejections() {
         for (Peer peer : peers.values()) {
             peer.rejected.clear();
@@ -167,7 +169,7 @@ public final class RecordCore {
         advance(link, peer);
     }
 
-    /** When the core needs a {@link #tick} at the latest, or {@link TreeProtocol#NEVER}. */
+    /** Returns when the next {@link #tick} is due, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
         return retryNanos;
     }
@@ -278,7 +280,7 @@ public final class RecordCore {
             return;
         }
         if (!isValid.test(record)) {
-            // One invalid record of a CA means that the CA is not trusted here, and it may have signed thousands.
+            // One invalid record of a CA means that the CA is not trusted here, so decline all of its many records.
             peer.rejected.add(id.isAuthoredByCa() ? id.author() : record.stamp().digest());
             peer.rejectedCount += id.isAuthoredByCa() ? 0 : 1;
             return;

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The messages with which the two ends of a link reconcile their records. Each end has at most one unanswered {@link Offer}. */
 public sealed interface RecordMessage {
-    /** Maximum number of stamps in an offer. Their records fit into the send buffer of a link. */
+    /** Maximum number of stamps in an offer. This many records fit into the send buffer of a link. */
     int OFFER_MAX = 32;
 
     /**
@@ -14,7 +14,7 @@ public sealed interface RecordMessage {
     record Summary(String digest) implements RecordMessage {}
 
     /**
-     * Records that the sender can deliver. It may not have stored them yet.
+     * The stamps (ID and version) of records that the sender can deliver, but may not have stored yet.
      *
      * @param last whether the sender has now offered all its records
      */

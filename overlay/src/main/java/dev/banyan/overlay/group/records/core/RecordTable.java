@@ -31,7 +31,7 @@ public final class RecordTable {
     private final TreeMap<String, TreeMap<String, DurableRecord>> byAuthor = new TreeMap<>();
     private @Nullable String digest;
 
-    /** The stored version of a slot. */
+    /** The stored version of the record with this author and key. */
     public Optional<DurableRecord> get(RecordId id) {
         return Optional.ofNullable(byAuthor.get(id.author())).map(records -> records.get(id.key()));
     }
@@ -103,7 +103,10 @@ public final class RecordTable {
         return keys.getLast();
     }
 
-    /** Whether {@link #put} would store this version. If an author exceeds its quota, all nodes keep its records with the lowest keys. A revocation is never evicted. */
+    /**
+     * Whether {@link #put} would store this version. An author over its quota keeps the records with the lowest keys,
+     * so that all nodes keep the same ones. A CA's revocations are never evicted; further ones are refused.
+     */
     boolean admits(RecordStamp stamp) {
         RecordId id = stamp.id();
         TreeMap<String, DurableRecord> records = byAuthor.get(id.author());

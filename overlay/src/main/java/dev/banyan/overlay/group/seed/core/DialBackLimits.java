@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether a seed connects back to a node that is testing for NAT ({@link NatTest}). A node chooses its advertised address, so it could
- * name another host. The decision never depends on the outcome of an earlier dial, which would tell the node something about that host.
+ * Decides whether a seed connects back to a node that is testing for NAT ({@link NatTest}). A node chooses its
+ * advertised address, so it could make the seed dial an unrelated host. The decision never depends on the outcome of an
+ * earlier dial, which would tell the node something about that host.
  */
 final class DialBackLimits {
     /** The minimum interval between dial-backs to one node; shorter than any interval at which {@link NatTest} repeats a request. */
@@ -25,7 +26,7 @@ final class DialBackLimits {
 
     private record Request(String address, long nanos) {}
 
-    /** By the name of the node, oldest first. */
+    /** The last admitted request of each node, by node name, oldest first. */
     private final Map<String, Request> lastServed = new LinkedHashMap<>();
 
     /**
@@ -51,7 +52,7 @@ final class DialBackLimits {
         return true;
     }
 
-    /** Whether the text starts with a loopback or link-local address. */
+    /** Whether the text starts with a loopback, link-local or unspecified address. */
     private static boolean isLocal(String address) {
         return LOCAL.matcher(address).matches();
     }

@@ -62,7 +62,10 @@ final class NatTest {
         return publicAddress;
     }
 
-    /** Whether the first test awaits its dial-back and no address is presumed. Groups wait, since the result decides where the node attaches. */
+    /**
+     * Whether the first test awaits its dial-back, and no public address has been presumed. The node's groups wait
+     * meanwhile, because the result decides where the node attaches.
+     */
     boolean isDeciding() {
         return state == State.UNTESTED && pending != null && publicAddress.isEmpty();
     }
@@ -78,7 +81,7 @@ final class NatTest {
     /**
      * A seed has responded. Returns whether to ask it to connect back.
      *
-     * @param observedHost absent if the seed runs 0.2.0 or earlier
+     * @param observedHost this node's address as the seed saw it; absent if the seed runs version 0.2.0 or earlier
      */
     boolean onSeedResponse(long nowNanos, String seed, Optional<String> observedHost, String localHost) {
         if (state == State.REACHABLE || pending != null) {

@@ -22,14 +22,14 @@ final class NoticeBoard {
     /** How long a notice is kept; long enough to outlast one lost announcement. */
     private static final long LIFETIME_NANOS = SeedSearch.ANNOUNCE_EVERY_NANOS * 5 / 2;
 
-    /** Admits 100 newcomers a second, which paces the joins that a root sees after a power failure. */
+    /** Admits 100 newcomers a second, so that a root is not flooded with joins when all nodes restart at once. */
     private static final long NEWCOMER_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final int NEWCOMER_BURST = 64;
 
     private record Notice(NodeId node, List<NodeId> members, long untilNanos) {}
 
-    /** Both maps are keyed by node name, oldest notice first. */
+    /** Both maps are keyed by node name, in insertion order. */
     private record Notices(LinkedHashMap<String, Notice> roots, LinkedHashMap<String, Notice> newcomers) {}
 
     /** Least recently used first. */

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Keeps the link addresses through which a node finds its groups if it restarts while all seeds are down, and decides when to save them. */
+/** Keeps member addresses so that a restarted node can rejoin while all seeds are down; decides when to save them. */
 final class RememberedContacts {
     private static final int ADDRESSES_MAX = 32;
     private static final long SAVE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -3,7 +3,7 @@ package dev.banyan.overlay.group.seed.core;
 import java.util.Optional;
 
 /**
- * A link address at which to ask for members.
+ * The link address of a seed: a node that a joining node asks for the group's members.
  *
  * @param name the node that must respond there; empty only for a configured seed. An address that was learnt may have been reassigned to a node
  *     of another deployment, and asking that node would merge the two deployments.

@@ -17,10 +17,11 @@ import java.util.stream.Stream;
 
 /**
  * Implements both sides of joining a group through a seed, for all groups of one node. The node asks seeds for members ({@link SeedSearch}), and
- * responds to other nodes from its {@link NoticeBoard} and its own contacts. Roots that announce themselves to the same seed learn of each other,
- * so that their trees merge. A core node sends nothing until edge nodes have been admitted to its cluster.
+ * responds to other nodes from its {@link NoticeBoard} and its contacts, the group members that it knows. Roots that
+ * announce themselves to the same seed learn of each other, so that their trees merge. A core node sends nothing until
+ * edge nodes have been admitted to its cluster.
  *
- * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Time is monotonic and never decreases.
+ * <p>A pure state machine for one thread: it takes inputs with a monotonic time, and calls {@link Actions}.
  */
 public final class SeedCore {
     /** Executes the effects of {@link SeedCore}. Must not pass input back to it. */
@@ -116,7 +117,7 @@ public final class SeedCore {
         this.reportedPublicAddress = nat.publicAddress();
     }
 
-    /** An edge node has started. Whenever it is in no group, it polls its seeds, and logs a wait unless one of them would admit it. */
+    /** An edge node has started. While in no group, it polls its seeds, and logs a message if none would admit it. */
     public void started(long nowNanos) {
         watch.start(nowNanos);
         tick(nowNanos);
@@ -212,8 +213,8 @@ public final class SeedCore {
                 .ifPresent(address -> {
                     obstacles.answered(address);
                     learnCores(response.cores());
-                    // A remembered member that sees no address translation may just be on this node's own network, so
-                    // its response is no evidence.
+                    // An edge node that is no configured seed and sees no address translation may just be on this
+                    // node's own network, so its response does not show whether this node is behind NAT.
                     if (!from.isEdge()
                             || seeds.contains(address)
                             || !response.observedHost().equals(Optional.of(endpoints.localHost()))) {
@@ -270,6 +271,7 @@ public final class SeedCore {
         actions.remember(new RememberedNetwork(contacts, publicAddress()));
     }
 
+    /** Passes members to the group, or withholds them until the NAT test has its first result. */
     private void introduced(String group, List<NodeId> members) {
         if (nat.isDeciding()) {
             Set<NodeId> all = withheldMembers.computeIfAbsent(group, _ -> new LinkedHashSet<>());

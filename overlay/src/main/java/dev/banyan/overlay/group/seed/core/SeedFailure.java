@@ -1,12 +1,12 @@
 package dev.banyan.overlay.group.seed.core;
 
-/** The ways in which a request to a seed can fail. */
+/** The ways in which a request to a seed node can fail. */
 public enum SeedFailure {
     /** The seed is busy, or has not responded in time. */
     SLOW,
     /** Nothing listens at the seed's address. */
     DOWN,
-    /** The seed has given a reason why the node must wait. */
+    /** The seed has told the requesting node to wait, and given a reason. */
     DEFERRED,
     /** The seed has rejected the link, because of the configuration or version of either node. */
     REJECTED

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The messages between a node that looks for a group and a seed. Every node can act as a seed. Constructors reject values beyond the bounds. */
+/** The messages between a seed, which can be any node, and a node that seeks a group. Validated on construction. */
 public sealed interface SeedMessage {
     /** Maximum length of each list in a message. */
     int LIST_MAX = 64;
@@ -17,7 +17,7 @@ public sealed interface SeedMessage {
     /**
      * Asks for members of a group. A root also announces its tree this way.
      *
-     * @param sequence repeated in the response
+     * @param sequence the request's number, which the response repeats
      * @param incarnation the sender's incarnation in that group
      * @param root whether the sender is the root of a tree
      * @param members some members of that tree; empty unless {@code root}
@@ -45,8 +45,8 @@ public sealed interface SeedMessage {
      *
      * @param members possibly outdated, in no order; empty if the seed knows none, and in response to a check
      * @param cores the core nodes that the seed knows
-     * @param observedHost the IP address from which the request came; its absence identifies a sender before 0.3.0
-     * @param publicAddress the sender's public address, if the sender is behind NAT
+     * @param observedHost the IP address from which the request came; empty only if the seed is older than 0.3.0
+     * @param publicAddress the seed's public address, if the seed is behind NAT
      */
     record Introduction(
             long sequence,
@@ -64,7 +64,7 @@ public sealed interface SeedMessage {
     }
 
     /**
-     * Defers a request.
+     * Tells a node to repeat its request later.
      *
      * @param millis how long to wait before asking again
      * @param reason why the seed admits no edge nodes now; empty if it is only busy

@@ -51,7 +51,7 @@ final class SeedObstacles {
         this.seeds = seeds;
     }
 
-    /** Sets whether the node is waiting for an introduction to some group. */
+    /** Sets whether the node is waiting for a seed to name members of a group. */
     void setWaiting(long nowNanos, boolean waiting) {
         if (!waiting) {
             nextLogNanos = TreeProtocol.NEVER;

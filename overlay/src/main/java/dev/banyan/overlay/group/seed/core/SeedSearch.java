@@ -54,7 +54,7 @@ final class SeedSearch {
     /** The addresses that were asked, by sequence number, oldest first. */
     private final Map<Long, String> unanswered = new LinkedHashMap<>();
 
-    /** The members that the responses of the current round have named. */
+    /** The members that the responses of the current round have listed. */
     private final Set<NodeId> named = new LinkedHashSet<>();
 
     private List<NodeId> contacts = List.of();
@@ -126,8 +126,8 @@ final class SeedSearch {
     }
 
     /**
-     * When an attached member next asks a seed itself, since its root may reach none. The interval grows with the number of contacts,
-     * so that all members of a small tree together ask about as often as the root.
+     * When an attached member next asks a seed, in case its root can reach none. The interval grows with the number of
+     * contacts, so that all members of a small tree together ask about as often as the root.
      */
     private long nextRoundWhileAttached(long nowNanos) {
         return responsesWanted > 0
@@ -209,7 +209,7 @@ final class SeedSearch {
         foundTreeIfAllAnswered(nowNanos);
     }
 
-    /** A seed is busy, or admits no edge nodes yet. */
+    /** Delays the next round at the request of a seed that is busy, or admits no edge nodes yet. */
     void deferred(long nowNanos, long waitNanos) {
         if (position == Position.SEARCHING && !answeredInRound) {
             long wait = Math.max(BACKOFF.firstNanos(), Math.min(waitNanos, RETRY_MAX_NANOS));
@@ -230,7 +230,7 @@ final class SeedSearch {
             }
         }
         if (named.isEmpty() && isWaiting() && self.isDialable()) {
-            // A seed that has just restarted knows nobody, while the others may.
+            // Wait for the other seeds before founding a tree: this one may be empty only because it has restarted.
             foundTreeNanos = Math.min(foundTreeNanos, nowNanos + FOUNDING_DELAY_NANOS);
             foundTreeIfAllAnswered(nowNanos);
         }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 public final class FrameEncoder {
     private FrameEncoder() {}
 
-    /** The header of a frame. */
+    /** Encodes a frame's header: the length of the type byte plus the payload, and then the type. */
     public static ByteBuf header(ByteBufAllocator allocator, int type, int payloadBytes) {
         return allocator.ioBuffer(Frame.HEADER_BYTES).writeInt(payloadBytes + 1).writeByte(type);
     }

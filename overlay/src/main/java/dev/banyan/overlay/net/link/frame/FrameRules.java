@@ -20,7 +20,7 @@ public final class FrameRules {
     public static final String TLS_ADVICE =
             "set banyan.security.certificate, key and trusted on all nodes of the cluster or on none";
 
-    /** The first two bytes of a TLS record: its content type and major version. */
+    /** The first two bytes of a TLS handshake or alert record: its content type and major version. */
     private static final int TLS_HANDSHAKE = 0x1603;
 
     private static final int TLS_ALERT = 0x1503;

@@ -60,7 +60,7 @@ public enum LinkReason {
      * A well-formed frame violates the protocol of a higher layer, for example by exceeding its flow-control credit.
      */
     PROTOCOL_ERROR(27),
-    /** The acceptor has reached its limit of mail links; the dialler retries later. */
+    /** The acceptor has reached its limit of mail links (edge nodes' control links); the dialler retries later. */
     BUSY(28),
     /** The certificate of one end has been revoked. */
     REVOKED(29),

@@ -25,7 +25,7 @@ public final class Alarm {
     private long dueNanos = TreeProtocol.NEVER;
     private @Nullable Future<?> timer;
 
-    /** Creates an alarm without a deadline, which calls {@code ring} on the loop. */
+    /** Creates an alarm without a deadline, which runs its action on the loop. */
     public Alarm(EventExecutor loop, LongSupplier nanoClock, Runnable ring) {
         this.loop = loop;
         this.nanoClock = nanoClock;

@@ -47,6 +47,7 @@ final class PacerCore<T> {
     /** The time at which the next grant is due regardless of the debt. */
     private double forcedGrantNanos;
 
+    /** The creation time. The times of type {@code double} are relative to it, which preserves their precision. */
     private long epochNanos;
 
     /**

@@ -13,7 +13,8 @@ import io.netty.channel.EventLoop;
  */
 public final class ReceiveLimit extends ChannelDuplexHandler implements Pacer.Sender {
     /**
-     * How far a link may read ahead of its grants, as a time at the limit's rate. This avoids a pause after every read at high rates.
+     * A link may read ahead of its grants by the bytes that the limit allows in this time. This avoids a pause after
+     * every read at high rates.
      */
     private static final int AHEAD_MILLIS = 5;
 
@@ -33,8 +34,8 @@ public final class ReceiveLimit extends ChannelDuplexHandler implements Pacer.Se
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (pacer.rate() > 0 && message instanceof ByteBuf bytes && bytes.isReadable()) {
-            // The request is not cancelled when the link closes, so that a series of short links cannot exceed the
-            // limit.
+            // The pacer request is not cancelled when the link closes, so that a series of short links cannot exceed
+            // the limit.
             ungrantedBytes += bytes.readableBytes();
             pacer.request(this, bytes.readableBytes());
             paused = isTooFarAhead();

@@ -1,4 +1,6 @@
-/** Bandwidth limits for links, and the timer that links use. Neither interprets frames or manages connections. */
+/**
+ * Bandwidth limits for links, and the timer that links use. This package does not parse frames or manage connections.
+ */
 @NullMarked
 package dev.banyan.overlay.net.link.pacing;
 

@@ -12,15 +12,16 @@ import java.util.regex.Pattern;
  * content.
  */
 public final class CacheKeys {
-    /** A longer key ends in a hash of the excess. In UTF-8 the result stays below the 1,024 bytes that members accept. */
+    /** Further characters are replaced by their hash, to stay below the 1,024 UTF-8 bytes that members accept. */
     private static final int CHARS_MAX = 400;
 
     /** The prefix of the keys of content whose origin does not state its length. */
     public static final String UNSIZED_PREFIX = "unsized ";
 
     /**
-     * The prefix of keys that consist of the digests of a pushed image and of one of its blobs. No client can request such a key, so a digest alone cannot read a
-     * pushed image. The key names the image because a manifest can list blobs that its author does not have, such as foreign layers.
+     * The prefix of keys for a blob of a pushed image; the digests of the image and the blob follow. Clients cannot
+     * request such a key, so knowing a digest does not give access. The image is included because a manifest can list
+     * blobs that its author lacks, and must not expose another image's copy of them.
      */
     public static final String PUSHED_PREFIX = "pushed ";
 

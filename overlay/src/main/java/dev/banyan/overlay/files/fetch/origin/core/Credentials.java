@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Recognizes the credentials of a request, and reads their expiry. Nothing is verified; only the origin decides about access. */
 public final class Credentials {
-    /** Any other header may carry a token. */
+    /** The headers that never carry credentials. Any other header may carry a token. */
     private static final List<String> PUBLIC_HEADERS =
             List.of("accept", "accept-encoding", "accept-language", "cache-control", "pragma", "user-agent");
 

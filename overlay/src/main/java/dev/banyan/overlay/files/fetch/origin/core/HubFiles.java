@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes the files of a Hugging Face Hub, whose responses name their content independently of the requested revision. */
+/** Recognizes files of a Hugging Face Hub. Its responses identify a file's content by a hash, in any revision. */
 public final class HubFiles {
     private static final Pattern PATH = Pattern.compile("(/.+?/resolve/)(?!refs/|resolve/)([^/]+)(/.+)");
     private static final Pattern GIT_OBJECT_ID = Pattern.compile("[0-9a-f]{40}");
@@ -30,12 +30,12 @@ public final class HubFiles {
         return path.matches() ? Optional.of(path.group(2)).filter(GIT_OBJECT_ID.asMatchPredicate()) : Optional.empty();
     }
 
-    /** Returns whether the requested server has responded as a hub, which authorizes HEAD like GET. */
+    /** Returns whether the requested server responded as a hub. A hub checks access for HEAD as it does for GET. */
     public static boolean isHubResponse(OriginRequest request, List<ResponseHead> responses) {
         return responses.stream().anyMatch(response -> commit(request, response).isPresent());
     }
 
-    /** Returns the same request for the resolved commit and with the digest, if the hub has redirected it to large file storage. */
+    /** For a file in large file storage, returns the request with the commit and SHA-256 that the hub reported. */
     public static Optional<OriginRequest> requestWithLinkedDigest(OriginRequest request, List<ResponseHead> responses) {
         return responses.stream()
                 .flatMap(response -> commit(request, response)
@@ -49,7 +49,7 @@ public final class HubFiles {
                 .filter(_ -> request.digest().isEmpty() && responses.stream().allMatch(HubFiles::mayBeStored));
     }
 
-    /** Returns the validator of a file that is stored in Git: the object ID of its blob, which holds for every revision. */
+    /** Returns the cache validator of a file stored in Git: its blob's ID, which is independent of the revision. */
     static Optional<Validator> gitBlobValidator(OriginRequest request, ResponseHead response) {
         return commit(request, response)
                 .filter(_ -> mayBeStored(response))

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * A client's request for content.
  *
- * @param headers set by the client; sorted, and looked up without regard to case
+ * @param headers the client's header fields, sorted by name; names are case-insensitive
  * @param digest the digest that the content must have: {@code sha256:} and 64 hexadecimal digits
  */
 public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<String> digest) {
@@ -33,7 +33,7 @@ public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<S
         return digest.filter(url.lastSegment()::equals).isPresent();
     }
 
-    /** A display name: the last segment of the path, or the host if that is no usable file name. */
+    /** A display name: the last segment of the path, or the host if that segment is not a usable file name. */
     public String name() {
         String last = UNSAFE_NAME_CHARS.matcher(url.lastSegment()).replaceAll("_");
         return last.isBlank() || last.equals(".") || last.equals("..") || last.length() > NAME_CHARS_MAX
@@ -41,7 +41,7 @@ public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<S
                 : last;
     }
 
-    /** The URL without secrets. */
+    /** Returns the URL without user, password and query, which may hold secrets. */
     @Override
     public String toString() {
         return url.toString();

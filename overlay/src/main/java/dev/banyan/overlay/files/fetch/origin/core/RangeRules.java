@@ -14,10 +14,10 @@ public record RangeRules(int connections, boolean withCredentials, long threshol
     /** Each connection buffers one range on the heap. */
     public static final int RANGE_BYTES_MAX = 8 << 20;
 
-    /** Members receive the content in order, so ranges that are buffered delay them. This limits the delay to 1/16 of the download. */
+    /** Content is passed to members in order, so buffering delays them. At most 1/16 of a download is buffered. */
     private static final int RANGES_PER_CONNECTION_MIN = 16;
 
-    /** Each segment allocates its own buffers, so each buffer should serve several ranges. */
+    /** The download of each segment allocates new buffers, so each buffer should be reused for several ranges. */
     private static final int SEGMENT_RANGES_PER_CONNECTION = 4;
 
     private static final int SEGMENT_RANGE_BYTES_MIN = 256 << 10;

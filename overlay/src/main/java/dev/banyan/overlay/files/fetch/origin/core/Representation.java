@@ -14,13 +14,13 @@ import java.util.OptionalLong;
  */
 public record Representation(
         OptionalLong length, Optional<Identity> identity, Optional<String> restriction, Optional<String> formerKey) {
-    /** The restriction of content that lacks only a length. */
+    /** The {@code restriction} of content that could be shared if its length were known. */
     static final String UNKNOWN_LENGTH = "the origin does not state its length";
 
     /** Identifies content, in combination with its length. */
     public sealed interface Identity {}
 
-    /** The digest that the client requires: {@code sha256:} and 64 hexadecimal digits */
+    /** The digest that the client requires: {@code sha256:} and 64 hexadecimal digits. */
     public record ByDigest(String digest) implements Identity {}
 
     /**
@@ -69,7 +69,7 @@ public record Representation(
                 .map(CacheKeys.UNSIZED_PREFIX::concat);
     }
 
-    /** Whether the other provably has the same bytes, so that their parts may be combined (RFC 9110, 15.3.7.3). */
+    /** Whether both provably have the same bytes, so that their parts may be combined (RFC 9110, 15.3.7.3). */
     public boolean isSameAs(Representation other) {
         boolean lengthsAgree = length.isEmpty() || other.length.isEmpty() || length.equals(other.length);
         return identity.isPresent() && identity.equals(other.identity) && lengthsAgree;

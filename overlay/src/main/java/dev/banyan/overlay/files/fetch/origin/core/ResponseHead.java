@@ -82,7 +82,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     /** Parses an HTTP date; empty if it is malformed. */
     public static Optional<Instant> parseDate(String text) {
         try {
-            // Without the day of the week, which servers get wrong and nothing depends on.
+            // Drop the day of the week, which is redundant and which some servers get wrong.
             String date =
                     inCurrentDateFormat(text.substring(text.indexOf(',') + 1).strip());
             return Optional.of(OffsetDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
@@ -92,7 +92,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
         }
     }
 
-    /** Translates the two obsolete formats of RFC 9110, 5.6.7. */
+    /** Converts the obsolete RFC 850 and asctime formats (RFC 9110, 5.6.7); other text is unchanged. */
     private static String inCurrentDateFormat(String text) {
         return RFC_850_DATE
                 .matcher(ASCTIME_DATE.matcher(text).replaceFirst("$2 $1 $4 $3 GMT"))
@@ -105,6 +105,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
         return NEXT_PAGE.matcher(String.join(", ", links)).results().findFirst().map(link -> link.group(1));
     }
 
+    /** Whether the status is 200 or 203, which means the whole representation rather than a range. */
     public boolean isWhole() {
         return status == OK || status == NON_AUTHORITATIVE;
     }

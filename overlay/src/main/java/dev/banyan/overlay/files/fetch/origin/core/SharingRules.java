@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
  * Decides which responses may be shared between clients and members, under which cache key, and which may continue a partial download.
  *
  * <p>Content is shared only if it is provably the same: it has the digest that the client requires, or the same strong validator for the same
- * resource and variant. Each client's request is still sent to the origin; the response to that request names the key.
+ * resource and variant. Each client's request is still sent to the origin; the response to that request determines the
+ * key.
  *
  * @param signatures query parameters that do not select content
  */
@@ -50,8 +51,7 @@ public record SharingRules(SignatureParameters signatures) {
             return unidentified(length, "the request has a Range header or a precondition");
         }
         if (request.digest().isPresent()) {
-            // Cache-Control is ignored here: a client that knows the digest is not asking for content made for somebody
-            // else.
+            // Ignore Cache-Control: the digest fixes the bytes, so they cannot be specific to another user.
             Optional<String> encoded = encodings(response).isEmpty()
                     ? Optional.empty()
                     : Optional.of("the origin sends it with a Content-Encoding, to which the digest may not refer");
@@ -99,7 +99,7 @@ public record SharingRules(SignatureParameters signatures) {
                         response.totalLength().orElse(-1)));
     }
 
-    /** Returns the restriction for an unknown length. Only a digest can distinguish a body that ends with its connection from a truncated one. */
+    /** Describes the restriction. Without a length, only a digest or chunked encoding reveals a truncated body. */
     private static String unknownLength(OriginRequest request, ResponseHead response) {
         boolean hasEnd = request.digest().isPresent()
                 || response.headerElements("Transfer-Encoding").contains("chunked");
@@ -156,7 +156,7 @@ public record SharingRules(SignatureParameters signatures) {
         if (!encodings.isEmpty()) {
             selectors.put(":encoding", String.join(",", encodings));
         }
-        // RFC 9111, 3.5: responses for different users can have the same date without saying that they vary.
+        // Responses for different users can have the same date and no Vary header (RFC 9111, 3.5).
         boolean allHeadersSelect = isPrivate || validator.isDate();
         if (isPrivate) {
             selectors.put(":private", "");
@@ -193,7 +193,7 @@ public record SharingRules(SignatureParameters signatures) {
                 : address(target);
     }
 
-    /** The URL as cache keys have it: without credentials and signature, and with a hash in place of the remaining query. */
+    /** The URL as it appears in cache keys: without credentials and signature, and with the query hashed. */
     public String address(HttpUrl url) {
         String query = url.query().map(signatures::removeFrom).orElse("");
         return url
@@ -224,15 +224,15 @@ public record SharingRules(SignatureParameters signatures) {
         }
     }
 
-    /** For a key that cannot be translated: no request will match the result, but it shows no query. */
+    /** Hides the query of a key that cannot be upgraded. No request will match the result. */
     private static String withQueryHidden(String key) {
         int query = key.indexOf('?');
         return query < 0 ? key : key.substring(0, query) + QUERY_HASH + " " + Sha256.hex(key);
     }
 
     /**
-     * The headers of the GET that checks a request without downloading the content. HEAD alone is not enough: origins authorize it differently,
-     * and omit or misreport headers in the response.
+     * The headers of the probe, a GET that checks a request without downloading the content. HEAD alone is not enough:
+     * origins authorize it differently, and omit or misreport headers in the response.
      *
      * @param head the response to HEAD, if it succeeded
      */

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
  * The query parameters that sign a URL. They differ between requests for the same object, so cache keys omit them.
  *
  * @param schemes each lists the parameter names of one signing scheme in lower case; a trailing {@code *} matches any suffix. The first name
- *     is the signature itself. The others are omitted only from a query that has it, because names such as {@code policy} or {@code sp} can
- *     also select content.
+ *     is the signature itself. The others are omitted only if the query has the signature, because names such as {@code
+ *     policy} or {@code sp} can also select content.
  */
 public record SignatureParameters(List<List<String>> schemes) {
     public SignatureParameters {

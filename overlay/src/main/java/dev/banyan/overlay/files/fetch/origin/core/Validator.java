@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param modified {@code Last-Modified}; present only if there is no strong entity tag, and the date is strong
  */
 public record Validator(Optional<String> entityTag, Optional<String> modified) {
-    /** Reproducible builds stamp every version with one date: 1970 (Nix), 1980 (ZIP), 1985 (npm), or one of Bazel's two. */
+    /** Reproducible builds use fixed dates: before this one (Nix 1970, ZIP 1980, npm 1985), or one of Bazel's two. */
     private static final Instant FIRST_REAL_DATE = Instant.parse("1991-01-01T00:00:00Z");
 
     private static final List<Instant> BAZEL_DATES =
@@ -33,7 +33,7 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
                 : Optional.empty();
     }
 
-    /** RFC 9110, 8.8.2.2: a file can change twice within the second of its date, so that second must be over. */
+    /** Whether Last-Modified is real and precedes Date. A file can change twice in a second (RFC 9110, 8.8.2.2). */
     static boolean hasStrongDate(ResponseHead response) {
         Optional<Instant> now = response.date("Date");
         return response.date("Last-Modified")
@@ -42,12 +42,12 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
                 .isPresent();
     }
 
-    /** Whether it is a date, which unlike an entity tag does not distinguish the variants of a resource. */
+    /** Whether this validator is a date, which unlike an entity tag does not distinguish a resource's variants. */
     boolean isDate() {
         return modified.isPresent();
     }
 
-    /** Whether it is a hash, which identifies the bytes on every server that has them. */
+    /** Whether the entity tag is a hash, which identifies the bytes on every server that has them. */
     boolean isContentHash() {
         return !isDate() && entityTag.filter(CONTENT_HASH.asMatchPredicate()).isPresent();
     }
