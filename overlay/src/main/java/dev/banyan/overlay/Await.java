@@ -47,14 +47,14 @@ public final class Await {
      */
     static <T> T call(
             String method, Duration timeout, Supplier<CompletionStage<T>> operation, Supplier<String> timeoutDetail) {
-        Duration atMost = validatedTimeout(method, timeout);
-        return get(method, operation.get(), atMost, timeoutDetail);
+        Duration validTimeout = validatedTimeout(method, timeout);
+        return get(method, operation.get(), validTimeout, timeoutDetail);
     }
 
     /** Like {@link #call}, for an operation that applies the timeout itself. */
     static <T> T callPassingTimeout(String method, Duration timeout, Function<Duration, CompletionStage<T>> operation) {
-        Duration atMost = validatedTimeout(method, timeout);
-        return get(method, operation.apply(atMost), atMost.plus(GRACE), () -> "the node does not respond");
+        Duration validTimeout = validatedTimeout(method, timeout);
+        return get(method, operation.apply(validTimeout), validTimeout.plus(GRACE), () -> "the node does not respond");
     }
 
     private static Duration validatedTimeout(String method, Duration timeout) {

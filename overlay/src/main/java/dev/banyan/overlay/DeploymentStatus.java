@@ -150,7 +150,7 @@ public record DeploymentStatus(
                                 && member.detail().isEmpty())
                         .count();
         // A member that refuses the command never catches up, so it is tolerated only if it runs this version or none.
-        long absent = count(MemberState.OFFLINE)
+        long tolerated = count(MemberState.OFFLINE)
                 - unnamedOffline
                 + members.stream()
                         .filter(member -> member.state() == MemberState.REFUSED
@@ -159,7 +159,7 @@ public record DeploymentStatus(
         return switch (generation.state()) {
             case SUCCEEDED, REMOVED -> true;
             case ROLLED_BACK ->
-                generation.action().equals("rollback") && current > 0 && current + absent == members.size();
+                generation.action().equals("rollback") && current > 0 && current + tolerated == members.size();
             default -> false;
         };
     }

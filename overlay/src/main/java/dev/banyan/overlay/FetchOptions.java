@@ -38,8 +38,8 @@ public record FetchOptions(
     }
 
     /** Returns a copy with these request headers instead of the current ones. */
-    public FetchOptions withHeaders(Map<String, String> others) {
-        return new FetchOptions(others, digest, onlyFromGroup, limitBitsPerSecond);
+    public FetchOptions withHeaders(Map<String, String> newHeaders) {
+        return new FetchOptions(newHeaders, digest, onlyFromGroup, limitBitsPerSecond);
     }
 
     /**

@@ -74,9 +74,9 @@ public final class Headers {
      * @param value is not copied and must not be modified afterwards
      */
     public Headers with(String name, byte[] value) {
-        Map<String, byte[]> more = new LinkedHashMap<>(values);
-        more.put(name, value);
-        return of(more);
+        Map<String, byte[]> copy = new LinkedHashMap<>(values);
+        copy.put(name, value);
+        return of(copy);
     }
 
     /** Returns whether there are no headers. */
@@ -105,7 +105,7 @@ public final class Headers {
             return false;
         }
         return values.entrySet().stream()
-                .allMatch(value -> Arrays.equals(value.getValue(), headers.values.get(value.getKey())));
+                .allMatch(header -> Arrays.equals(header.getValue(), headers.values.get(header.getKey())));
     }
 
     @Override

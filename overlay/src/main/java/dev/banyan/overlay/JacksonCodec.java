@@ -36,8 +36,8 @@ final class JacksonCodec<T> implements TopicCodec<T> {
 
         static Binding bind(boolean useCbor, Type type) {
             ObjectMapper mapper = useCbor ? CBOR : JSON;
-            JavaType known = mapper.constructType(type);
-            return new Binding(mapper.writerFor(known), mapper.readerFor(known));
+            JavaType javaType = mapper.constructType(type);
+            return new Binding(mapper.writerFor(javaType), mapper.readerFor(javaType));
         }
     }
 
@@ -61,12 +61,12 @@ final class JacksonCodec<T> implements TopicCodec<T> {
     }
 
     private Binding binding() {
-        Binding known = binding;
-        if (known == null) {
-            known = Mappers.bind(useCbor, type);
-            binding = known;
+        Binding cached = binding;
+        if (cached == null) {
+            cached = Mappers.bind(useCbor, type);
+            binding = cached;
         }
-        return known;
+        return cached;
     }
 
     @Override

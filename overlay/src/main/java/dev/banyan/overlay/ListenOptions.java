@@ -20,7 +20,7 @@ public final class ListenOptions {
     private SubscribeOptions basic;
     private Map<PublisherId, Long> processed = Map.of();
     private Optional<Instant> since = Optional.empty();
-    private boolean last;
+    private boolean startsWithNewestStored;
     private boolean resumes;
     private boolean tracksCursor;
     private Optional<String> cursor = Optional.empty();
@@ -36,7 +36,7 @@ public final class ListenOptions {
         ListenOptions copy = new ListenOptions(basic);
         copy.processed = processed;
         copy.since = since;
-        copy.last = last;
+        copy.startsWithNewestStored = startsWithNewestStored;
         copy.resumes = resumes;
         copy.tracksCursor = tracksCursor;
         copy.cursor = cursor;
@@ -59,7 +59,7 @@ public final class ListenOptions {
     /** Returns options that start with the newest stored message of each durable topic, and continue with new messages. */
     public static ListenOptions last() {
         ListenOptions options = latest();
-        options.last = true;
+        options.startsWithNewestStored = true;
         return options;
     }
 
@@ -115,7 +115,7 @@ public final class ListenOptions {
 
     /** Returns whether the subscription starts with the newest stored message of each topic. */
     public boolean startsWithLast() {
-        return last;
+        return startsWithNewestStored;
     }
 
     /** Returns the name under which this node stores the subscription's position. */
@@ -151,9 +151,9 @@ public final class ListenOptions {
      * messages that were processed after the cursor. The subscription fails if the cursor is malformed, and delivers a notice of
      * interruption if the set of stores has changed. A subscription with a durable name ignores the cursor.
      */
-    public ListenOptions withCursor(String resumed) {
+    public ListenOptions withCursor(String savedCursor) {
         ListenOptions copy = withCursor();
-        copy.cursor = Optional.of(resumed);
+        copy.cursor = Optional.of(savedCursor);
         return copy;
     }
 

@@ -82,9 +82,10 @@ public final class OpenTelemetryTracer implements TransferTracer {
     }
 
     @Override
-    public Part begin(Beginning beginning, Optional<String> toldBy) {
-        boolean isSource = toldBy.isEmpty();
-        Context parent = toldBy.map(context ->
+    public Part begin(Beginning beginning, Optional<String> parentTraceparent) {
+        boolean isSource = parentTraceparent.isEmpty();
+        Context parent = parentTraceparent
+                .map(context ->
                         W3CTraceContextPropagator.getInstance().extract(Context.root(), context, TRACEPARENT_GETTER))
                 .orElseGet(Context::current);
         SpanBuilder span = tracer.spanBuilder(isSource ? "banyan send" : "banyan receive")

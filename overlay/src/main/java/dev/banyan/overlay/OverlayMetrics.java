@@ -115,30 +115,32 @@ public final class OverlayMetrics implements MeterBinder {
             for (Metric.Value value : metric.values()) {
                 Key key = new Key(metric.name(), value.labels());
                 latest.put(key, value.value());
-                registrations.forEach(to -> to.meters().computeIfAbsent(key, added -> register(to, metric, added)));
+                registrations.forEach(registration ->
+                        registration.meters().computeIfAbsent(key, added -> register(registration, metric, added)));
             }
         }
         values = latest;
-        registrations.forEach(from -> removeAbsentMeters(from, latest));
+        registrations.forEach(registration -> removeAbsentMeters(registration, latest));
     }
 
     private synchronized void removeAllMeters() {
         nodeStopped = true;
-        registrations.forEach(from -> removeAbsentMeters(from, Map.of()));
+        registrations.forEach(registration -> removeAbsentMeters(registration, Map.of()));
     }
 
-    private static void removeAbsentMeters(Registration from, Map<Key, Double> present) {
-        Iterator<Map.Entry<Key, Meter>> meters = from.meters().entrySet().iterator();
+    private static void removeAbsentMeters(Registration registration, Map<Key, Double> present) {
+        Iterator<Map.Entry<Key, Meter>> meters =
+                registration.meters().entrySet().iterator();
         while (meters.hasNext()) {
             Map.Entry<Key, Meter> meter = meters.next();
             if (!present.containsKey(meter.getKey())) {
-                from.registry().remove(meter.getValue());
+                registration.registry().remove(meter.getValue());
                 meters.remove();
             }
         }
     }
 
-    private Meter register(Registration to, Metric metric, Key key) {
+    private Meter register(Registration registration, Metric metric, Key key) {
         String unit = UNITS.stream()
                 .filter(known -> metric.name().endsWith("_" + known))
                 .findFirst()
@@ -157,7 +159,7 @@ public final class OverlayMetrics implements MeterBinder {
                         .description(metric.help())
                         .baseUnit(unit.isEmpty() ? null : unit)
                         .tags(all)
-                        .register(to.registry());
+                        .register(registration.registry());
             case GAUGE, INFO ->
                 Gauge.builder(
                                 metric.kind() == Metric.Kind.INFO ? dotted + ".info" : dotted,
@@ -167,7 +169,7 @@ public final class OverlayMetrics implements MeterBinder {
                         .baseUnit(unit.isEmpty() ? null : unit)
                         .tags(all)
                         .strongReference(true)
-                        .register(to.registry());
+                        .register(registration.registry());
         };
     }
 }

@@ -51,7 +51,7 @@ public final class Selector {
     public static Selector parse(String text) {
         List<Condition> conditions = new ArrayList<>();
         for (String part : text.split(",", -1)) {
-            Condition next = condition(part.strip(), text);
+            Condition next = parseCondition(part.strip(), text);
             for (Condition earlier : conditions) {
                 if (earlier.equal && next.equal && earlier.name.equals(next.name) && !earlier.equals(next)) {
                     throw new IllegalArgumentException("no member can match both " + earlier + " and " + next
@@ -63,16 +63,16 @@ public final class Selector {
         return new Selector(conditions);
     }
 
-    private static Condition condition(String part, String text) {
-        Matcher form = CONDITION.matcher(part);
-        if (!form.matches() || form.group(1).strip().endsWith("!")) {
+    private static Condition parseCondition(String part, String text) {
+        Matcher matcher = CONDITION.matcher(part);
+        if (!matcher.matches() || matcher.group(1).strip().endsWith("!")) {
             throw new IllegalArgumentException("invalid condition '" + part + "' in the selector '" + text
                     + "'; write NAME=VALUE or NAME!=VALUE, such as stage=test,role!=db");
         }
         return new Condition(
-                form.group(1).strip(),
-                !form.group(2).equals("!="),
-                form.group(3).strip());
+                matcher.group(1).strip(),
+                !matcher.group(2).equals("!="),
+                matcher.group(3).strip());
     }
 
     /** Returns whether a member with these labels meets every condition. */

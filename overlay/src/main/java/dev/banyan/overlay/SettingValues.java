@@ -59,7 +59,7 @@ final class SettingValues {
             return section;
         }
         if (value.getClass().isArray()) {
-            return list(
+            return convertElements(
                     IntStream.range(0, Array.getLength(value))
                             .mapToObj(i -> Array.get(value, i))
                             .toList(),
@@ -67,11 +67,11 @@ final class SettingValues {
         }
         // A Path is also an Iterable, but must become one string.
         return value instanceof Iterable<?> elements && !(value instanceof Path)
-                ? list(elements, depth)
+                ? convertElements(elements, depth)
                 : convertToString(value);
     }
 
-    private List<@Nullable Object> list(Iterable<?> elements, int depth) {
+    private List<@Nullable Object> convertElements(Iterable<?> elements, int depth) {
         List<@Nullable Object> list = new ArrayList<>();
         elements.forEach(element -> list.add(convert(element, depth + 1)));
         return list;

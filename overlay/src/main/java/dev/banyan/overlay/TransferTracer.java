@@ -14,10 +14,10 @@ public interface TransferTracer {
     /**
      * Starts this node's part of a transfer.
      *
-     * @param toldBy the {@link Part#context} of the member that announced the transfer to this node. Empty on the
+     * @param announcerContext the {@link Part#context} of the member that announced the transfer to this node. Empty on the
      *     source, whose part belongs to the current thread's trace, if there is one
      */
-    Part begin(Beginning beginning, Optional<String> toldBy);
+    Part begin(Beginning beginning, Optional<String> announcerContext);
 
     /**
      * Captures the current thread's trace context, so that a part that starts later on another thread can join that

@@ -49,8 +49,8 @@ public final class ChaosBench {
     public Outcome run(String commandLine) {
         // Open the nodes' mirrors to all users: a mirror cannot identify the user of a client in another network
         // namespace. The build to upgrade from gets no such option: 0.3.0 lacks the setting, and serves everyone.
-        Build tested = build(options.build(), List.of("--set", "banyan.mirror.users=[\"*\"]"));
-        Build first = options.upgradeFrom() != null ? build(options.upgradeFrom(), List.of()) : tested;
+        Build testedBuild = build(options.build(), List.of("--set", "banyan.mirror.users=[\"*\"]"));
+        Build initialBuild = options.upgradeFrom() != null ? build(options.upgradeFrom(), List.of()) : testedBuild;
         try (Facilities facilities = new Facilities(options.nodes() + 1, options.faults());
                 RunDirectory directory =
                         new RunDirectory(options.directory(), "chaos", options.keep(), facilities.namespaces());
@@ -67,8 +67,8 @@ public final class ChaosBench {
                     options,
                     testbed,
                     facilities.unavailable(),
-                    first,
-                    options.upgradeFrom() != null ? tested : null,
+                    initialBuild,
+                    options.upgradeFrom() != null ? testedBuild : null,
                     directory.root().toString(),
                     commandLine);
             // The run needs a separate process, which can enter the namespaces of the nodes' network.

@@ -125,8 +125,8 @@ public record ChaosOptions(
     /** Limited because all events of a run are held in memory. */
     private static final Duration DURATION_MAX = Duration.ofHours(6);
 
-    private static final Duration SETUP_AND_CHECK = Duration.ofSeconds(45);
-    private static final Duration SETUP_PER_NODE = Duration.ofSeconds(10);
+    private static final Duration SETUP_AND_CHECK_TIME = Duration.ofSeconds(45);
+    private static final Duration SETUP_TIME_PER_NODE = Duration.ofSeconds(10);
     private static final int RANDOM_SEED_MAX = 1_000_000;
 
     /** Parses a duration, and rounds it down to seconds. */
@@ -196,6 +196,6 @@ public record ChaosOptions(
 
     @Override
     public Duration expectedTime() {
-        return duration().plus(SETUP_AND_CHECK).plus(SETUP_PER_NODE.multipliedBy(nodes));
+        return duration().plus(SETUP_AND_CHECK_TIME).plus(SETUP_TIME_PER_NODE.multipliedBy(nodes));
     }
 }

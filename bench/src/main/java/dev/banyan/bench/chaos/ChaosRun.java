@@ -98,14 +98,14 @@ final class ChaosRun {
         recorder.add("", new Incident.Healed());
         long healedAt = recorder.now();
         Verdict verdict = awaitConvergence();
-        Optional<Double> converged =
+        Optional<Double> convergenceSeconds =
                 verdict.pending() ? Optional.empty() : Optional.of((recorder.now() - healedAt) / 1e3);
         if (!verdict.pending()) {
             showPhase("performing the last operations");
             workloads.finish();
             verdict = awaitConvergence();
         }
-        return outcome(verdict, converged);
+        return outcome(verdict, convergenceSeconds);
     }
 
     private void setUp() throws IOException {
@@ -119,10 +119,10 @@ final class ChaosRun {
                 workloads::formationProblem,
                 Optional::isEmpty,
                 problem -> "the nodes formed no cluster, even without faults; " + problem.orElseThrow());
-        List<Node> steady = FaultPlan.steadyNodes(options.nodes(), options.steady()).stream()
+        List<Node> neverRestarted = FaultPlan.steadyNodes(options.nodes(), options.steady()).stream()
                 .map(cluster.nodes()::get)
                 .toList();
-        workloads.start(steady);
+        workloads.start(neverRestarted);
     }
 
     private void injectFaults() {
@@ -131,15 +131,15 @@ final class ChaosRun {
         kinds.removeAll(assignment.unavailable().keySet());
         FaultInjector injector = new FaultInjector(cluster, recorder, faultPeriod, kinds);
         List<CompletableFuture<Void>> tasks = new ArrayList<>();
-        AtomicInteger essentialLeft = new AtomicInteger();
+        AtomicInteger requiredFaultsLeft = new AtomicInteger();
         for (List<PlannedFault> sequence :
                 FaultPlan.of(options.seed(), options.nodes(), options.steady(), options.duration(), kinds)) {
-            int essential = FaultPlan.essentialCount(sequence);
-            essentialLeft.addAndGet(essential);
+            int requiredFaultCount = FaultPlan.essentialCount(sequence);
+            requiredFaultsLeft.addAndGet(requiredFaultCount);
             tasks.add(Parallel.start("faults", () -> {
-                injector.run(sequence.subList(0, essential));
-                essentialLeft.addAndGet(-essential);
-                injector.run(sequence.subList(essential, sequence.size()));
+                injector.run(sequence.subList(0, requiredFaultCount));
+                requiredFaultsLeft.addAndGet(-requiredFaultCount);
+                injector.run(sequence.subList(requiredFaultCount, sequence.size()));
             }));
         }
         Build upgrade = assignment.upgrade();
@@ -148,7 +148,7 @@ final class ChaosRun {
         }
         long start = recorder.now();
         for (long seconds = 0;
-                seconds < options.seconds() || essentialLeft.get() > 0;
+                seconds < options.seconds() || requiredFaultsLeft.get() > 0;
                 seconds = (recorder.now() - start) / 1000) {
             progress = new Progress(Math.min((int) seconds, progress.total()), progress.total(), "injecting faults");
             superviseAndPause(tasks);
@@ -165,11 +165,13 @@ final class ChaosRun {
     }
 
     private String describeUnfinishedWork() {
-        String lacking = Stream.of(Feature.values())
+        String featuresWithoutSuccess = Stream.of(Feature.values())
                 .filter(feature -> !recorder.hasSucceeded(feature))
                 .map(Feature::toString)
                 .collect(Collectors.joining(", "));
-        return lacking.isEmpty() ? "waiting for the running operations" : "waiting for a first success of " + lacking;
+        return featuresWithoutSuccess.isEmpty()
+                ? "waiting for the running operations"
+                : "waiting for a first success of " + featuresWithoutSuccess;
     }
 
     private void superviseAndPause(List<CompletableFuture<Void>> tasks) {
@@ -234,7 +236,7 @@ final class ChaosRun {
         return new History(cluster.nodes().stream().map(Node::name).toList(), recorder.events());
     }
 
-    private Outcome outcome(Verdict verdict, Optional<Double> converged) {
+    private Outcome outcome(Verdict verdict, Optional<Double> convergenceSeconds) {
         History history = history();
         ChaosReport report = new ChaosReport(
                 options.seed(),
@@ -249,7 +251,7 @@ final class ChaosRun {
                         ? null
                         : history.all(Incident.Upgraded.class).size(),
                 RunStatistics.usage(history),
-                converged.orElse(null),
+                convergenceSeconds.orElse(null),
                 LogSummary.of(directory.resolve("logs")),
                 options.keep() ? directory.toString() : null);
         List<String> diagnosis =

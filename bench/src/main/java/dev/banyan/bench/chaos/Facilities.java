@@ -78,13 +78,13 @@ final class Facilities implements AutoCloseable {
         requirePrograms(List.of("ip", "nsenter", "nft"));
         HostNetwork created = new HostNetwork(count);
         network = Optional.of(created);
-        String address = created.assignSwitchAddress();
+        String switchAddress = created.assignSwitchAddress();
         for (int i = 0; i < count; i++) {
             Host host = new Host(created.nsenterRunner(i), created.address(i), LINK_PORT, ADMIN_PORT, MIRROR_PORT);
-            Firewall.install(host, address);
+            Firewall.install(host, switchAddress);
             hosts.add(host);
         }
-        clientAddress = address;
+        clientAddress = switchAddress;
         if (wanted.contains(FaultKind.SLOW_LINK)) {
             try {
                 hosts.forEach(Firewall::installThrottle);
@@ -121,11 +121,13 @@ final class Facilities implements AutoCloseable {
      * @param scratch an empty directory on the file system of the run
      */
     Testbed probeTestbed(Path scratch) {
-        boolean disks = network.isPresent() && DISK_FAULTS.stream().anyMatch(wanted::contains) && probeDisks(scratch);
-        Optional<String> clock = network.isPresent() && wanted.contains(FaultKind.CLOCK_JUMP)
+        boolean supportsDiskFaults =
+                network.isPresent() && DISK_FAULTS.stream().anyMatch(wanted::contains) && probeDisks(scratch);
+        Optional<String> clockLibrary = network.isPresent() && wanted.contains(FaultKind.CLOCK_JUMP)
                 ? findClockLibrary(scratch)
                 : Optional.empty();
-        return new Testbed(List.copyOf(hosts), clientAddress, network.isPresent(), disks, clock.orElse(null));
+        return new Testbed(
+                List.copyOf(hosts), clientAddress, network.isPresent(), supportsDiskFaults, clockLibrary.orElse(null));
     }
 
     /** Returns the wanted faults that the machine cannot provide, with the reasons. Call {@link #probeTestbed} first. */

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Computes the statistics and the diagnosis of a {@link ChaosReport} from the events of a run. */
 final class RunStatistics {
-    private static final int USAGE_PARTS = 6;
+    private static final int USAGE_PERIODS = 6;
     private static final int FAULTS_SHOWN_MAX = 40;
 
     private RunStatistics() {}
@@ -74,14 +74,14 @@ final class RunStatistics {
                         .flatMap(sample ->
                                 Stream.ofNullable(sample.fact().amounts().get(resource)))
                         .toList();
-                if (amounts.size() >= USAGE_PARTS) {
+                if (amounts.size() >= USAGE_PERIODS) {
                     usage.add(new ChaosReport.Usage(
                             node,
                             resource.name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                            IntStream.range(0, USAGE_PARTS)
-                                    .mapToObj(part -> median(amounts.subList(
-                                            part * amounts.size() / USAGE_PARTS,
-                                            (part + 1) * amounts.size() / USAGE_PARTS)))
+                            IntStream.range(0, USAGE_PERIODS)
+                                    .mapToObj(period -> median(amounts.subList(
+                                            period * amounts.size() / USAGE_PERIODS,
+                                            (period + 1) * amounts.size() / USAGE_PERIODS)))
                                     .toList()));
                 }
             }

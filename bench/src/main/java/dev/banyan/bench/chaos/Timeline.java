@@ -36,10 +36,10 @@ final class Timeline {
     static String page(History history, ChaosReport report, String command) {
         Lanes lanes =
                 new Lanes("Faults and operations", TIME.label(), List.of("succeeded", "failed", "fault", "violation"));
-        history.all(Incident.Upgraded.class).forEach(upgrade -> add(lanes, "upgrade", 0, upgrade));
+        history.all(Incident.Upgraded.class).forEach(upgrade -> addMark(lanes, "upgrade", 0, upgrade));
         for (String node : history.nodes()) {
             history.all(Incident.Fault.class, fault -> fault.fact().nodes().contains(node))
-                    .forEach(fault -> add(lanes, node, 2, fault));
+                    .forEach(fault -> addMark(lanes, node, 2, fault));
         }
         for (Feature feature : Feature.values()) {
             List<Event<Operation>> operations = history.operations(feature);
@@ -47,7 +47,7 @@ final class Timeline {
                 downsample(operations.stream()
                                 .filter(event -> event.fact().result().succeeded() == succeeded)
                                 .toList())
-                        .forEach(event -> add(lanes, feature.toString(), succeeded ? 0 : 1, event));
+                        .forEach(event -> addMark(lanes, feature.toString(), succeeded ? 0 : 1, event));
             }
         }
         for (Violation violation : report.violations()) {
@@ -64,10 +64,10 @@ final class Timeline {
         return PlotPage.of("Banyan chaos", command, lanes, plots, report.lines(List.of()));
     }
 
-    private static void add(Lanes lanes, String lane, int colour, Event<?> event) {
+    private static void addMark(Lanes lanes, String lane, int legendIndex, Event<?> event) {
         lanes.add(
                 lane,
-                colour,
+                legendIndex,
                 event.start() / 1e3,
                 event.end() / 1e3,
                 (event.node() + " " + event.fact().text()).strip());
@@ -84,25 +84,26 @@ final class Timeline {
     /** Plots the slowest operation of each interval. */
     private static Plot latencyPlot(History history, List<Feature> features) {
         Plot plot = new Plot("Latency", TIME, new Plot.Axis("slowest successful operation (s)", false));
-        long interval = 1_000 + history.healedAt() / (MARKS_PER_LANE_MAX / 4);
+        long intervalMillis = 1_000 + history.healedAt() / (MARKS_PER_LANE_MAX / 4);
         for (Feature feature : features) {
             Map<Long, Long> slowest = new TreeMap<>();
             history.operations(feature).stream()
                     .filter(RunStatistics::hasLatency)
-                    .forEach(event -> slowest.merge(event.start() / interval, event.end() - event.start(), Math::max));
+                    .forEach(event ->
+                            slowest.merge(event.start() / intervalMillis, event.end() - event.start(), Math::max));
             plot.curve(
                     feature.toString(),
                     slowest.entrySet().stream()
-                            .map(entry -> new Point(entry.getKey() * interval / 1e3, entry.getValue() / 1e3))
+                            .map(entry -> new Point(entry.getKey() * intervalMillis / 1e3, entry.getValue() / 1e3))
                             .toList());
         }
         return plot;
     }
 
     private static Plot usagePlot(History history, Observation.Resource resource) {
-        boolean bytes = resource.name().endsWith("_BYTES");
+        boolean isBytes = resource.name().endsWith("_BYTES");
         String title = resource.name().replace("_BYTES", "").toLowerCase(Locale.ROOT);
-        Plot plot = new Plot("Steady nodes: " + title, TIME, new Plot.Axis(bytes ? "MB" : "count", false));
+        Plot plot = new Plot("Steady nodes: " + title, TIME, new Plot.Axis(isBytes ? "MB" : "count", false));
         history.byNode(Observation.Usage.class).entrySet().stream()
                 .limit(Plot.CURVES_MAX)
                 .forEach(node -> plot.curve(
@@ -111,7 +112,7 @@ final class Timeline {
                                 .filter(sample -> sample.fact().amounts().containsKey(resource))
                                 .map(sample -> new Point(
                                         sample.start() / 1e3,
-                                        sample.fact().amounts().getOrDefault(resource, 0L) / (bytes ? 1e6 : 1)))
+                                        sample.fact().amounts().getOrDefault(resource, 0L) / (isBytes ? 1e6 : 1)))
                                 .toList()));
         return plot;
     }

@@ -76,47 +76,47 @@ final class BenchCommand implements Runnable {
 
     BenchCommand(Console console) {
         this.console = console;
-        CommandSpec distribute = add(
+        CommandSpec distribute = addBenchmark(
                 benchmarks,
                 DistributeOptions.class,
                 (options, watcher) -> new DistributeBench(options, watcher).run(),
                 textReporter(DistributeReport::lines));
-        add(
+        addBenchmark(
                 distribute,
                 NetworksOptions.class,
                 (options, watcher) -> new NetworksBench(options, watcher).run(),
                 BenchCommand::reportNetworks);
-        add(distribute, RebuiltOptions.class, RebuiltBench::run, textReporter(RebuiltReport::lines));
-        add(
+        addBenchmark(distribute, RebuiltOptions.class, RebuiltBench::run, textReporter(RebuiltReport::lines));
+        addBenchmark(
                 benchmarks,
                 ReceiveOptions.class,
                 (options, watcher) -> new ReceiveBench(options, watcher).run(),
                 textReporter(ReceiveReport::lines));
-        add(benchmarks, FetchBenchOptions.class, FetchBench::run, textReporter(FetchReport::lines));
-        add(
+        addBenchmark(benchmarks, FetchBenchOptions.class, FetchBench::run, textReporter(FetchReport::lines));
+        addBenchmark(
                 benchmarks,
                 RelayOptions.class,
                 (options, watcher) -> new RelayBench(options, watcher).run(),
                 textReporter(RelayReport::lines));
-        add(
+        addBenchmark(
                 benchmarks,
                 FanoutOptions.class,
                 (options, watcher) -> new FanoutBench(options, watcher).run(),
                 textReporter(FanoutReport::lines));
-        add(
+        addBenchmark(
                 benchmarks,
                 NodeBenchOptions.class,
                 (options, watcher) -> new NodeBench(options, watcher).run(),
                 BenchCommand::reportNode);
-        add(
+        addBenchmark(
                 benchmarks,
                 FleetOptions.class,
                 (options, watcher) -> new FleetBench(options, watcher).run(),
                 BenchCommand::reportFleet);
         new BenchmarkCommand<>(console, ChaosOptions.class, BenchCommand::runChaos, BenchCommand::reportChaos)
                 .addTo(benchmarks);
-        add(benchmarks, RepairOptions.class, RepairBench::run, textReporter(RepairReport::lines));
-        add(
+        addBenchmark(benchmarks, RepairOptions.class, RepairBench::run, textReporter(RepairReport::lines));
+        addBenchmark(
                 benchmarks,
                 OverloadOptions.class,
                 (options, watcher) -> new OverloadBench(options, watcher).run(),
@@ -132,7 +132,7 @@ final class BenchCommand implements Runnable {
                         + String.join(", ", spec.subcommands().keySet()));
     }
 
-    private <O extends BenchOptions, R> CommandSpec add(
+    private <O extends BenchOptions, R> CommandSpec addBenchmark(
             CommandSpec parent, Class<O> type, BiFunction<O, Watcher, R> measure, Reporter<O, R> reporter) {
         return new BenchmarkCommand<>(console, type, (options, watcher, _) -> measure.apply(options, watcher), reporter)
                 .addTo(parent);
@@ -155,7 +155,7 @@ final class BenchCommand implements Runnable {
     }
 
     private static void reportNode(NodeBenchOptions options, NodeReport report, ReportOutput output) {
-        output.print(report, costs -> costs.lines(options.threads()));
+        output.print(report, printed -> printed.lines(options.threads()));
     }
 
     private static void reportFleet(FleetOptions options, FleetReport report, ReportOutput output) {

@@ -36,7 +36,7 @@ final class BenchmarkCommand<O extends BenchOptions, R> implements Runnable {
     private final ReportOutput output;
 
     @Mixin
-    private final CommandSpec declaration;
+    private final CommandSpec optionsSpec;
 
     BenchmarkCommand(Console console, Class<O> type, Measurement<O, R> measurement, Reporter<O, R> reporter) {
         this.console = console;
@@ -44,17 +44,17 @@ final class BenchmarkCommand<O extends BenchOptions, R> implements Runnable {
         this.measurement = measurement;
         this.reporter = reporter;
         this.output = new ReportOutput(console);
-        this.declaration = options.mixin();
+        this.optionsSpec = options.mixin();
     }
 
     /** Adds this command below {@code parent}, and returns this command's picocli model. */
     CommandSpec addTo(CommandSpec parent) {
         CommandSpec spec = CommandSpec.forAnnotatedObject(this);
-        parent.addSubcommand(declaration.name(), spec);
+        parent.addSubcommand(optionsSpec.name(), spec);
         return spec;
     }
 
-    O options() {
+    O validatedOptions() {
         return output.validated(options::parsed);
     }
 
@@ -66,16 +66,16 @@ final class BenchmarkCommand<O extends BenchOptions, R> implements Runnable {
                 .anyMatch(option -> !option.inherited())) {
             throw output.usageError("options must follow '" + spec.name() + "'");
         }
-        O checked = options();
-        reporter.report(checked, measure(checked, spec.qualifiedName().replaceFirst("^banyan ", "")), output);
+        O validOptions = validatedOptions();
+        reporter.report(validOptions, measure(validOptions, spec.qualifiedName().replaceFirst("^banyan ", "")), output);
     }
 
-    private R measure(O checked, String name) {
-        long minutes = Math.max(1, Math.round(checked.expectedTime().toSeconds() / 60.0));
+    private R measure(O validOptions, String name) {
+        long minutes = Math.max(1, Math.round(validOptions.expectedTime().toSeconds() / 60.0));
         try (ProgressWatcher watcher = new ProgressWatcher(console, name)) {
             watcher.note(name + " takes about " + Format.count(minutes, "minute", "minutes")
                     + " on an otherwise idle machine");
-            return measurement.run(checked, watcher, output.commandLine());
+            return measurement.run(validOptions, watcher, output.commandLine());
         } catch (BenchException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }

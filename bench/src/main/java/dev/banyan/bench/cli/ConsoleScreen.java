@@ -49,7 +49,7 @@ final class ConsoleScreen implements Screen {
 
     private record ProgressMeter(Progress progress) implements Meter {
         @Override
-        public void reached(long bytes, int complete, int receivers) {
+        public void update(long bytes, int complete, int receivers) {
             progress.setRemark(complete + " of " + receivers + " complete");
             progress.advanceTo(bytes);
         }

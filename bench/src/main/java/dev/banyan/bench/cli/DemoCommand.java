@@ -27,7 +27,7 @@ final class DemoCommand implements Runnable {
 
     @Mixin
     @SuppressWarnings("UnusedVariable") // picocli reads it
-    private final CommandSpec declaration = recordOptions.mixin();
+    private final CommandSpec optionsMixin = recordOptions.mixin();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs

@@ -66,7 +66,7 @@ final class PlanCommand implements Runnable {
             paramLabel = "N",
             defaultValue = "8",
             description = "Maximum number of children per member, over all stripes (default: ${DEFAULT-VALUE}).")
-    private int limit;
+    private int maxChildren;
 
     @Option(
             names = "--leave",
@@ -74,7 +74,7 @@ final class PlanCommand implements Runnable {
             defaultValue = "0%",
             converter = PercentConverter.class,
             description = "Share of the members that then leave, such as 10%%; the forest is replanned without them.")
-    private double leave;
+    private double leavingFraction;
 
     @Option(
             names = "--seed",
@@ -94,12 +94,12 @@ final class PlanCommand implements Runnable {
 
     /** Parses a percentage as a fraction. */
     static final class PercentConverter implements ITypeConverter<Double> {
-        private static final String SIGN = "%";
+        private static final String PERCENT_SIGN = "%";
 
         @Override
         public Double convert(String text) {
             try {
-                if (text.endsWith(SIGN)) {
+                if (text.endsWith(PERCENT_SIGN)) {
                     return Double.parseDouble(text.substring(0, text.length() - 1)) / 100;
                 }
             } catch (NumberFormatException e) {
@@ -111,10 +111,10 @@ final class PlanCommand implements Runnable {
 
     @Override
     public void run() {
-        long begun = System.nanoTime();
-        ForestMetrics figures = output.validated(() -> scenario().run());
-        console.note(String.format(Locale.ROOT, "planned in %.1f s", (System.nanoTime() - begun) / SECOND_NANOS));
-        output.print(figures, PlanCommand::lines);
+        long startNanos = System.nanoTime();
+        ForestMetrics metrics = output.validated(() -> scenario().run());
+        console.note(String.format(Locale.ROOT, "planned in %.1f s", (System.nanoTime() - startNanos) / SECOND_NANOS));
+        output.print(metrics, PlanCommand::lines);
     }
 
     private ForestScenario scenario() {
@@ -124,7 +124,7 @@ final class PlanCommand implements Runnable {
         int sourceMember = source == null
                 ? SourceChoice.median(topology::rttNanos, topology.size())
                 : SourceChoice.memberAt(topology, source);
-        return new ForestScenario(topology, sourceMember, limit, leave, seed, settings);
+        return new ForestScenario(topology, sourceMember, maxChildren, leavingFraction, seed, settings);
     }
 
     private Topology topology() {
@@ -136,26 +136,28 @@ final class PlanCommand implements Runnable {
         return matrix.map(m -> Topology.ofMatrix(m, count, seed)).orElseGet(() -> Topology.cities(count, seed));
     }
 
-    private static List<String> lines(ForestMetrics f) {
+    private static List<String> lines(ForestMetrics metrics) {
         List<String> lines = new ArrayList<>(List.of(
-                "members  " + f.members() + ", all reached in each of " + f.stripes() + " stripes",
-                "source   " + f.source(),
-                "children at most " + f.maxChildren() + " per member (limit " + f.limit() + "), in at most "
-                        + f.maxInteriorStripes() + " stripe per member",
-                "compact  " + delayComparison(f.meanDelayToCompactTree(), f.maxDelayToCompactTree(), f.limit()),
-                "backups  " + f.backups() + " of the edges below the first level have a backup parent"));
-        for (int s = 0; s < f.perStripe().size(); s++) {
-            ForestMetrics.StripeFigures stripe = f.perStripe().get(s);
+                "members  " + metrics.members() + ", all reached in each of " + metrics.stripes() + " stripes",
+                "source   " + metrics.source(),
+                "children at most " + metrics.maxChildren() + " per member (limit " + metrics.limit() + "), in at most "
+                        + metrics.maxInteriorStripes() + " stripe per member",
+                "compact  "
+                        + delayComparison(
+                                metrics.meanDelayToCompactTree(), metrics.maxDelayToCompactTree(), metrics.limit()),
+                "backups  " + metrics.backups() + " of the edges below the first level have a backup parent"));
+        for (int s = 0; s < metrics.perStripe().size(); s++) {
+            ForestMetrics.StripeFigures stripe = metrics.perStripe().get(s);
             lines.add("stripe " + s + " " + stripe.interior() + " members with children, depth " + stripe.depth()
                     + ", delay " + stripe.meanDelayMillis() + " ms (mean), " + stripe.maxDelayMillis() + " ms (max)");
         }
-        ForestMetrics.LeaveFigures after = f.afterLeaves();
+        ForestMetrics.LeaveFigures after = metrics.afterLeaves();
         if (after != null) {
             lines.add("leave    " + after.left() + " left; of the survivors' " + after.edges() + " edges "
                     + after.lostEdges() + " were lost and " + after.changedEdges() + " changed (" + after.changedShare()
                     + ")");
             lines.add("compact  "
-                    + delayComparison(after.meanDelayToCompactTree(), after.maxDelayToCompactTree(), f.limit())
+                    + delayComparison(after.meanDelayToCompactTree(), after.maxDelayToCompactTree(), metrics.limit())
                     + ", after replanning");
         }
         return lines;

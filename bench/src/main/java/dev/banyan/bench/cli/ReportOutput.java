@@ -40,11 +40,11 @@ final class ReportOutput {
     }
 
     /** Prints the report: as JSON with {@code --json}, and otherwise as text. */
-    <R> void print(R report, Function<R, List<String>> text) {
+    <R> void print(R report, Function<R, List<String>> formatter) {
         if (json) {
             console.printJson(report);
         } else {
-            text.apply(report).forEach(console::print);
+            formatter.apply(report).forEach(console::print);
         }
     }
 

@@ -80,15 +80,15 @@ final class SimulateCommand implements Runnable {
     private static final int DEFAULT_MEMBERS = 100;
     private static final int DEFAULT_ROUTERS = 10_000;
     /** Narada is designed for small groups: its control traffic is quadratic in the number of members. */
-    private static final int SWEPT_NARADA_MEMBERS_MAX = 128;
+    private static final int SWEEP_NARADA_MEMBERS_MAX = 128;
 
     private static final int COMPARE_FILE_BYTES_MAX = 256 << 20;
 
     private static final int CHURN_MEMBERS = 128;
     private static final Duration CHURN_HEARTBEAT = Duration.ofSeconds(5);
-    private static final int STORM_MEMBERS = 10_000;
-    private static final Duration STORM_TIME = Duration.ofSeconds(60);
-    private static final Duration DEFAULT_TIME = Duration.ofSeconds(1000);
+    private static final int JOIN_STORM_MEMBERS = 10_000;
+    private static final Duration JOIN_STORM_DURATION = Duration.ofSeconds(60);
+    private static final Duration DEFAULT_DURATION = Duration.ofSeconds(1000);
     private static final double SECOND_NANOS = 1e9;
     private static final int MEBI_SHIFT = 20;
 
@@ -202,14 +202,14 @@ final class SimulateCommand implements Runnable {
             names = "--html",
             paramLabel = "FILE",
             description = "Also write an HTML report with plots and all results to this file.")
-    private @Nullable Path html;
+    private @Nullable Path htmlFile;
 
     @Option(
             names = "--compare",
             paramLabel = "FILE",
             description = "Also print the differences from this earlier --json output (to stderr with --json or"
                     + " --csv). Differences do not affect the exit code.")
-    private @Nullable Path compare;
+    private @Nullable Path compareFile;
 
     @Mixin
     private final ReportOutput output;
@@ -226,17 +226,17 @@ final class SimulateCommand implements Runnable {
             siteSimulation(sites).run(output);
             return;
         }
-        Optional<Comparison> comparison = Optional.ofNullable(compare).map(this::loadComparison);
+        Optional<Comparison> comparison = Optional.ofNullable(compareFile).map(this::loadComparison);
         List<SimulationRun> runs = new ArrayList<>();
         for (SimulationPlan plan : output.validated(this::plans)) {
             runs.add(simulate(plan));
         }
-        List<SimulationMetrics> figures =
+        List<SimulationMetrics> metrics =
                 runs.stream().map(SimulationRun::figures).toList();
-        print(figures);
-        comparison.ifPresent(c -> c.lines(figures).forEach(output.json() || csv ? console::note : console::print));
-        ReportOutput.writeFile("--html", html, () -> HtmlReport.of(runs, "./" + output.commandLine()));
-        runs.stream().flatMap(run -> run.broken().stream()).findFirst().ifPresent(why -> {
+        print(metrics);
+        comparison.ifPresent(c -> c.lines(metrics).forEach(output.json() || csv ? console::note : console::print));
+        ReportOutput.writeFile("--html", htmlFile, () -> HtmlReport.of(runs, "./" + output.commandLine()));
+        runs.stream().flatMap(run -> run.violation().stream()).findFirst().ifPresent(why -> {
             throw new CommandFailedException(why);
         });
     }
@@ -267,29 +267,30 @@ final class SimulateCommand implements Runnable {
         }
     }
 
-    private void print(List<SimulationMetrics> figures) {
+    private void print(List<SimulationMetrics> metrics) {
         if (csv) {
-            FlatMetrics.csv(figures).forEach(console::print);
+            FlatMetrics.csv(metrics).forEach(console::print);
         } else if (output.json()) {
-            console.printJson(sweep == null ? figures.getFirst() : Map.of("runs", figures));
-            figures.stream()
+            console.printJson(sweep == null ? metrics.getFirst() : Map.of("runs", metrics));
+            metrics.stream()
                     .filter(f -> f.meanDelayToCompactTree() == null)
                     .forEach(f -> console.note("Compact Tree " + SimulationText.delayComparison(f)));
         } else if (sweep == null) {
-            SimulationText.lines(figures.getFirst()).forEach(console::print);
+            SimulationText.lines(metrics.getFirst()).forEach(console::print);
         } else {
-            SimulationText.table(figures).forEach(console::print);
+            SimulationText.table(metrics).forEach(console::print);
         }
     }
 
     private SimulationRun simulate(SimulationPlan plan) {
-        TreeScenario tree = output.validated(() -> new TreeScenario(plan, world(plan)));
-        long begun = System.nanoTime();
-        String which = plan.members() + " members with " + plan.protocol().settingName();
-        String task = sweep == null ? "simulating" : "simulating " + which;
+        TreeScenario treeScenario = output.validated(() -> new TreeScenario(plan, world(plan)));
+        long startNanos = System.nanoTime();
+        String planDescription =
+                plan.members() + " members with " + plan.protocol().settingName();
+        String progressLabel = sweep == null ? "simulating" : "simulating " + planDescription;
         SimulationRun run;
-        try (Progress progress = console.virtualTimeProgress(task, plan.endSeconds())) {
-            run = tree.run(progress::advanceTo);
+        try (Progress progress = console.virtualTimeProgress(progressLabel, plan.endSeconds())) {
+            run = treeScenario.run(progress::advanceTo);
         } catch (SimViolation violation) {
             throw new CommandFailedException(String.valueOf(violation.getMessage()), violation);
         } catch (OutOfMemoryError e) {
@@ -299,19 +300,28 @@ final class SimulateCommand implements Runnable {
                             + " MiB; simulate fewer (--members) or raise the heap (BANYAN_JAVA_OPTS=-Xmx12g)",
                     e);
         }
-        String what = sweep == null ? "simulated" : which + " simulated";
-        console.note(String.format(Locale.ROOT, what + " in %.1f s", (System.nanoTime() - begun) / SECOND_NANOS));
+        String finishedLabel = sweep == null ? "simulated" : planDescription + " simulated";
+        console.note(String.format(
+                Locale.ROOT, finishedLabel + " in %.1f s", (System.nanoTime() - startNanos) / SECOND_NANOS));
         return run;
     }
 
     private List<SimulationPlan> plans() {
-        List<Integer> counts = sweep != null ? sweep.members() : List.of(memberCount());
-        Duration time = duration != null ? duration : scenario == Scenario.JOIN_STORM ? STORM_TIME : DEFAULT_TIME;
-        Duration beat = heartbeat != null ? heartbeat : scenario == Scenario.CHURN ? CHURN_HEARTBEAT : null;
-        return counts.stream()
+        List<Integer> memberCounts = sweep != null ? sweep.members() : List.of(memberCount());
+        Duration runDuration =
+                duration != null ? duration : scenario == Scenario.JOIN_STORM ? JOIN_STORM_DURATION : DEFAULT_DURATION;
+        Duration heartbeatInterval =
+                heartbeat != null ? heartbeat : scenario == Scenario.CHURN ? CHURN_HEARTBEAT : null;
+        return memberCounts.stream()
                 .flatMap(count -> protocols(count).stream()
-                        .map(by ->
-                                new SimulationPlan(by, count, seed, fanOut, time, Optional.ofNullable(beat), scenario)))
+                        .map(runProtocol -> new SimulationPlan(
+                                runProtocol,
+                                count,
+                                seed,
+                                fanOut,
+                                runDuration,
+                                Optional.ofNullable(heartbeatInterval),
+                                scenario)))
                 .toList();
     }
 
@@ -319,7 +329,7 @@ final class SimulateCommand implements Runnable {
         if (protocol != null) {
             return List.of(protocol);
         }
-        return sweep != null && count <= SWEPT_NARADA_MEMBERS_MAX
+        return sweep != null && count <= SWEEP_NARADA_MEMBERS_MAX
                 ? List.of(BuilderProtocol.NICE, BuilderProtocol.NARADA)
                 : List.of(BuilderProtocol.NICE);
     }
@@ -331,25 +341,25 @@ final class SimulateCommand implements Runnable {
         Optional<LatencyMatrix> matrix = rtt.matrix();
         return switch (scenario) {
             case CHURN -> CHURN_MEMBERS;
-            case JOIN_STORM -> STORM_MEMBERS;
+            case JOIN_STORM -> JOIN_STORM_MEMBERS;
             default -> matrix.map(LatencyMatrix::size).orElse(DEFAULT_MEMBERS);
         };
     }
 
     private SimulationWorld world(SimulationPlan plan) {
         Optional<LatencyMatrix> matrix = rtt.matrix();
-        Optional<String> at = Optional.ofNullable(source);
+        Optional<String> sourceLocation = Optional.ofNullable(source);
         if (matrix.isPresent()) {
-            return SimulationWorld.ofMatrix(plan, matrix.get(), rtt.file().orElseThrow(), at);
+            return SimulationWorld.ofMatrix(plan, matrix.get(), rtt.file().orElseThrow(), sourceLocation);
         }
         return topology == TopologyKind.TRANSIT_STUB
-                ? SimulationWorld.ofTransitStub(plan, routers != null ? routers : DEFAULT_ROUTERS, at)
-                : SimulationWorld.ofCities(plan, at);
+                ? SimulationWorld.ofTransitStub(plan, routers != null ? routers : DEFAULT_ROUTERS, sourceLocation)
+                : SimulationWorld.ofCities(plan, sourceLocation);
     }
 
     private Comparison loadComparison(Path file) {
         try {
-            return Comparison.with(TextFile.read(file, COMPARE_FILE_BYTES_MAX));
+            return Comparison.withEarlier(TextFile.read(file, COMPARE_FILE_BYTES_MAX));
         } catch (IOException | IllegalArgumentException e) {
             throw output.usageError(
                     "--compare must be a file written with --json, was " + file + ": " + ReportOutput.reason(e));

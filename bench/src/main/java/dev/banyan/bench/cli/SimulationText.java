@@ -16,52 +16,55 @@ final class SimulationText {
     private SimulationText() {}
 
     /** The report of one run. */
-    static List<String> lines(SimulationMetrics f) {
+    static List<String> lines(SimulationMetrics run) {
         List<String> lines = new ArrayList<>(List.of(
-                "protocol " + f.protocol() + ", seed " + f.seed() + ", " + f.virtualSeconds() + " virtual seconds",
-                "members  " + f.joined() + " of " + f.members() + " joined",
-                "source   " + f.source(),
-                "fan-out  at most " + f.maxFanOut() + " (limit " + f.fanOut() + ")",
-                "stretch  " + f.stretchP50() + " (p50), " + f.stretchP90() + " (p90), " + f.stretchMax() + " (max)",
-                "compact  " + delayComparison(f),
-                "stress   " + f.stressMean() + " (mean), " + f.stressMax() + " (max) copies per " + stressUnit(f),
-                "copies   " + f.outDegreeMean() + " (mean), " + f.outDegreeMax() + " (max) sent by a relaying member",
-                "control  " + f.controlBytesPerMemberPerSecond() + " bytes per member and second (mean), "
-                        + f.controlBytesPerSecondP99() + " (p99), " + f.controlBytesPerSecondMax() + " (max)",
-                "peers    " + f.peersKnownP99() + " known to the protocol, " + f.peersRememberedP99()
+                "protocol " + run.protocol() + ", seed " + run.seed() + ", " + run.virtualSeconds()
+                        + " virtual seconds",
+                "members  " + run.joined() + " of " + run.members() + " joined",
+                "source   " + run.source(),
+                "fan-out  at most " + run.maxFanOut() + " (limit " + run.fanOut() + ")",
+                "stretch  " + run.stretchP50() + " (p50), " + run.stretchP90() + " (p90), " + run.stretchMax()
+                        + " (max)",
+                "compact  " + delayComparison(run),
+                "stress   " + run.stressMean() + " (mean), " + run.stressMax() + " (max) copies per " + stressUnit(run),
+                "copies   " + run.outDegreeMean() + " (mean), " + run.outDegreeMax()
+                        + " (max) sent by a relaying member",
+                "control  " + run.controlBytesPerMemberPerSecond() + " bytes per member and second (mean), "
+                        + run.controlBytesPerSecondP99() + " (p99), " + run.controlBytesPerSecondMax() + " (max)",
+                "peers    " + run.peersKnownP99() + " known to the protocol, " + run.peersRememberedP99()
                         + " in total (p99)",
-                "join     " + f.joinMillisP50() + " ms (p50), " + f.joinMillisP99() + " ms (p99)",
-                "changes  " + f.parentChangesPerMember() + " parent changes per member (mean)",
-                "predict  " + f.coordinateErrorP50()
+                "join     " + run.joinMillisP50() + " ms (p50), " + run.joinMillisP99() + " ms (p99)",
+                "changes  " + run.parentChangesPerMember() + " parent changes per member (mean)",
+                "predict  " + run.coordinateErrorP50()
                         + " relative error of round-trip times predicted from coordinates (p50)",
                 "settled  "
-                        + (f.secondsToFinalQuality() == null
+                        + (run.secondsToFinalQuality() == null
                                 ? "not before the end of the run"
-                                : f.secondsToFinalQuality() + " s after the joins (95 % of the final quality)")));
-        if (f.plainNice() != null) {
-            lines.add(plainNice(f.plainNice()));
+                                : run.secondsToFinalQuality() + " s after the joins (95 % of the final quality)")));
+        if (run.plainNice() != null) {
+            lines.add(plainNice(run.plainNice()));
         }
-        if (f.mesh() != null) {
-            lines.addAll(mesh(f.mesh(), stressUnit(f)));
+        if (run.mesh() != null) {
+            lines.addAll(mesh(run.mesh(), stressUnit(run)));
         }
-        if (f.pathHopsMean() != null) {
-            lines.add("hops     " + f.pathHopsMean() + " links from the source to a member (mean)"
-                    + (f.plainNice() == null
+        if (run.pathHopsMean() != null) {
+            lines.add("hops     " + run.pathHopsMean() + " links from the source to a member (mean)"
+                    + (run.plainNice() == null
                             ? ""
-                            : ", plain NICE " + f.plainNice().pathHopsMean()));
+                            : ", plain NICE " + run.plainNice().pathHopsMean()));
         }
-        if (f.filledPairs() > 0) {
-            lines.add("filled   " + f.filledPairs()
+        if (run.filledPairs() > 0) {
+            lines.add("filled   " + run.filledPairs()
                     + " pairs had no round-trip time and use the best path through one other location");
         }
-        if (f.faults() != null) {
-            lines.addAll(faults(f.scenario(), f.faults()));
+        if (run.faults() != null) {
+            lines.addAll(faults(run.scenario(), run.faults()));
         }
         return lines;
     }
 
-    private static String stressUnit(SimulationMetrics f) {
-        return f.pathHopsMean() == null ? "relaying member" : "physical link";
+    private static String stressUnit(SimulationMetrics run) {
+        return run.pathHopsMean() == null ? "relaying member" : "physical link";
     }
 
     private static List<String> mesh(MeshMetrics mesh, String stressUnit) {
@@ -80,24 +83,26 @@ final class SimulationText {
                 + plain.outDegreeMax() + " (max)";
     }
 
-    private static List<String> faults(String scenario, FaultMetrics f) {
+    private static List<String> faults(String scenario, FaultMetrics metrics) {
         return List.of(
-                "faults   " + scenario + ": " + f.ended() + " members stopped",
-                "delivery " + f.deliveryMeanInFaults() + " of the members received a packet during faults (mean), "
-                        + f.deliveryMin() + " (min); " + f.deliveryMinInCalm() + " (min) from 30 s after them",
-                "full     delivery " + f.secondsToFullDelivery() + " s after the last faults",
-                "orphans  " + f.orphans() + ", " + f.orphansLeft() + " without a parent at the end; recovery "
-                        + f.recoveryMillisP50() + " ms (p50), " + f.recoveryMillisP95() + " (p95), "
-                        + f.recoveryMillisP99() + " (p99), " + f.recoveryMillisMax() + " (max)");
+                "faults   " + scenario + ": " + metrics.ended() + " members stopped",
+                "delivery " + metrics.deliveryMeanInFaults()
+                        + " of the members received a packet during faults (mean), " + metrics.deliveryMin()
+                        + " (min); " + metrics.deliveryMinInCalm() + " (min) from 30 s after them",
+                "full     delivery " + metrics.secondsToFullDelivery() + " s after the last faults",
+                "orphans  " + metrics.orphans() + ", " + metrics.orphansLeft()
+                        + " without a parent at the end; recovery "
+                        + metrics.recoveryMillisP50() + " ms (p50), " + metrics.recoveryMillisP95() + " (p95), "
+                        + metrics.recoveryMillisP99() + " (p99), " + metrics.recoveryMillisMax() + " (max)");
     }
 
     /** Describes the tree's delays relative to those of a Compact Tree, or the reason why they were not compared. */
-    static String delayComparison(SimulationMetrics f) {
-        if (f.meanDelayToCompactTree() != null) {
-            return f.meanDelayToCompactTree() + " (mean), " + f.maxDelayToCompactTree()
+    static String delayComparison(SimulationMetrics run) {
+        if (run.meanDelayToCompactTree() != null) {
+            return run.meanDelayToCompactTree() + " (mean), " + run.maxDelayToCompactTree()
                     + " (max) times the delay of a Compact Tree";
         }
-        return f.members() > SimulationPlan.COMPACT_TREE_MEMBERS_MAX
+        return run.members() > SimulationPlan.COMPACT_TREE_MEMBERS_MAX
                 ? "not compared: more than " + SimulationPlan.COMPACT_TREE_MEMBERS_MAX + " members"
                 : "not compared: a member is not in the source's tree, or all delays are zero";
     }
@@ -127,23 +132,23 @@ final class SimulationText {
         return lines;
     }
 
-    private static String row(SimulationMetrics f) {
-        PathMetrics plain = f.plainNice();
-        MeshMetrics mesh = f.mesh();
+    private static String row(SimulationMetrics run) {
+        PathMetrics plain = run.plainNice();
+        MeshMetrics mesh = run.mesh();
         return row(
-                f.members(),
-                f.protocol(),
-                f.stretchP90(),
+                run.members(),
+                run.protocol(),
+                run.stretchP90(),
                 plain != null ? plain.stretchP90() : mesh != null ? mesh.rdpP90() : NONE,
-                f.stressMean(),
+                run.stressMean(),
                 plain != null ? plain.stressMean() : mesh != null ? mesh.stressMean() : NONE,
-                f.stressMax(),
+                run.stressMax(),
                 plain != null ? plain.stressMax() : mesh != null ? mesh.stressMax() : NONE,
-                f.outDegreeMax(),
+                run.outDegreeMax(),
                 plain != null ? plain.outDegreeMax() : NONE,
-                f.pathHopsMean() == null ? NONE : f.pathHopsMean(),
+                run.pathHopsMean() == null ? NONE : run.pathHopsMean(),
                 plain == null || plain.pathHopsMean() == null ? NONE : plain.pathHopsMean(),
-                f.controlBytesPerMemberPerSecond());
+                run.controlBytesPerMemberPerSecond());
     }
 
     private static String row(Object... cells) {

@@ -49,18 +49,18 @@ final class CopyVerifier {
             Map<String, CompletableFuture<String>> checks = new LinkedHashMap<>();
             copies.forEach((node, copy) ->
                     checks.put(node, CompletableFuture.supplyAsync(() -> defectOf(copy, sha256), hashers)));
-            Map<String, String> faults = new TreeMap<>();
+            Map<String, String> defects = new TreeMap<>();
             checks.forEach((node, check) -> {
-                String fault = check.join();
-                if (!fault.isEmpty()) {
-                    faults.put(node, fault);
+                String defect = check.join();
+                if (!defect.isEmpty()) {
+                    defects.put(node, defect);
                 }
             });
             if (Thread.currentThread().isInterrupted()) {
                 // An interrupted demo deletes its copies, so a missing copy does not mean that its node failed.
                 throw new DemoException("the demo was interrupted");
             }
-            return faults;
+            return defects;
         } finally {
             hashers.shutdownNow();
         }

@@ -29,7 +29,7 @@ public final class Demo {
     private static final int MODULES_NODES_MAX = 64;
 
     /** The size of the random file above {@link #MODULES_NODES_MAX}: 250 copies take as much space as 16 of {@code lib/modules}. */
-    private static final long LARGE_DEMO_BYTES = 8L * 1024 * 1024;
+    private static final long GENERATED_BYTES_MANY_NODES = 8L * 1024 * 1024;
 
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(6);
 
@@ -81,7 +81,7 @@ public final class Demo {
         Workspace workspace = Workspace.create(options.directory(), options.keep());
         Fleet fleet = new Fleet(starter);
         Thread runner = Thread.currentThread();
-        ShutdownHook onExit = new ShutdownHook("demo-exit", () -> cleanUp(runner, workspace, fleet));
+        ShutdownHook onExit = new ShutdownHook("demo-exit", () -> cleanUpOnShutdown(runner, workspace, fleet));
         try (onExit;
                 workspace;
                 fleet) {
@@ -124,8 +124,8 @@ public final class Demo {
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
         List<String> unrepaired = formation.awaitRepair(survivors);
         showTree("Tree after the transfer:", survivors);
-        DemoOutcome outcome =
-                new Verdict(options, nodes, history, screen).verify(delivery, unrepaired, file, fileBytes, digest);
+        DemoOutcome outcome = new Verdict(options, nodes, history, screen)
+                .verifyAndPrint(delivery, unrepaired, file, fileBytes, digest);
         if (options.keep()) {
             screen.note("the received copies are in " + workspace.root());
         }
@@ -155,7 +155,7 @@ public final class Demo {
     private void showTree(String title, List<DemoNode> living) {
         screen.print("");
         screen.print(title);
-        TreePicture.draw(ObservedTree.of(living, waits.deadline()), living, screen.supportsUnicode())
+        TreePicture.draw(ObservedTree.query(living, waits.deadline()), living, screen.supportsUnicode())
                 .forEach(screen::print);
         screen.print("");
     }
@@ -173,7 +173,7 @@ public final class Demo {
     }
 
     private long generatedBytes() {
-        return hasManyNodes() ? LARGE_DEMO_BYTES : GENERATED_BYTES;
+        return hasManyNodes() ? GENERATED_BYTES_MANY_NODES : GENERATED_BYTES;
     }
 
     private Path fileToSend(Workspace workspace) {
@@ -234,7 +234,7 @@ public final class Demo {
     }
 
     /** Deletes the workspace at once, in case a second Ctrl-C kills the JVM, and again once the nodes have stopped. */
-    private static void cleanUp(Thread runner, Workspace workspace, Fleet fleet) {
+    private static void cleanUpOnShutdown(Thread runner, Workspace workspace, Fleet fleet) {
         runner.interrupt();
         removeQuietly(workspace);
         fleet.close();

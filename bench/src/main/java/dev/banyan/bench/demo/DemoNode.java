@@ -59,9 +59,9 @@ final class DemoNode {
     }
 
     /** Returns the status of a transfer at this node; empty if the node does not know the transfer yet. */
-    Optional<TransferStatus> statusOf(String transfer) {
+    Optional<TransferStatus> statusOf(String transferId) {
         return group.transfers().stream()
-                .filter(status -> status.id().equals(transfer))
+                .filter(status -> status.id().equals(transferId))
                 .findFirst();
     }
 }

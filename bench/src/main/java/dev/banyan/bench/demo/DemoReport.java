@@ -34,7 +34,7 @@ public record DemoReport(
         double stretchP50,
         double stretchP90,
         long longestStallMillis) {
-    private static final double PRECISION = 1000;
+    private static final double ROUNDING_SCALE = 1000;
 
     public DemoReport {
         seconds = rounded(seconds);
@@ -44,6 +44,6 @@ public record DemoReport(
     }
 
     private static double rounded(double value) {
-        return Math.round(value * PRECISION) / PRECISION;
+        return Math.round(value * ROUNDING_SCALE) / ROUNDING_SCALE;
     }
 }

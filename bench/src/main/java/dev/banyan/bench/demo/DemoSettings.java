@@ -17,7 +17,7 @@ final class DemoSettings {
      */
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final int FAILURE_TIMEOUT_BEATS = 20;
+    private static final int FAILURE_TIMEOUT_HEARTBEATS = 20;
 
     private final OverlaySettings common;
 
@@ -37,7 +37,7 @@ final class DemoSettings {
                 .with("banyan.membership.down-after", DemoOptions.TIMEOUT_MAX)
                 .with("banyan.tree.attach.beacon-timeout", FAILURE_TIMEOUT)
                 .with("banyan.tree.attach.claim-after", FAILURE_TIMEOUT)
-                .with("banyan.tree.nice.peer-timeout-beats", FAILURE_TIMEOUT_BEATS)
+                .with("banyan.tree.nice.peer-timeout-beats", FAILURE_TIMEOUT_HEARTBEATS)
                 .with("banyan.tree.protocol", options.protocol().settingName())
                 .with("banyan.tree.fan-out", options.fanOut());
     }

@@ -27,7 +27,7 @@ final class DemoTransfer {
     private static final int NODES_PER_INTERVAL = 50;
 
     private final List<DemoNode> nodes;
-    private final KillPlan kills;
+    private final KillPlan killPlan;
     private final TreeHistory history;
     private final Screen screen;
     private final Waits waits;
@@ -55,9 +55,9 @@ final class DemoTransfer {
             List<String> problems) {}
 
     /** @param nodes all nodes, with the source first */
-    DemoTransfer(List<DemoNode> nodes, KillPlan kills, TreeHistory history, Screen screen, Waits waits) {
+    DemoTransfer(List<DemoNode> nodes, KillPlan killPlan, TreeHistory history, Screen screen, Waits waits) {
         this.nodes = nodes;
-        this.kills = kills;
+        this.killPlan = killPlan;
         this.history = history;
         this.screen = screen;
         this.waits = waits;
@@ -65,20 +65,20 @@ final class DemoTransfer {
 
     /** Sends the file. Returns when every survivor has finished and the source has the result, or on timeout. */
     Outcome run(Path file, long fileBytes) {
-        stretches = ObservedTree.of(nodes, waits.deadline()).stretches();
+        stretches = ObservedTree.query(nodes, waits.deadline()).stretches();
         history.startCounting();
         long startNanos = System.nanoTime();
         Transfer transfer = nodes.getFirst().group().send(file);
-        ExecutorService killing =
+        ExecutorService killExecutor =
                 Executors.newFixedThreadPool(nodes.size(), new DefaultThreadFactory("demo-kill", true));
         long endNanos;
         try (Screen.Meter meter = screen.meter("sending", fileBytes * (nodes.size() - 1))) {
-            endNanos = pollAndKill(transfer.id(), fileBytes, meter, killing);
+            endNanos = pollAndKill(transfer.id(), fileBytes, meter, killExecutor);
         } finally {
-            killing.shutdown();
+            killExecutor.shutdown();
         }
-        if (kills.remaining() > 0 && problems.isEmpty()) {
-            screen.note("the transfer finished before " + Format.count(kills.remaining(), "kill", "kills")
+        if (killPlan.remaining() > 0 && problems.isEmpty()) {
+            screen.note("the transfer finished before " + Format.count(killPlan.remaining(), "kill", "kills")
                     + " could happen; send a larger file with --file");
         }
         Optional<TransferResult> result = awaitResult(transfer);
@@ -91,31 +91,33 @@ final class DemoTransfer {
                 problems);
     }
 
-    private long pollAndKill(String transfer, long fileBytes, Screen.Meter meter, ExecutorService killing) {
+    private long pollAndKill(String transfer, long fileBytes, Screen.Meter meter, ExecutorService killExecutor) {
         Waits.Wait wait = waits.begin();
-        long shown = 0;
+        long shownBytes = 0;
         while (true) {
             List<DemoNode> receivers = livingReceivers();
-            List<TransferStatus> known = receivers.stream()
+            List<TransferStatus> statuses = receivers.stream()
                     .flatMap(node -> node.statusOf(transfer).stream())
                     .toList();
-            double fraction = verifiedFraction(known, receivers.size(), fileBytes);
-            shown = Math.max(shown, (long) (fraction * fileBytes * (nodes.size() - 1)));
-            long complete =
-                    known.stream().filter(s -> s.state() == State.COMPLETE).count();
-            meter.reached(shown, (int) complete, receivers.size());
+            double fraction = verifiedFraction(statuses, receivers.size(), fileBytes);
+            shownBytes = Math.max(shownBytes, (long) (fraction * fileBytes * (nodes.size() - 1)));
+            long completeCount =
+                    statuses.stream().filter(s -> s.state() == State.COMPLETE).count();
+            meter.update(shownBytes, (int) completeCount, receivers.size());
             long now = System.nanoTime();
-            if (known.size() == receivers.size() && known.stream().allMatch(DemoTransfer::ended)) {
+            if (statuses.size() == receivers.size() && statuses.stream().allMatch(DemoTransfer::isTerminal)) {
                 return now;
             }
             if (wait.timedOut(
-                    List.<Object>of(fraction, complete), "receiving the file", incompleteNodes(transfer, receivers))) {
-                problems.add("only " + complete + " of " + receivers.size() + " recipients received the file; "
+                    List.<Object>of(fraction, completeCount),
+                    "receiving the file",
+                    incompleteNodes(transfer, receivers))) {
+                problems.add("only " + completeCount + " of " + receivers.size() + " recipients received the file; "
                         + wait.reason());
                 return now;
             }
-            if (kills.due(fraction)) {
-                killOne(fraction, killing);
+            if (killPlan.isDue(fraction)) {
+                killOne(fraction, killExecutor);
             } else {
                 wait.pause(POLL_INTERVAL.multipliedBy(1 + nodes.size() / NODES_PER_INTERVAL));
             }
@@ -131,21 +133,22 @@ final class DemoTransfer {
                 .toList();
     }
 
-    private static double verifiedFraction(List<TransferStatus> known, int receivers, long fileBytes) {
-        long verified = known.stream().mapToLong(TransferStatus::verifiedBytes).sum();
+    private static double verifiedFraction(List<TransferStatus> statuses, int receivers, long fileBytes) {
+        long verified =
+                statuses.stream().mapToLong(TransferStatus::verifiedBytes).sum();
         return receivers == 0 || fileBytes == 0 ? 1 : (double) verified / receivers / fileBytes;
     }
 
-    private static boolean ended(TransferStatus status) {
+    private static boolean isTerminal(TransferStatus status) {
         return status.state() == State.COMPLETE || status.state() == State.FAILED || status.state() == State.ENDED;
     }
 
-    private void killOne(double fraction, ExecutorService killing) {
-        ObservedTree tree = ObservedTree.of(living(), waits.deadline());
+    private void killOne(double fraction, ExecutorService killExecutor) {
+        ObservedTree tree = ObservedTree.query(living(), waits.deadline());
         if (killed.isEmpty()) {
             stretches = tree.stretches();
         }
-        kills.nextVictim(tree, livingReceivers()).ifPresent(victim -> {
+        killPlan.nextVictim(tree, livingReceivers()).ifPresent(victim -> {
             List<String> children =
                     tree.childrenOf(victim.name()).stream().map(DemoNode::city).toList();
             screen.print(
@@ -154,7 +157,7 @@ final class DemoTransfer {
             victim.markKilled();
             killed.add(victim);
             history.markKilled(victim.name(), Instant.now());
-            killing.execute(victim::crash);
+            killExecutor.execute(victim::crash);
         });
     }
 
@@ -163,9 +166,9 @@ final class DemoTransfer {
     }
 
     private Optional<TransferResult> awaitResult(Transfer transfer) {
-        CompletableFuture<TransferResult> end = transfer.completion().toCompletableFuture();
+        CompletableFuture<TransferResult> completion = transfer.completion().toCompletableFuture();
         Waits.Wait wait = waits.begin();
-        while (!end.isDone()) {
+        while (!completion.isDone()) {
             if (wait.timedOut(transfer.progressNow())) {
                 problems.add("the source did not learn the result of the transfer: " + transfer.progressNow() + "; "
                         + wait.reason());
@@ -174,7 +177,7 @@ final class DemoTransfer {
             wait.pause(POLL_INTERVAL);
         }
         try {
-            return Optional.of(end.join());
+            return Optional.of(completion.join());
         } catch (CompletionException e) {
             problems.add("the transfer failed: " + e.getCause());
         }

@@ -32,7 +32,7 @@ final class Fleet implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final Function<OverlaySettings, Overlay> starter;
-    private final ExecutorService starting =
+    private final ExecutorService startExecutor =
             Executors.newFixedThreadPool(STARTS_AT_ONCE, new DefaultThreadFactory("demo-start", true));
     /** All nodes that were started, including killed ones. Guarded by itself. */
     private final List<Overlay> overlays = new ArrayList<>();
@@ -48,7 +48,7 @@ final class Fleet implements AutoCloseable {
      * Starts the source as a core node and then the others as edge nodes, and joins them to the group.
      *
      * @param locations the locations of the nodes, with the source first
-     * @param joined called for each node as soon as it has joined; on any thread, possibly concurrently
+     * @param onJoined called for each node as soon as it has joined; on any thread, possibly concurrently
      * @return the nodes in the order of their locations
      * @throws DemoException naming the nodes that did not start or join
      */
@@ -58,18 +58,18 @@ final class Fleet implements AutoCloseable {
             Workspace workspace,
             Waits waits,
             Screen screen,
-            Consumer<DemoNode> joined) {
+            Consumer<DemoNode> onJoined) {
         Map<Location, CompletableFuture<DemoNode>> nodes = new LinkedHashMap<>();
         Location sourceLocation = locations.getFirst();
         CompletableFuture<Overlay> sourceStart = startAsync(settings.ofSource(sourceLocation));
         awaitAll(Map.of(sourceLocation, sourceStart), "start", "not started", waits);
         Overlay source = sourceStart.join();
-        nodes.put(sourceLocation, join(source, sourceLocation, workspace, joined));
+        nodes.put(sourceLocation, join(source, sourceLocation, workspace, onJoined));
         Map<Location, CompletableFuture<Overlay>> starts = new LinkedHashMap<>();
         for (Location location : locations.subList(1, locations.size())) {
             CompletableFuture<Overlay> start = startAsync(settings.ofReceiver(location, source.dataAddress()));
             starts.put(location, start);
-            nodes.put(location, start.thenCompose(overlay -> join(overlay, location, workspace, joined)));
+            nodes.put(location, start.thenCompose(overlay -> join(overlay, location, workspace, onJoined)));
         }
         awaitAll(starts, "start", "not started", waits);
         screen.print(locations.size() + " nodes started");
@@ -89,7 +89,7 @@ final class Fleet implements AutoCloseable {
                     }
                     return overlay;
                 },
-                starting);
+                startExecutor);
     }
 
     /** Adds a started node to the fleet. Returns false if the fleet is already closed; the caller must then stop the node. */
@@ -101,20 +101,20 @@ final class Fleet implements AutoCloseable {
     }
 
     private static CompletableFuture<DemoNode> join(
-            Overlay overlay, Location location, Workspace workspace, Consumer<DemoNode> joined) {
+            Overlay overlay, Location location, Workspace workspace, Consumer<DemoNode> onJoined) {
         Path directory = workspace.createDirectoryFor(location.node());
         return overlay.join(GROUP).toCompletableFuture().thenApply(group -> {
             DemoNode node = new DemoNode(location, overlay, group, directory);
-            joined.accept(node);
+            onJoined.accept(node);
             return node;
         });
     }
 
     /** @throws DemoException naming a node that failed, or all nodes that are still pending at the timeout */
     private static <T> void awaitAll(
-            Map<Location, CompletableFuture<T>> steps, String step, String pendingState, Waits waits) {
+            Map<Location, CompletableFuture<T>> futures, String step, String pendingState, Waits waits) {
         Waits.Wait wait = waits.begin();
-        for (List<String> pending = pending(steps, step); !pending.isEmpty(); pending = pending(steps, step)) {
+        for (List<String> pending = pending(futures, step); !pending.isEmpty(); pending = pending(futures, step)) {
             if (wait.timedOut(pending, pendingState, pending)) {
                 throw new DemoException(wait.timeoutMessage(pendingState, pending));
             }
@@ -123,11 +123,11 @@ final class Fleet implements AutoCloseable {
     }
 
     /** Returns the names of the nodes that have not completed the step. */
-    private static <T> List<String> pending(Map<Location, CompletableFuture<T>> steps, String step) {
+    private static <T> List<String> pending(Map<Location, CompletableFuture<T>> futures, String step) {
         List<String> pending = new ArrayList<>();
-        steps.forEach((location, done) -> {
+        futures.forEach((location, future) -> {
             try {
-                if (done.getNow(null) == null) {
+                if (future.getNow(null) == null) {
                     pending.add(location.node());
                 }
             } catch (CompletionException e) {
@@ -146,28 +146,28 @@ final class Fleet implements AutoCloseable {
     @Override
     public void close() {
         List<Overlay> running = closeAndListNodes();
-        ExecutorService crashing =
+        ExecutorService stopExecutor =
                 Executors.newFixedThreadPool(Math.max(1, running.size()), new DefaultThreadFactory("demo-stop", true));
         awaitQuietly(
                 running.stream()
-                        .map(overlay -> CompletableFuture.runAsync(overlay::crash, crashing))
+                        .map(overlay -> CompletableFuture.runAsync(overlay::crash, stopExecutor))
                         .toList(),
                 STOP_TIMEOUT);
-        crashing.shutdownNow();
+        stopExecutor.shutdownNow();
     }
 
     private List<Overlay> closeAndListNodes() {
         synchronized (overlays) {
             closed = true;
-            starting.shutdownNow();
+            startExecutor.shutdownNow();
             return List.copyOf(overlays);
         }
     }
 
-    private static void awaitQuietly(List<? extends CompletableFuture<?>> futures, Duration time) {
+    private static void awaitQuietly(List<? extends CompletableFuture<?>> futures, Duration timeout) {
         try {
             CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                    .get(time.toNanos(), TimeUnit.NANOSECONDS);
+                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
             return;
         } catch (InterruptedException e) {

@@ -37,9 +37,9 @@ final class Formation {
             }
             wait.pause(POLL_INTERVAL);
         }
-        Deadline settled = waits.deadline().atMost(SETTLE_TIMEOUT_PER_NODE.multipliedBy(nodes.size()));
-        while (!settled.passed() && history.timeSinceLastChange().compareTo(quietPeriod) < 0) {
-            settled.pause(POLL_INTERVAL);
+        Deadline settleDeadline = waits.deadline().atMost(SETTLE_TIMEOUT_PER_NODE.multipliedBy(nodes.size()));
+        while (!settleDeadline.passed() && history.timeSinceLastChange().compareTo(quietPeriod) < 0) {
+            settleDeadline.pause(POLL_INTERVAL);
         }
     }
 
@@ -62,11 +62,11 @@ final class Formation {
     }
 
     private List<String> unattached(List<DemoNode> nodes) {
-        return names(ObservedTree.of(nodes, waits.deadline()).unattachedNodes());
+        return names(ObservedTree.query(nodes, waits.deadline()).unattachedNodes());
     }
 
     private List<String> unrepaired(List<DemoNode> survivors) {
-        ObservedTree tree = ObservedTree.of(survivors, waits.deadline());
+        ObservedTree tree = ObservedTree.query(survivors, waits.deadline());
         return names(survivors.stream()
                 .filter(node -> tree.snapshotOf(node.name())
                         .filter(history::confirmsAttached)

@@ -14,7 +14,7 @@ final class KillPlan {
 
     private final List<Double> killFractions = new ArrayList<>();
     private final RandomGenerator random;
-    private int done;
+    private int killsDone;
 
     /** @param kills the number of kills, which are evenly spread between 20 % and 80 % of the transfer */
     KillPlan(int kills, long seed) {
@@ -25,12 +25,12 @@ final class KillPlan {
     }
 
     /** Returns whether the next kill is due at this fraction of the transfer. */
-    boolean due(double fraction) {
-        return remaining() > 0 && fraction >= killFractions.get(done);
+    boolean isDue(double fraction) {
+        return remaining() > 0 && fraction >= killFractions.get(killsDone);
     }
 
     int remaining() {
-        return killFractions.size() - done;
+        return killFractions.size() - killsDone;
     }
 
     /**
@@ -41,17 +41,17 @@ final class KillPlan {
      * @return empty if no receiver is alive
      */
     Optional<DemoNode> nextVictim(ObservedTree tree, List<DemoNode> receivers) {
-        done++;
+        killsDone++;
         List<DemoNode> interior = receivers.stream()
                 .filter(node -> !node.name().equals(tree.source()))
                 .filter(node -> !tree.childrenOf(node.name()).isEmpty())
                 .toList();
         return interior.isEmpty()
-                ? nearest(tree, receivers)
+                ? nearestToSource(tree, receivers)
                 : Optional.of(interior.get(random.nextInt(interior.size())));
     }
 
-    private static Optional<DemoNode> nearest(ObservedTree tree, List<DemoNode> receivers) {
+    private static Optional<DemoNode> nearestToSource(ObservedTree tree, List<DemoNode> receivers) {
         return tree.node(tree.source())
                 .flatMap(source -> receivers.stream()
                         .filter(node -> node != source)

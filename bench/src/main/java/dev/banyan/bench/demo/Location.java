@@ -38,18 +38,18 @@ record Location(String node, String label, City city) {
             throw new IllegalArgumentException(
                     count + " locations requested, but the table has room for only " + countMax);
         }
-        List<City> free = new ArrayList<>(table.cities());
+        List<City> unusedCities = new ArrayList<>(table.cities());
         RandomGenerator random = new SplittableRandom(seed);
         List<Location> locations = new ArrayList<>();
-        while (locations.size() < count && !free.isEmpty()) {
-            City best = free.get(random.nextInt(free.size()));
+        while (locations.size() < count && !unusedCities.isEmpty()) {
+            City best = unusedCities.get(random.nextInt(unusedCities.size()));
             for (int i = 1; i < CANDIDATES && !locations.isEmpty(); i++) {
-                City other = free.get(random.nextInt(free.size()));
+                City other = unusedCities.get(random.nextInt(unusedCities.size()));
                 if (distanceToNearest(locations, other) > distanceToNearest(locations, best)) {
                     best = other;
                 }
             }
-            free.remove(best);
+            unusedCities.remove(best);
             locations.add(new Location(best.name(), best));
         }
         for (int i = 1; locations.size() < count; i++) {

@@ -32,12 +32,13 @@ final class ObservedTree {
     }
 
     /** Queries the living nodes, of which the first is the source. */
-    static ObservedTree of(List<DemoNode> living, Deadline deadline) {
-        Deadline answers = deadline.atMost(SNAPSHOT_TIMEOUT);
+    static ObservedTree query(List<DemoNode> living, Deadline deadline) {
+        Deadline snapshotDeadline = deadline.atMost(SNAPSHOT_TIMEOUT);
         Map<DemoNode, CompletableFuture<TreeSnapshot>> asked = new LinkedHashMap<>();
         living.forEach(node -> asked.put(node, node.group().tree().toCompletableFuture()));
         Map<String, TreeSnapshot> snapshots = new TreeMap<>();
-        asked.forEach((node, answer) -> answerOf(answer, answers).ifPresent(s -> snapshots.put(node.name(), s)));
+        asked.forEach(
+                (node, answer) -> answerOf(answer, snapshotDeadline).ifPresent(s -> snapshots.put(node.name(), s)));
         return new ObservedTree(living, snapshots);
     }
 
@@ -78,19 +79,21 @@ final class ObservedTree {
 
     /** Returns the living nodes that are not attached below the source or not known to it, in start order. */
     List<DemoNode> unattachedNodes() {
-        Set<String> known = new TreeSet<>();
-        snapshotOf(source).ifPresent(root -> root.subtree().forEach(member -> known.add(member.name())));
-        return nodes.values().stream().filter(node -> !isAttached(node, known)).toList();
+        Set<String> knownToSource = new TreeSet<>();
+        snapshotOf(source).ifPresent(root -> root.subtree().forEach(member -> knownToSource.add(member.name())));
+        return nodes.values().stream()
+                .filter(node -> !isAttached(node, knownToSource))
+                .toList();
     }
 
-    private boolean isAttached(DemoNode node, Set<String> known) {
+    private boolean isAttached(DemoNode node, Set<String> knownToSource) {
         boolean hasSourceAsRoot = snapshotOf(node.name())
                 .filter(s -> s.attached() && s.root().filter(source::equals).isPresent())
                 .isPresent();
         return hasSourceAsRoot
                 && (node.name().equals(source)
                         ? parentOf(source).isEmpty()
-                        : known.contains(node.name())
+                        : knownToSource.contains(node.name())
                                 && pathFromSource(node.name()).isPresent());
     }
 

@@ -8,7 +8,7 @@ final class OtherPrograms {
     /** A runtime image built with jlink may lack this module. */
     private static final String MODULE = "jdk.management";
 
-    private final boolean available = ModuleLayer.boot().findModule(MODULE).isPresent();
+    private final boolean hasModule = ModuleLayer.boot().findModule(MODULE).isPresent();
 
     /** Starts the first measurement interval. */
     OtherPrograms() {
@@ -17,7 +17,7 @@ final class OtherPrograms {
 
     /** Returns the fraction of all CPUs that other processes have used since the previous call, 0 to 1; 0 if it is unknown. */
     double cpuShare() {
-        return available ? Counters.cpuShare() : 0;
+        return hasModule ? Counters.cpuShare() : 0;
     }
 
     /** A separate class, so that it is loaded only if the module is present. */

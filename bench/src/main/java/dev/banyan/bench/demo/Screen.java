@@ -35,7 +35,7 @@ public interface Screen {
          * @param complete the number of receivers that have the whole file
          * @param receivers the number of living receivers
          */
-        void reached(long bytes, int complete, int receivers);
+        void update(long bytes, int complete, int receivers);
 
         @Override
         void close();

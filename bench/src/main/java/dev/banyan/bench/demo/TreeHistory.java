@@ -20,7 +20,7 @@ final class TreeHistory {
     private final Screen screen;
     private final Map<String, String> cities = new TreeMap<>();
     private final Map<String, NodeState> states = new TreeMap<>();
-    private final Map<String, Instant> deaths = new TreeMap<>();
+    private final Map<String, Instant> killTimes = new TreeMap<>();
     private boolean countingRepairs;
     private int childrenMax;
     private long missedEvents;
@@ -38,8 +38,8 @@ final class TreeHistory {
         private boolean parentFromEvent;
 
         private OverlayEvent.@Nullable Orphaned orphanedEvent;
-        private int orphaned;
-        private int reattached;
+        private int orphanedCount;
+        private int reattachedCount;
         private Duration slowestRepair = Duration.ZERO;
     }
 
@@ -55,20 +55,20 @@ final class TreeHistory {
     synchronized void startCounting() {
         countingRepairs = true;
         states.values().forEach(state -> {
-            state.orphaned = 0;
-            state.reattached = 0;
+            state.orphanedCount = 0;
+            state.reattachedCount = 0;
             state.slowestRepair = Duration.ZERO;
         });
     }
 
     /** Records a kill. Later events of that node are ignored. */
     synchronized void markKilled(String node, Instant at) {
-        deaths.put(node, at);
+        killTimes.put(node, at);
     }
 
     /** Adds a snapshot, which supplies the state from before the demo subscribed to the node's events. */
     synchronized void addSnapshot(TreeSnapshot snapshot) {
-        if (deaths.containsKey(snapshot.self())) {
+        if (killTimes.containsKey(snapshot.self())) {
             return;
         }
         NodeState state = stateOf(snapshot.self());
@@ -85,7 +85,7 @@ final class TreeHistory {
 
     /** Adds an event. The events of one node arrive in order. */
     synchronized void addEvent(String node, OverlayEvent event) {
-        if (deaths.containsKey(node)) {
+        if (killTimes.containsKey(node)) {
             return;
         }
         NodeState state = stateOf(node);
@@ -107,24 +107,24 @@ final class TreeHistory {
 
     /** Records the failure of a node's event stream, which counts as a missed event unless the node was killed. */
     synchronized void streamFailed(String node) {
-        missedEvents += deaths.containsKey(node) ? 0 : 1;
+        missedEvents += killTimes.containsKey(node) ? 0 : 1;
     }
 
     private void lostParent(NodeState state, OverlayEvent.Orphaned orphaned) {
         if (state.orphanedEvent == null) {
             state.orphanedEvent = orphaned;
-            state.orphaned += countingRepairs ? 1 : 0;
+            state.orphanedCount += countingRepairs ? 1 : 0;
         }
-        changed();
+        countChange();
     }
 
-    private void changed() {
+    private void countChange() {
         changes++;
         lastChangeNanos = System.nanoTime();
     }
 
     private void parentChanged(String node, NodeState state, OverlayEvent.ParentChanged changed) {
-        changed();
+        countChange();
         state.parent = changed.to().orElse(null);
         state.parentFromEvent = true;
         OverlayEvent.Orphaned orphanedEvent = state.orphanedEvent;
@@ -132,27 +132,29 @@ final class TreeHistory {
         if (orphanedEvent == null && !changed.repair()) {
             return;
         }
-        Optional<String> former = orphanedEvent == null ? changed.from() : Optional.of(orphanedEvent.lostParent());
-        Duration since = former.flatMap(parent -> Optional.ofNullable(deaths.get(parent)))
+        Optional<String> formerParent =
+                orphanedEvent == null ? changed.from() : Optional.of(orphanedEvent.lostParent());
+        Duration repairTime = formerParent
+                .flatMap(parent -> Optional.ofNullable(killTimes.get(parent)))
                 .map(death -> nonNegative(Duration.between(death, changed.at())))
                 .orElse(changed.detached());
         if (countingRepairs) {
-            state.reattached++;
-            state.slowestRepair = state.slowestRepair.compareTo(since) < 0 ? since : state.slowestRepair;
+            state.reattachedCount++;
+            state.slowestRepair = state.slowestRepair.compareTo(repairTime) < 0 ? repairTime : state.slowestRepair;
         }
-        screen.print(Screen.Tone.GOOD, repairMessage(node, former, changed, since));
+        screen.print(Screen.Tone.GOOD, repairMessage(node, formerParent, changed, repairTime));
     }
 
     private String repairMessage(
-            String node, Optional<String> former, OverlayEvent.ParentChanged changed, Duration since) {
+            String node, Optional<String> formerParent, OverlayEvent.ParentChanged changed, Duration repairTime) {
         String loss = cityOf(node) + " lost its parent"
-                + former.map(parent -> " " + cityOf(parent)).orElse("");
+                + formerParent.map(parent -> " " + cityOf(parent)).orElse("");
         if (changed.to().isPresent() && changed.to().equals(changed.from())) {
             return loss + "; the connection recovered";
         }
         String gain = changed.to()
                 .map(parent -> "re-attached to " + cityOf(parent)
-                        + (since.isZero() ? " without interruption" : " after " + Format.millis(since)))
+                        + (repairTime.isZero() ? " without interruption" : " after " + Format.millis(repairTime)))
                 .orElse("is now the root");
         return loss + "; " + gain;
     }
@@ -180,12 +182,12 @@ final class TreeHistory {
 
     /** Losses of a parent at living nodes, since {@link #startCounting}. */
     synchronized int orphans() {
-        return living().mapToInt(state -> state.orphaned).sum();
+        return living().mapToInt(state -> state.orphanedCount).sum();
     }
 
     /** Repairs (re-attachments after the loss of a parent) at living nodes, since {@link #startCounting}. */
     synchronized int reattachments() {
-        return living().mapToInt(state -> state.reattached).sum();
+        return living().mapToInt(state -> state.reattachedCount).sum();
     }
 
     /** The duration of the longest repair that {@link #reattachments} counts. */
@@ -214,13 +216,13 @@ final class TreeHistory {
         NodeState state = stateOf(snapshot.self());
         return state.orphanedEvent == null
                 && snapshot.attached()
-                && snapshot.parent().filter(deaths::containsKey).isEmpty()
+                && snapshot.parent().filter(killTimes::containsKey).isEmpty()
                 && (missedEvents > 0 || snapshot.parent().equals(Optional.ofNullable(state.parent)));
     }
 
     private Stream<NodeState> living() {
         return states.entrySet().stream()
-                .filter(entry -> !deaths.containsKey(entry.getKey()))
+                .filter(entry -> !killTimes.containsKey(entry.getKey()))
                 .map(Map.Entry::getValue);
     }
 }

@@ -28,15 +28,15 @@ final class TreePicture {
     /**
      * Returns the lines of the picture. The last one lists the nodes without a path to the source, if there are any.
      */
-    static List<String> draw(ObservedTree tree, List<DemoNode> living, boolean unicode) {
+    static List<String> draw(ObservedTree tree, List<DemoNode> liveNodes, boolean unicode) {
         TreePicture picture = new TreePicture(tree);
-        int drawn = picture.expandFromTheTop();
+        int drawnCount = picture.expandFromTheTop();
         TreeDrawing drawing = new TreeDrawing(unicode, picture::drawnChildrenOf, picture::row);
         drawing.add(tree.source());
         List<String> text = new ArrayList<>(drawing.text());
         List<String> disconnected = new ArrayList<>();
         int depth = 0;
-        for (DemoNode node : living) {
+        for (DemoNode node : liveNodes) {
             Optional<List<DemoNode>> path = tree.pathFromSource(node.name());
             if (path.isPresent()) {
                 depth = Math.max(depth, path.get().size() - 1);
@@ -44,9 +44,9 @@ final class TreePicture {
                 disconnected.add(node.city());
             }
         }
-        int connected = living.size() - disconnected.size();
-        if (drawn < connected) {
-            text.add(drawn + " of " + connected + " nodes are shown; the farthest is " + depth
+        int connected = liveNodes.size() - disconnected.size();
+        if (drawnCount < connected) {
+            text.add(drawnCount + " of " + connected + " nodes are shown; the farthest is " + depth
                     + " hops from the source");
         }
         if (!disconnected.isEmpty()) {
@@ -81,9 +81,9 @@ final class TreePicture {
         return expanded.contains(node) ? childrenOf(node) : List.of();
     }
 
-    private int descendantsOf(String node) {
+    private int countDescendants(String node) {
         return childrenOf(node).stream()
-                .mapToInt(child -> 1 + descendantsOf(child))
+                .mapToInt(child -> 1 + countDescendants(child))
                 .sum();
     }
 
@@ -91,17 +91,17 @@ final class TreePicture {
         return new TreeDrawing.Row(
                 tree.node(node).map(DemoNode::city).orElse(node),
                 List.of(node.equals(tree.source()) ? "source" : roundTrip(node)),
-                remark(node));
+                childSummary(node));
     }
 
-    private String remark(String node) {
+    private String childSummary(String node) {
         int children = childrenOf(node).size();
         if (children == 0) {
             return "";
         }
         return expanded.contains(node)
                 ? Format.count(children, "child", "children")
-                : "+" + descendantsOf(node) + " below";
+                : "+" + countDescendants(node) + " below";
     }
 
     private String roundTrip(String node) {

@@ -31,26 +31,26 @@ final class Verdict {
     /**
      * Compares the copies with the original and prints the result.
      *
-     * @param unrepaired the problems of the tree at the end
+     * @param treeProblems the problems of the tree at the end
      * @param sha256 the digest of the original before it was sent, in hex
      */
-    DemoOutcome verify(
-            DemoTransfer.Outcome delivery, List<String> unrepaired, Path file, long fileBytes, String sha256) {
+    DemoOutcome verifyAndPrint(
+            DemoTransfer.Outcome delivery, List<String> treeProblems, Path file, long fileBytes, String sha256) {
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
-        Map<String, String> faults =
+        Map<String, String> defects =
                 CopyVerifier.findDefects(expectedPaths(survivors, delivery.transfer(), file), sha256);
         List<String> problems = new ArrayList<>(delivery.problems());
-        problems.addAll(unrepaired);
+        problems.addAll(treeProblems);
         survivors.stream()
-                .filter(node -> faults.containsKey(node.name()))
+                .filter(node -> defects.containsKey(node.name()))
                 .limit(Names.LISTED_MAX)
                 .forEach(node -> problems.add(
-                        node.city() + " " + faults.get(node.name()) + describeStatus(node, delivery.transfer())));
-        if (faults.size() > Names.LISTED_MAX) {
-            problems.add(Format.count(faults.size() - Names.LISTED_MAX, "more survivor has", "more survivors have")
+                        node.city() + " " + defects.get(node.name()) + describeStatus(node, delivery.transfer())));
+        if (defects.size() > Names.LISTED_MAX) {
+            problems.add(Format.count(defects.size() - Names.LISTED_MAX, "more survivor has", "more survivors have")
                     + " no correct copy");
         }
-        DemoReport report = report(delivery, survivors, survivors.size() - faults.size(), fileBytes);
+        DemoReport report = report(delivery, survivors, survivors.size() - defects.size(), fileBytes);
         printResult(report, delivery, sha256, problems);
         return new DemoOutcome(report, problems);
     }

@@ -34,20 +34,25 @@ final class Waits {
     private final Duration stallTimeout;
     private final Screen screen;
     private final LongSupplier nanoTime;
-    private final DoubleSupplier othersShare;
+    private final DoubleSupplier otherProgramsCpuShare;
 
     /** @param deadline the deadline of the whole demo, which ends all waits */
     Waits(Deadline deadline, Duration stallTimeout, Screen screen) {
         this(deadline, stallTimeout, screen, System::nanoTime, new OtherPrograms()::cpuShare);
     }
 
-    /** @param othersShare see {@link OtherPrograms#cpuShare} */
-    Waits(Deadline deadline, Duration stallTimeout, Screen screen, LongSupplier nanoTime, DoubleSupplier othersShare) {
+    /** @param otherProgramsCpuShare see {@link OtherPrograms#cpuShare} */
+    Waits(
+            Deadline deadline,
+            Duration stallTimeout,
+            Screen screen,
+            LongSupplier nanoTime,
+            DoubleSupplier otherProgramsCpuShare) {
         this.deadline = deadline;
         this.stallTimeout = stallTimeout;
         this.screen = screen;
         this.nanoTime = nanoTime;
-        this.othersShare = othersShare;
+        this.otherProgramsCpuShare = otherProgramsCpuShare;
     }
 
     Deadline deadline() {
@@ -61,8 +66,8 @@ final class Waits {
     /** One wait. The caller polls its condition and {@link #timedOut}, with a {@link #pause} between the polls. */
     final class Wait {
         private final long beginNanos = nanoTime.getAsLong();
-        private long polledNanos = beginNanos;
-        private long notedNanos = beginNanos;
+        private long lastPollNanos = beginNanos;
+        private long lastNoteNanos = beginNanos;
         private long stalledNanos;
         private @Nullable Object lastProgress;
 
@@ -74,9 +79,9 @@ final class Waits {
         boolean timedOut(Object progress) {
             long now = nanoTime.getAsLong();
             stalledNanos = progress.equals(lastProgress)
-                    ? stalledNanos + Math.min(now - polledNanos, stallTimeout.toNanos() / POLLS_MIN)
+                    ? stalledNanos + Math.min(now - lastPollNanos, stallTimeout.toNanos() / POLLS_MIN)
                     : 0;
-            polledNanos = now;
+            lastPollNanos = now;
             lastProgress = progress;
             return deadline.passed() || stalledNanos >= stallTimeout.toNanos();
         }
@@ -84,11 +89,13 @@ final class Waits {
         /** As {@link #timedOut(Object)}, and periodically prints that {@code nodes} are still in {@code pendingState}, such as "not started". */
         boolean timedOut(Object progress, String pendingState, List<String> nodes) {
             boolean timedOut = timedOut(progress);
-            if (!timedOut && polledNanos - notedNanos >= NOTE_INTERVAL.toNanos()) {
-                notedNanos = polledNanos;
-                double others = othersShare.getAsDouble();
+            if (!timedOut && lastPollNanos - lastNoteNanos >= NOTE_INTERVAL.toNanos()) {
+                lastNoteNanos = lastPollNanos;
+                double otherCpuShare = otherProgramsCpuShare.getAsDouble();
                 screen.note("still " + pendingState + ": " + Names.abbreviate(nodes, NAMED_MAX)
-                        + (others < BUSY_SHARE ? "" : "; " + describeLoad(others) + ", which slows the demo down"));
+                        + (otherCpuShare < BUSY_SHARE
+                                ? ""
+                                : "; " + describeLoad(otherCpuShare) + ", which slows the demo down"));
             }
             return timedOut;
         }
@@ -96,15 +103,15 @@ final class Waits {
         /** Returns the message for a wait that has timed out: the pending nodes and the {@link #reason}. */
         String timeoutMessage(String pendingState, List<String> nodes) {
             return pendingState + " after "
-                    + Duration.ofNanos(polledNanos - beginNanos).toSeconds() + " s: "
+                    + Duration.ofNanos(lastPollNanos - beginNanos).toSeconds() + " s: "
                     + Names.abbreviate(nodes, Names.LISTED_MAX) + "; "
                     + reason();
         }
 
         /** Returns the cause of the timeout, with advice. */
         String reason() {
-            double others = othersShare.getAsDouble();
-            String load = others < BUSY_SHARE ? "" : "; " + describeLoad(others);
+            double otherCpuShare = otherProgramsCpuShare.getAsDouble();
+            String load = otherCpuShare < BUSY_SHARE ? "" : "; " + describeLoad(otherCpuShare);
             if (deadline.passed()) {
                 boolean atMaximum = deadline.total().compareTo(DemoOptions.TIMEOUT_MAX) >= 0;
                 return "the demo timed out after " + deadline.total().toSeconds() + " s (--timeout)" + load + "; use "
@@ -121,8 +128,8 @@ final class Waits {
             deadline.pause(time);
         }
 
-        private String describeLoad(double others) {
-            return "other programs use " + Format.percent(others) + " of this machine's CPU";
+        private String describeLoad(double otherCpuShare) {
+            return "other programs use " + Format.percent(otherCpuShare) + " of this machine's CPU";
         }
     }
 }

@@ -26,7 +26,7 @@ import java.util.zip.ZipOutputStream;
 record AppBuild(Path jar, OciImage image) {
     static final String JAR = "app.jar";
     /** The fraction of the jar that is the application's own classes, as measured in Banyan's fat jar. */
-    private static final double OWN_SHARE = 0.07;
+    private static final double OWN_CLASSES_SHARE = 0.07;
 
     private static final int LIBRARY_BYTES = 1 << 20;
     private static final int GROWTH_BYTES = 23;
@@ -42,9 +42,9 @@ record AppBuild(Path jar, OciImage image) {
         Path directory = Files.createDirectory(parent.resolve("build-" + number));
         Instant time = LIBRARY_TIME.plus(BUILD_INTERVAL.multipliedBy(number));
         // The changed class also grows with each build, which shifts all later entries.
-        byte[] changed = new byte[Math.toIntExact(changedBytes) + number * GROWTH_BYTES];
-        new Random(number).nextBytes(changed);
-        Path jar = Files.write(directory.resolve(JAR), fatJar(sizeBytes, changed, time));
+        byte[] changedClass = new byte[Math.toIntExact(changedBytes) + number * GROWTH_BYTES];
+        new Random(number).nextBytes(changedClass);
+        Path jar = Files.write(directory.resolve(JAR), fatJar(sizeBytes, changedClass, time));
         Files.setLastModifiedTime(jar, FileTime.from(time));
 
         Path tar = directory.resolve("layer.tar");
@@ -54,13 +54,13 @@ record AppBuild(Path jar, OciImage image) {
         return new AppBuild(jar, image);
     }
 
-    private static byte[] fatJar(long sizeBytes, byte[] changed, Instant time) throws IOException {
+    private static byte[] fatJar(long sizeBytes, byte[] changedClass, Instant time) throws IOException {
         JdkClasses classes = new JdkClasses();
         ByteArrayOutputStream jar = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(jar)) {
-            long halfOwnBytes = (long) (sizeBytes * OWN_SHARE / 2);
+            long halfOwnBytes = (long) (sizeBytes * OWN_CLASSES_SHARE / 2);
             classes.add(zip, "BOOT-INF/classes/", halfOwnBytes, time);
-            put(zip, new ZipEntry("BOOT-INF/classes/Changed.class"), time, changed);
+            put(zip, new ZipEntry("BOOT-INF/classes/Changed.class"), time, changedClass);
             classes.add(zip, "BOOT-INF/classes/", halfOwnBytes, time);
             for (long left = sizeBytes - 2 * halfOwnBytes; left > 0; ) {
                 ByteArrayOutputStream library = new ByteArrayOutputStream();
@@ -68,7 +68,7 @@ record AppBuild(Path jar, OciImage image) {
                 try (ZipOutputStream nested = new ZipOutputStream(new CheckedOutputStream(library, checksum))) {
                     classes.add(nested, "", Math.min(left, LIBRARY_BYTES), LIBRARY_TIME);
                 }
-                ZipEntry entry = new ZipEntry("BOOT-INF/lib/library-" + classes.next + ".jar");
+                ZipEntry entry = new ZipEntry("BOOT-INF/lib/library-" + classes.nextIndex + ".jar");
                 entry.setMethod(ZipEntry.STORED);
                 entry.setSize(library.size());
                 entry.setCrc(checksum.getValue());
@@ -89,7 +89,7 @@ record AppBuild(Path jar, OciImage image) {
     /** The classes of the running JDK in a fixed order. Each further pass increments all bytes, so none repeats. */
     private static final class JdkClasses {
         private final List<Path> files;
-        private int next;
+        private int nextIndex;
 
         JdkClasses() throws IOException {
             try (Stream<Path> all =
@@ -102,9 +102,9 @@ record AppBuild(Path jar, OciImage image) {
         }
 
         void add(ZipOutputStream zip, String prefix, long compressedBytes, Instant time) throws IOException {
-            for (long left = compressedBytes; left > 0; next++) {
-                Path file = files.get(next % files.size());
-                int pass = next / files.size();
+            for (long left = compressedBytes; left > 0; nextIndex++) {
+                Path file = files.get(nextIndex % files.size());
+                int pass = nextIndex / files.size();
                 byte[] content = Files.readAllBytes(file);
                 for (int i = 0; i < content.length; i++) {
                     content[i] = (byte) (content[i] + pass);

@@ -9,33 +9,34 @@ import java.util.stream.Stream;
 
 /** The embedded Banyan nodes of {@code bench distribute rebuilt}, which receive successive builds of an application. */
 final class BuildCrew extends GroupCrew implements BuildGroup {
-    private final RebuiltOptions.Method method;
+    private final RebuiltOptions.Method deliveryMethod;
 
-    BuildCrew(RebuiltOptions.Method method, Testbed testbed) {
+    BuildCrew(RebuiltOptions.Method deliveryMethod, Testbed testbed) {
         super(Contestant.BANYAN, testbed);
-        this.method = method;
+        this.deliveryMethod = deliveryMethod;
     }
 
     @Override
     Map<String, Object> settings(int host) {
         Map<String, Object> settings = super.settings(host);
         settings.put("banyan.origin.proxy", "none");
-        settings.put("banyan.bulk.patch", method.patches() ? "auto" : "never");
+        settings.put("banyan.bulk.patch", deliveryMethod.usesPatches() ? "auto" : "never");
         return settings;
     }
 
     @Override
     public RebuiltReport.Patch deliver(AppBuild build) {
-        boolean preloads = method.preloads();
+        boolean preloads = deliveryMethod.preloads();
         return source().measure(
-                        host -> preloads ? host.builds.preload(build) : host.builds.send(build), TRANSFER_TIMEOUT)
+                        host -> preloads ? host.buildSource.preload(build) : host.buildSource.send(build),
+                        TRANSFER_TIMEOUT)
                 .value();
     }
 
     @Override
     public void verify(AppBuild build) {
         for (int host = 1; host < hosts.size(); host++) {
-            if (method.preloads()) {
+            if (deliveryMethod.preloads()) {
                 Path cache = stateDirectory(host).resolve("content");
                 Stream.of(build.image().manifest(), build.image().config(), build.layer())
                         .forEach(blob ->
@@ -48,6 +49,6 @@ final class BuildCrew extends GroupCrew implements BuildGroup {
 
     @Override
     public long crossSiteBytes(int host) {
-        return hosts.get(host).call(target -> target.builds.crossSiteBytes());
+        return hosts.get(host).call(target -> target.buildSource.crossSiteBytesReceived());
     }
 }

@@ -80,7 +80,7 @@ final class BuildSource {
         return new RebuiltReport.Patch(patchBytes, transfer.savings());
     }
 
-    long crossSiteBytes() {
+    long crossSiteBytesReceived() {
         return Await.result(node.overlay().metrics(), "reading the metrics").stream()
                 .filter(metric -> metric.name().equals("banyan_transfer_cross_site_bytes"))
                 .flatMap(metric -> metric.values().stream())

@@ -38,15 +38,15 @@ public enum Contestant {
     }
 
     /** Starts a source and this many recipients. */
-    Crew<?> start(Crew.Testbed testbed, int members) {
-        return crewFactory.apply(this, testbed).start(members);
+    Crew<?> start(Crew.Testbed testbed, int recipients) {
+        return crewFactory.apply(this, testbed).start(recipients);
     }
 
     /** Returns the default contestants, including the BitTorrent clients that are installed. */
     public static List<Contestant> defaults() {
-        List<Contestant> usual = new ArrayList<>(List.of(BANYAN, CHAIN, STAR));
-        Stream.of(ARIA2, LIBTORRENT).filter(SwarmHost::isInstalled).forEach(usual::add);
-        return usual;
+        List<Contestant> contestants = new ArrayList<>(List.of(BANYAN, CHAIN, STAR));
+        Stream.of(ARIA2, LIBTORRENT).filter(SwarmHost::isInstalled).forEach(contestants::add);
+        return contestants;
     }
 
     /** Returns the missing program and how to install it; empty if the system can run. */

@@ -55,15 +55,15 @@ abstract class Crew<H extends Crew.Recipient> {
     }
 
     /** Starts a source and this many recipients, and returns the crew when it is ready to send. */
-    final Crew<H> start(int members) {
+    final Crew<H> start(int recipientCount) {
         try {
-            for (int host = 0; host <= members; host++) {
+            for (int host = 0; host <= recipientCount; host++) {
                 Files.createDirectories(directory(host));
             }
         } catch (IOException e) {
             throw new BenchException("cannot create directories in " + root + ": " + e, e);
         }
-        startHosts(members + 1);
+        startHosts(recipientCount + 1);
         return this;
     }
 
@@ -99,7 +99,7 @@ abstract class Crew<H extends Crew.Recipient> {
         return hosts.getFirst();
     }
 
-    final List<Worker<H>> receivers() {
+    final List<Worker<H>> recipientWorkers() {
         return hosts.subList(1, hosts.size());
     }
 
@@ -110,8 +110,8 @@ abstract class Crew<H extends Crew.Recipient> {
      */
     void warmUp(Path file, long bytes, int turnsMax, int settledTurns, IntConsumer onTurn) {
         int settled = 0;
-        for (int run = 1; run <= turnsMax && settled < settledTurns; run++) {
-            onTurn.accept(run);
+        for (int turn = 1; turn <= turnsMax && settled < settledTurns; turn++) {
+            onTurn.accept(turn);
             settled = measureTurn(file, bytes).settled() ? settled + 1 : 0;
         }
     }
@@ -126,36 +126,36 @@ abstract class Crew<H extends Crew.Recipient> {
 
     /** Sends a file, waits until all recipients have it, and verifies and removes the copies. */
     DistributeTurn measureTurn(Path file, long bytes) {
-        Path named = linkUnderNewName(file);
+        Path link = linkUnderNewName(file);
 
         long uplinkBefore = network.sentBytes(0);
-        List<Long> enteredBefore = network.siteIngressBytes();
+        List<Long> ingressBefore = network.siteIngressBytes();
         List<Reading<Boolean>> before = WarmUp.readings(hosts);
-        List<Double> seconds = awaitArrivals(receivers(), named, send(named));
+        List<Double> seconds = awaitArrivals(recipientWorkers(), link, send(link));
         long uplink = network.sentBytes(0) - uplinkBefore;
-        List<Long> entered = network.siteIngressBytes();
+        List<Long> ingress = network.siteIngressBytes();
         List<Reading<Boolean>> after = WarmUp.readings(hosts);
-        verifyAndDelete(file, named);
+        verifyAndDelete(file, link);
         return new DistributeTurn(
                 seconds,
                 (double) uplink / bytes,
-                cpuSeconds(before, after) / (bytes / 1e9 * receivers().size()),
+                cpuSeconds(before, after) / (bytes / 1e9 * recipientWorkers().size()),
                 after.get(1).cpuSecondsSince(before.get(1)) / (bytes / 1e9),
                 WarmUp.isSettled(before, after),
-                IntStream.range(0, entered.size())
-                        .mapToObj(site -> (double) (entered.get(site) - enteredBefore.get(site)) / bytes)
+                IntStream.range(0, ingress.size())
+                        .mapToObj(site -> (double) (ingress.get(site) - ingressBefore.get(site)) / bytes)
                         .toList());
     }
 
-    /** Verifies and deletes the recipients' copies, ends the transfer, and deletes the link {@code named}. */
-    final void verifyAndDelete(Path file, Path named) {
+    /** Verifies and deletes the recipients' copies, ends the transfer, and deletes the link {@code link}. */
+    final void verifyAndDelete(Path file, Path link) {
         for (int i = 1; i < hosts.size(); i++) {
-            Path copy = directory(i).resolve(named.getFileName());
+            Path copy = directory(i).resolve(link.getFileName());
             RandomFile.requireIdentical(file, copy);
             delete(copy);
         }
         endTransfer();
-        delete(named);
+        delete(link);
     }
 
     private static double cpuSeconds(List<Reading<Boolean>> before, List<Reading<Boolean>> after) {

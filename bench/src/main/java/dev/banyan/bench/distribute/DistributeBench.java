@@ -66,9 +66,9 @@ public final class DistributeBench {
                         contestant,
                         contestant.isStandalone() || (contestant.isEmbedded() && options.warmUpsMax() == 0)
                                 ? fresh
-                                : warmTurns(contestant, crew, file));
+                                : measureWarmTurns(contestant, crew, file));
                 if (crew instanceof GroupCrew group && contestant.supportsKills() && options.killed() > 0) {
-                    killTurns.put(contestant, killTurns(group, turns.get(contestant), file));
+                    killTurns.put(contestant, measureKillTurns(group, turns.get(contestant), file));
                 }
                 crew.end();
             }
@@ -77,12 +77,12 @@ public final class DistributeBench {
     }
 
     /** Starts the contestant's processes, one per host. */
-    private Crew<?> startCrew(Contestant contestant, BenchHosts network, Harness harness) {
+    private Crew<?> startCrew(Contestant contestant, BenchHosts hosts, Harness harness) {
         watcher.progress(
                 runsBefore(contestant),
                 totalRuns(),
                 contestant.label() + ": starting " + (options.members() + 1) + " processes");
-        return contestant.start(new Crew.Testbed(network, harness, installations), options.members());
+        return contestant.start(new Crew.Testbed(hosts, harness, installations), options.members());
     }
 
     private int runsBefore(Contestant contestant) {
@@ -93,7 +93,7 @@ public final class DistributeBench {
         return options.contestants().size() * options.runs();
     }
 
-    private List<DistributeTurn> warmTurns(Contestant contestant, Crew<?> crew, Path file) {
+    private List<DistributeTurn> measureWarmTurns(Contestant contestant, Crew<?> crew, Path file) {
         int before = runsBefore(contestant);
         int totalRuns = totalRuns();
         warmUp(crew, file, before, contestant.label());
@@ -105,36 +105,36 @@ public final class DistributeBench {
         return turns;
     }
 
-    private void warmUp(Crew<?> crew, Path file, int done, String label) {
+    private void warmUp(Crew<?> crew, Path file, int runsDone, String label) {
         crew.warmUp(
                 file,
                 options.sizeBytes(),
                 options.warmUpsMax(),
                 SETTLED_TURNS,
-                run -> watcher.progress(done, totalRuns(), label + ", warm-up " + run));
+                run -> watcher.progress(runsDone, totalRuns(), label + ", warm-up " + run));
     }
 
     /**
      * Kills different recipients halfway through each run, to hit both relaying nodes and leaves. Restarted nodes are
      * warmed up before the next run: with 16 recipients, three cold JVMs added as much time as the kills did.
      */
-    private List<KillTurn> killTurns(GroupCrew crew, List<DistributeTurn> undisturbed, Path file) {
+    private List<KillTurn> measureKillTurns(GroupCrew crew, List<DistributeTurn> undisturbed, Path file) {
         double seconds = DistributeReport.medianRun(undisturbed, DistributeTurn::secondsOfLast)
                 .secondsOfLast();
-        Duration after = Duration.ofNanos((long) (seconds / 2 * 1e9));
+        Duration killDelay = Duration.ofNanos((long) (seconds / 2 * 1e9));
         List<KillTurn> turns = new ArrayList<>();
         for (int run = 0; run < options.runs(); run++) {
-            int done = runsBefore(crew.contestant) + options.runs();
+            int runsDone = runsBefore(crew.contestant) + options.runs();
             String label = crew.contestant.label() + " with " + options.killed() + " killed";
             if (run > 0) {
-                warmUp(crew, file, done, label);
+                warmUp(crew, file, runsDone, label);
             }
-            watcher.progress(done, totalRuns(), label);
+            watcher.progress(runsDone, totalRuns(), label);
             int first = run * options.killed();
             List<Integer> killed = IntStream.range(first, first + options.killed())
                     .mapToObj(i -> 1 + i % options.members())
                     .toList();
-            turns.add(crew.killTurn(file, killed, after));
+            turns.add(crew.measureTurnWithKills(file, killed, killDelay));
         }
         return turns;
     }

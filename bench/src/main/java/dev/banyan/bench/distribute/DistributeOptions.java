@@ -130,9 +130,9 @@ public record DistributeOptions(
     /** The estimated time to set up one standalone node. */
     private static final double INSTALL_SECONDS = 5;
 
-    private static final double TURN_OVERHEAD_SECONDS = 0.5;
-    private static final int USUAL_WARM_UPS = 16;
-    private static final int USUAL_WARM_UPS_OF_OTHERS = 2;
+    private static final double TRANSFER_OVERHEAD_SECONDS = 0.5;
+    private static final int USUAL_EMBEDDED_WARM_UPS = 16;
+    private static final int USUAL_OTHER_WARM_UPS = 2;
 
     /** The estimated time of one run with kills, including its warm-up. */
     private static final double KILL_RUN_SECONDS = 60;
@@ -227,11 +227,11 @@ public record DistributeOptions(
         return sizeBytes * 8.0 / at.bitsPerSecond();
     }
 
-    private double combinedUploadSeconds(int receivers) {
-        double all = IntStream.rangeClosed(0, members)
+    private double combinedUploadSeconds(int recipients) {
+        double totalBitsPerSecond = IntStream.rangeClosed(0, members)
                 .mapToDouble(host -> rateOf(host).bitsPerSecond())
                 .sum();
-        return receivers * sizeBytes * 8.0 / all;
+        return recipients * sizeBytes * 8.0 / totalBitsPerSecond;
     }
 
     @Override
@@ -241,13 +241,15 @@ public record DistributeOptions(
     }
 
     private double expectedSeconds(Contestant contestant) {
-        double turn = boundSeconds() * (contestant == Contestant.STAR ? members : 1) + TURN_OVERHEAD_SECONDS;
+        double transferSeconds =
+                boundSeconds() * (contestant == Contestant.STAR ? members : 1) + TRANSFER_OVERHEAD_SECONDS;
         if (contestant.isStandalone()) {
-            return (INSTALL_SECONDS * (members + 1) + turn) * runs;
+            return (INSTALL_SECONDS * (members + 1) + transferSeconds) * runs;
         }
-        int warmUps = Math.min(contestant.isEmbedded() ? USUAL_WARM_UPS : USUAL_WARM_UPS_OF_OTHERS, warmUpsMax);
-        double freshRuns = contestant.isEmbedded() ? START_SECONDS * (runs - 1) + (warmUps == 0 ? 0 : turn * runs) : 0;
-        double killRuns = contestant.supportsKills() && killed > 0 ? runs * KILL_RUN_SECONDS : 0;
-        return START_SECONDS + turn * (warmUps + runs) + freshRuns + killRuns;
+        int warmUps = Math.min(contestant.isEmbedded() ? USUAL_EMBEDDED_WARM_UPS : USUAL_OTHER_WARM_UPS, warmUpsMax);
+        double freshRunsSeconds =
+                contestant.isEmbedded() ? START_SECONDS * (runs - 1) + (warmUps == 0 ? 0 : transferSeconds * runs) : 0;
+        double killRunsSeconds = contestant.supportsKills() && killed > 0 ? runs * KILL_RUN_SECONDS : 0;
+        return START_SECONDS + transferSeconds * (warmUps + runs) + freshRunsSeconds + killRunsSeconds;
     }
 }

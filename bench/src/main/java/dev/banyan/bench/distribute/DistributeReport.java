@@ -74,25 +74,25 @@ public record DistributeReport(
             @Nullable SpeedGroup slow,
             @Nullable Crossings crossings,
             @Nullable Figures fresh) {
-        static Figures of(List<DistributeTurn> turns, List<DistributeTurn> fresh, DistributeOptions options) {
-            Summary last = Summary.of(turns, DistributeTurn::secondsOfLast, DIGITS);
-            DistributeTurn middle = medianRun(turns, DistributeTurn::secondsOfLast);
+        static Figures of(List<DistributeTurn> runResults, List<DistributeTurn> fresh, DistributeOptions options) {
+            Summary completionSeconds = Summary.of(runResults, DistributeTurn::secondsOfLast, DIGITS);
+            DistributeTurn median = medianRun(runResults, DistributeTurn::secondsOfLast);
             int slow = options.slowMembers();
             int fast = options.members() - slow;
             return new Figures(
-                    round(middle.secondsOfLast()),
-                    round(middle.secondsP50()),
-                    round(middle.secondsOfLast() / options.boundSeconds()),
-                    round(middle.sourceCopies()),
-                    round(middle.cpuSecondsPerGigabyte()),
-                    last.min(),
-                    last.max(),
-                    turns.size(),
-                    slow == 0 ? null : SpeedGroup.of(middle.secondsOfLast(0, fast), options.fastBoundSeconds()),
+                    round(median.secondsOfLast()),
+                    round(median.secondsP50()),
+                    round(median.secondsOfLast() / options.boundSeconds()),
+                    round(median.sourceCopies()),
+                    round(median.cpuSecondsPerGigabyte()),
+                    completionSeconds.min(),
+                    completionSeconds.max(),
+                    runResults.size(),
+                    slow == 0 ? null : SpeedGroup.of(median.secondsOfLast(0, fast), options.fastBoundSeconds()),
                     slow == 0
                             ? null
-                            : SpeedGroup.of(middle.secondsOfLast(fast, fast + slow), options.slowBoundSeconds()),
-                    options.sites() > 1 ? Crossings.of(middle.siteCopies(), options) : null,
+                            : SpeedGroup.of(median.secondsOfLast(fast, fast + slow), options.slowBoundSeconds()),
+                    options.sites() > 1 ? Crossings.of(median.siteCopies(), options) : null,
                     fresh.isEmpty() ? null : of(fresh, List.of(), options));
         }
 
@@ -148,19 +148,20 @@ public record DistributeReport(
             double secondsMax,
             double ratioToUndisturbed,
             double refetchedMost) {
-        static Killed of(int members, List<KillTurn> turns, double undisturbedSeconds) {
-            double seconds = medianRun(turns, KillTurn::secondsOfLast).secondsOfLast();
-            Summary last = Summary.of(turns, KillTurn::secondsOfLast, DIGITS);
+        static Killed of(int members, List<KillTurn> runResults, double undisturbedSeconds) {
+            double seconds =
+                    medianRun(runResults, KillTurn::slowestSurvivorSeconds).slowestSurvivorSeconds();
+            Summary completionSeconds = Summary.of(runResults, KillTurn::slowestSurvivorSeconds, DIGITS);
             return new Killed(
                     members,
-                    turns.size(),
+                    runResults.size(),
                     Summary.round(seconds, DIGITS),
-                    last.min(),
-                    last.max(),
+                    completionSeconds.min(),
+                    completionSeconds.max(),
                     Summary.round(seconds / undisturbedSeconds, DIGITS),
                     Summary.round(
-                            turns.stream()
-                                    .flatMap(turn -> turn.refetched().stream())
+                            runResults.stream()
+                                    .flatMap(run -> run.refetched().stream())
                                     .mapToDouble(share -> share)
                                     .max()
                                     .orElse(0),
@@ -169,21 +170,22 @@ public record DistributeReport(
     }
 
     /** Returns the run with the median time; for an even number, the faster of the middle two. */
-    static <T> T medianRun(List<T> turns, ToDoubleFunction<T> secondsOfLast) {
-        return turns.stream()
+    static <T> T medianRun(List<T> runResults, ToDoubleFunction<T> secondsOfLast) {
+        return runResults.stream()
                 .sorted(Comparator.comparingDouble(secondsOfLast))
                 .toList()
-                .get((turns.size() - 1) / 2);
+                .get((runResults.size() - 1) / 2);
     }
 
     static DistributeReport of(
             DistributeOptions options,
-            Map<Contestant, List<DistributeTurn>> freshTurns,
-            Map<Contestant, List<DistributeTurn>> turns,
-            Map<Contestant, List<KillTurn>> killTurns) {
+            Map<Contestant, List<DistributeTurn>> freshRuns,
+            Map<Contestant, List<DistributeTurn>> runResults,
+            Map<Contestant, List<KillTurn>> killRuns) {
         Map<String, Figures> peers = new LinkedHashMap<>();
-        turns.forEach((contestant, itsTurns) -> peers.put(
-                contestant.label(), Figures.of(itsTurns, freshTurns.getOrDefault(contestant, List.of()), options)));
+        runResults.forEach((contestant, contestantRuns) -> peers.put(
+                contestant.label(),
+                Figures.of(contestantRuns, freshRuns.getOrDefault(contestant, List.of()), options)));
         Figures own = peers.remove(Contestant.BANYAN.label());
         Figures edge = peers.get(Contestant.EDGE.label());
         return new DistributeReport(
@@ -193,8 +195,8 @@ public record DistributeReport(
                 options.sizeBytes(),
                 Summary.round(options.boundSeconds(), DIGITS),
                 options.warmUpsMax(),
-                killed(options, killTurns.get(Contestant.BANYAN), own),
-                killed(options, killTurns.get(Contestant.EDGE), edge),
+                killed(options, killRuns.get(Contestant.BANYAN), own),
+                killed(options, killRuns.get(Contestant.EDGE), edge),
                 own == null || edge == null ? null : Summary.round(edge.seconds() / own.seconds(), DIGITS),
                 own,
                 peers,
@@ -202,8 +204,10 @@ public record DistributeReport(
     }
 
     private static @Nullable Killed killed(
-            DistributeOptions options, @Nullable List<KillTurn> turns, @Nullable Figures undisturbed) {
-        return turns == null || undisturbed == null ? null : Killed.of(options.killed(), turns, undisturbed.seconds());
+            DistributeOptions options, @Nullable List<KillTurn> runResults, @Nullable Figures undisturbed) {
+        return runResults == null || undisturbed == null
+                ? null
+                : Killed.of(options.killed(), runResults, undisturbed.seconds());
     }
 
     /** Returns the report as text. */
@@ -228,8 +232,8 @@ public record DistributeReport(
         });
         rows.forEach((name, row) ->
                 Optional.ofNullable(row.crossings()).ifPresent(copies -> lines.add(name + ": " + text(copies))));
-        Optional.ofNullable(killed).ifPresent(deaths -> lines.add("banyan " + text(deaths)));
-        Optional.ofNullable(edgeKilled).ifPresent(deaths -> lines.add("edge " + text(deaths)));
+        Optional.ofNullable(killed).ifPresent(killedRuns -> lines.add("banyan " + text(killedRuns)));
+        Optional.ofNullable(edgeKilled).ifPresent(killedRuns -> lines.add("edge " + text(killedRuns)));
         if (edgeToCore != null) {
             lines.add("edge nodes took " + Format.decimal(edgeToCore, 3) + " times as long as core nodes");
         }
@@ -256,13 +260,13 @@ public record DistributeReport(
                 + " back); the minimum is " + crossings.minimum() + ", unicast needs " + crossings.unicast();
     }
 
-    private static String text(Killed deaths) {
-        return "with " + deaths.members() + " killed in mid-transfer: the others took "
-                + Format.decimal(deaths.seconds(), 2) + " s ("
-                + FigureTable.range(deaths.secondsMin(), deaths.secondsMax(), 2) + "), "
-                + Format.decimal(deaths.ratioToUndisturbed(), 3)
+    private static String text(Killed killedRuns) {
+        return "with " + killedRuns.members() + " killed in mid-transfer: the others took "
+                + Format.decimal(killedRuns.seconds(), 2) + " s ("
+                + FigureTable.range(killedRuns.secondsMin(), killedRuns.secondsMax(), 2) + "), "
+                + Format.decimal(killedRuns.ratioToUndisturbed(), 3)
                 + " times the undisturbed time; restarted nodes received at most "
-                + Format.decimal(deaths.refetchedMost(), 3) + " times their missing bytes";
+                + Format.decimal(killedRuns.refetchedMost(), 3) + " times their missing bytes";
     }
 
     private static String text(SpeedGroup part) {

@@ -125,26 +125,26 @@ class GroupCrew extends Crew<GroupHost> {
     }
 
     /** Like {@link #measureTurn}, but kills some hosts after a delay, and restarts them when all others have the file. */
-    KillTurn killTurn(Path file, List<Integer> killed, Duration delay) {
-        Path named = linkUnderNewName(file);
-        long startNanos = send(named);
+    KillTurn measureTurnWithKills(Path file, List<Integer> killed, Duration delay) {
+        Path renamedFile = linkUnderNewName(file);
+        long startNanos = send(renamedFile);
         Pause.of(delay);
         killed.forEach(host -> hosts.get(host).process().kill());
         List<Worker<GroupHost>> survivors = IntStream.range(1, hosts.size())
                 .filter(host -> !killed.contains(host))
                 .mapToObj(hosts::get)
                 .toList();
-        List<Double> seconds = awaitArrivals(survivors, named, startNanos);
+        List<Double> seconds = awaitArrivals(survivors, renamedFile, startNanos);
         for (int host : killed) {
             hosts.set(host, startNode(host, "-again-" + ++restarts));
             hosts.get(host).run(GroupHost::join);
         }
-        List<Double> refetched = killed.stream()
-                .map(host -> awaitRefetchRatio(hosts.get(host), String.valueOf(named.getFileName())))
+        List<Double> refetchRatios = killed.stream()
+                .map(host -> awaitRefetchRatio(hosts.get(host), String.valueOf(renamedFile.getFileName())))
                 .toList();
         awaitTree();
-        verifyAndDelete(file, named);
-        return new KillTurn(seconds, refetched);
+        verifyAndDelete(file, renamedFile);
+        return new KillTurn(seconds, refetchRatios);
     }
 
     /** Waits until a restarted node has the file, and returns the bytes that it received divided by those that it lacked. */

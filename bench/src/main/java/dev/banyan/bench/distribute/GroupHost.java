@@ -20,20 +20,20 @@ final class GroupHost implements Crew.Recipient {
     record Progress(boolean complete, long lackingBytes, long receivedBytes) {}
 
     final EmbeddedNode node;
-    final BuildSource builds;
-    private final Map<String, CompletableFuture<Long>> arrivals = new ConcurrentHashMap<>();
+    final BuildSource buildSource;
+    private final Map<String, CompletableFuture<Long>> arrivalNanosByFile = new ConcurrentHashMap<>();
     private @Nullable Transfer lastTransfer;
 
     GroupHost(String name, Map<String, Object> settings) {
         node = new EmbeddedNode(name, settings);
-        builds = new BuildSource(node);
+        buildSource = new BuildSource(node);
     }
 
     void join() {
         node.join();
         node.group()
                 .onReceived(file ->
-                        arrival(String.valueOf(file.path().getFileName())).complete(System.nanoTime()))
+                        arrivalNanos(String.valueOf(file.path().getFileName())).complete(System.nanoTime()))
                 .ended()
                 .whenComplete((_, error) ->
                         System.err.println("the listener of received files ended: " + (error == null ? "" : error)));
@@ -63,10 +63,10 @@ final class GroupHost implements Crew.Recipient {
 
     @Override
     public long awaitFile(String name) {
-        return arrival(name).join();
+        return arrivalNanos(name).join();
     }
 
-    private CompletableFuture<Long> arrival(String name) {
-        return arrivals.computeIfAbsent(name, _ -> new CompletableFuture<>());
+    private CompletableFuture<Long> arrivalNanos(String name) {
+        return arrivalNanosByFile.computeIfAbsent(name, _ -> new CompletableFuture<>());
     }
 }

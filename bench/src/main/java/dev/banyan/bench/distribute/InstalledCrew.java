@@ -38,27 +38,27 @@ final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
 
     @Override
     void startHosts(int count) {
-        install(0, List.of("init"));
-        source().run(host -> host.awaitTree(1));
+        installAndStart(0, List.of("init"));
+        source().run(host -> host.awaitTreeSize(1));
         String token = Shell.run(launcher(0, network.runner(0)).command("token", "create", "--quiet"))
                 .strip();
-        IntStream.range(1, count).forEach(host -> install(host, List.of("join", token)));
-        source().run(host -> host.awaitTree(count));
+        IntStream.range(1, count).forEach(host -> installAndStart(host, List.of("join", token)));
+        source().run(host -> host.awaitTreeSize(count));
         Pause.of(SETTLE_TIME);
     }
 
-    private void install(int host, List<String> command) {
+    private void installAndStart(int host, List<String> enrolArguments) {
         String address = network.address(host) + ":" + (FIRST_PORT + PORT_STEP * host);
         List<String> labels =
                 network.site(host).map(site -> "site=" + site).stream().toList();
-        Shell.run(launcher(host, network.runner(host)).enrolCommand(command, address, labels));
+        Shell.run(launcher(host, network.runner(host)).enrolCommand(enrolArguments, address, labels));
         // The worker process runs in the host's network namespace, so it starts its node without a command prefix.
         NodeLauncher local = launcher(host, List.of());
         hosts.add(startWorker(host, () -> new InstalledHost(local)));
     }
 
-    private NodeLauncher launcher(int host, List<String> runner) {
-        return new NodeLauncher(StandaloneGroup.nodeName(host), installation, runner, stateDirectory(host));
+    private NodeLauncher launcher(int host, List<String> commandPrefix) {
+        return new NodeLauncher(StandaloneGroup.nodeName(host), installation, commandPrefix, stateDirectory(host));
     }
 
     @Override
@@ -84,7 +84,7 @@ final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
                     launcher, launcher.directory().resolve("node.log"), "--set", "banyan.admin.port=0");
         }
 
-        void awaitTree(int size) {
+        void awaitTreeSize(int size) {
             node.process().awaitReady(Worker.TIMEOUT, TREE_POLL, () -> node.treeSize() == size);
         }
 

@@ -10,7 +10,7 @@ import java.util.List;
  * @param refetched for each killed recipient, the bytes that it received after its restart divided by those that it lacked
  */
 record KillTurn(List<Double> survivorSeconds, List<Double> refetched) {
-    double secondsOfLast() {
+    double slowestSurvivorSeconds() {
         return Collections.max(survivorSeconds);
     }
 }

@@ -39,7 +39,7 @@ public final class NetworksBench {
 
     private final NetworksOptions options;
     private final Watcher watcher;
-    private final Installation build;
+    private final Installation measuredBuild;
     private final Installation baseline;
 
     /** @throws BenchException if a build or a required program is missing */
@@ -49,8 +49,8 @@ public final class NetworksBench {
         if (options.tools().contains(Tool.ARIA2) && !SwarmHost.isInstalled(Contestant.ARIA2)) {
             throw new BenchException("aria2c is not installed; install it, or remove aria2 from --contestants");
         }
-        build = options.build().map(Installation::in).orElseGet(Installation::current);
-        baseline = options.baseline().map(Installation::in).orElse(build);
+        measuredBuild = options.build().map(Installation::in).orElseGet(Installation::current);
+        baseline = options.baseline().map(Installation::in).orElse(measuredBuild);
     }
 
     /**
@@ -77,12 +77,12 @@ public final class NetworksBench {
     /** Measures the tools concurrently. The first failure interrupts the other tools. */
     @SuppressWarnings("FutureReturnValueIgnored") // the completion service returns the futures again
     private void measureTogether(NetworkShape shape, List<Tool> tools, Map<Tool, Result> results) {
-        CountDownLatch starting = new CountDownLatch(tools.size());
+        CountDownLatch allStarted = new CountDownLatch(tools.size());
         ExecutorService threads = Executors.newFixedThreadPool(tools.size());
         CompletionService<Result> finished = new ExecutorCompletionService<>(threads);
         try {
             try {
-                tools.forEach(tool -> finished.submit(() -> measure(shape, tool, starting, results)));
+                tools.forEach(tool -> finished.submit(() -> measure(shape, tool, allStarted, results)));
                 for (int i = 0; i < tools.size(); i++) {
                     finished.take().get();
                 }
@@ -100,7 +100,7 @@ public final class NetworksBench {
         }
     }
 
-    private Result measure(NetworkShape shape, Tool tool, CountDownLatch starting, Map<Tool, Result> results)
+    private Result measure(NetworkShape shape, Tool tool, CountDownLatch allStarted, Map<Tool, Result> results)
             throws InterruptedException {
         try (HostNetwork underlay = new HostNetwork(shape.hosts().size());
                 Harness harness = new Harness()) {
@@ -108,8 +108,8 @@ public final class NetworksBench {
             Path file = harness.scratch().resolve("file");
             RandomFile.write(file, shape.fileBytes());
             Distributor distributor = start(tool, shape.hosts().size(), network, harness);
-            starting.countDown();
-            starting.await();
+            allStarted.countDown();
+            allStarted.await();
             Pause.of(SETTLE_TIME);
             double boundSeconds = shape.lowerBoundSeconds();
             Result result = new TimedTransfer(shape, network, distributor)
@@ -126,7 +126,8 @@ public final class NetworksBench {
             return Distributor.of(Contestant.of(tool.label()).start(new Crew.Testbed(network, harness), hostCount - 1));
         }
         List<Installation> installations = IntStream.range(0, hostCount)
-                .mapToObj(host -> tool == Tool.BASELINE || (tool == Tool.MIXED && host % 2 == 1) ? baseline : build)
+                .mapToObj(host ->
+                        tool == Tool.BASELINE || (tool == Tool.MIXED && host % 2 == 1) ? baseline : measuredBuild)
                 .toList();
         return new StandaloneGroup(installations, network, harness);
     }

@@ -30,13 +30,13 @@ public final class NetworksChart {
     private static final int BAR_LENGTH_MAX = 352;
     private static final int ROW_HEIGHT = 18;
     private static final int BAR_HEIGHT = 14;
-    private static final int BASELINE = 12;
+    private static final int TEXT_BASELINE_OFFSET = 12;
     private static final int GAP = 8;
 
     /** The number of text rows in a network's caption. */
     private static final int CAPTION_ROWS = 3;
 
-    private static final String BOUND_STYLE = "stroke=\"#1f2328\" stroke-width=\"1.5\" stroke-dasharray=\"3 2\"";
+    private static final String LOWER_BOUND_STYLE = "stroke=\"#1f2328\" stroke-width=\"1.5\" stroke-dasharray=\"3 2\"";
     private static final String BOLD = " font-weight=\"bold\"";
     private static final String MUTED = " fill=\"#57606a\"";
     private static final String RIGHT_ALIGNED = " text-anchor=\"end\"";
@@ -64,7 +64,7 @@ public final class NetworksChart {
         chart.drawHeader();
         int top = HEADER_HEIGHT;
         for (Network network : report.networks()) {
-            top = chart.draw(network, top);
+            top = chart.drawNetwork(network, top);
         }
         return String.format(
                 Locale.ROOT,
@@ -85,47 +85,47 @@ public final class NetworksChart {
     }
 
     private void drawHeader() {
-        int secondRow = MARGIN + ROW_HEIGHT - 2;
-        text(MARGIN, MARGIN - 4, BOLD + " font-size=\"16\"", TITLE);
-        text(MARGIN, secondRow, MUTED, "Seconds on emulated networks; shorter is better");
-        line(BARS_LEFT, secondRow, BARS_LEFT, secondRow + BAR_HEIGHT + 1, BOUND_STYLE);
-        text(BARS_LEFT + GAP, secondRow, MUTED, "Lower bound, from the link rates");
+        int secondRowTop = MARGIN + ROW_HEIGHT - 2;
+        drawText(MARGIN, MARGIN - 4, BOLD + " font-size=\"16\"", TITLE);
+        drawText(MARGIN, secondRowTop, MUTED, "Seconds on emulated networks; shorter is better");
+        drawLine(BARS_LEFT, secondRowTop, BARS_LEFT, secondRowTop + BAR_HEIGHT + 1, LOWER_BOUND_STYLE);
+        drawText(BARS_LEFT + GAP, secondRowTop, MUTED, "Lower bound, from the link rates");
     }
 
     /** Draws a network's group of bars, and returns the y coordinate of the next group. */
-    private int draw(Network network, int top) {
-        line(MARGIN, top, WIDTH - MARGIN, top, "stroke=\"#d0d7de\"");
-        int firstRow = top + GAP + 2;
+    private int drawNetwork(Network network, int top) {
+        drawLine(MARGIN, top, WIDTH - MARGIN, top, "stroke=\"#d0d7de\"");
+        int firstRowTop = top + GAP + 2;
         Caption caption = caption(network);
-        text(MARGIN, firstRow, BOLD, caption.name());
-        text(MARGIN, firstRow + ROW_HEIGHT, MUTED, caption.links());
-        text(MARGIN, firstRow + 2 * ROW_HEIGHT, MUTED, describeFile(network));
-        int row = firstRow;
+        drawText(MARGIN, firstRowTop, BOLD, caption.name());
+        drawText(MARGIN, firstRowTop + ROW_HEIGHT, MUTED, caption.links());
+        drawText(MARGIN, firstRowTop + 2 * ROW_HEIGHT, MUTED, describeFile(network));
+        int rowTop = firstRowTop;
         for (Map.Entry<String, Result> entry : network.results().entrySet()) {
-            drawBar(Tool.of(entry.getKey()), entry.getValue(), row);
-            row += ROW_HEIGHT;
+            drawBar(Tool.of(entry.getKey()), entry.getValue(), rowTop);
+            rowTop += ROW_HEIGHT;
         }
         int boundX = BARS_LEFT + barLength(network.boundSeconds());
-        line(boundX, firstRow - 4, boundX, row + 1, BOUND_STYLE);
-        return Math.max(row, firstRow + CAPTION_ROWS * ROW_HEIGHT) + GAP - 2;
+        drawLine(boundX, firstRowTop - 4, boundX, rowTop + 1, LOWER_BOUND_STYLE);
+        return Math.max(rowTop, firstRowTop + CAPTION_ROWS * ROW_HEIGHT) + GAP - 2;
     }
 
-    private void drawBar(Tool tool, Result result, int row) {
+    private void drawBar(Tool tool, Result result, int rowTop) {
         Series series = series(tool);
         String weight = tool == Tool.BANYAN ? BOLD : "";
         int length = barLength(result.seconds());
-        text(BARS_LEFT - GAP, row, RIGHT_ALIGNED + weight, series.name());
+        drawText(BARS_LEFT - GAP, rowTop, RIGHT_ALIGNED + weight, series.name());
         shapes.add(String.format(
                 Locale.ROOT,
                 "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>",
                 BARS_LEFT,
-                row,
+                rowTop,
                 length,
                 BAR_HEIGHT,
                 series.colour()));
-        text(BARS_LEFT + length + GAP, row, weight, formatTime(result));
+        drawText(BARS_LEFT + length + GAP, rowTop, weight, formatTime(result));
         if (result.unreliable()) {
-            text(BARS_LEFT + 2, row, " font-size=\"11\"", "unreliable");
+            drawText(BARS_LEFT + 2, rowTop, " font-size=\"11\"", "unreliable");
         }
     }
 
@@ -133,12 +133,17 @@ public final class NetworksChart {
         return (int) Math.round(seconds * pixelsPerSecond);
     }
 
-    private void text(int x, int row, String attributes, String text) {
-        shapes.add(
-                String.format(Locale.ROOT, "<text x=\"%d\" y=\"%d\"%s>%s</text>", x, row + BASELINE, attributes, text));
+    private void drawText(int x, int rowTop, String attributes, String text) {
+        shapes.add(String.format(
+                Locale.ROOT,
+                "<text x=\"%d\" y=\"%d\"%s>%s</text>",
+                x,
+                rowTop + TEXT_BASELINE_OFFSET,
+                attributes,
+                text));
     }
 
-    private void line(int x1, int y1, int x2, int y2, String style) {
+    private void drawLine(int x1, int y1, int x2, int y2, String style) {
         shapes.add(String.format(
                 Locale.ROOT, "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" %s/>", x1, y1, x2, y2, style));
     }
@@ -178,9 +183,10 @@ public final class NetworksChart {
             case "asymmetric" -> new Caption("Slow uplinks", fast + "; recipients upload at " + slow);
             case "slow-member" -> new Caption("One slow recipient", fast + "; one has " + slow + ", not timed");
             case "becomes-slow" -> {
-                long later =
+                long reducedUplink =
                         NetworkShape.becomesSlow().changes().getFirst().rates().uplinkBitsPerSecond();
-                yield new Caption("One recipient slows down", fast + "; one drops to " + mega(later) + ", not timed");
+                yield new Caption(
+                        "One recipient slows down", fast + "; one drops to " + mega(reducedUplink) + ", not timed");
             }
             case "long-lossy" -> {
                 long roundTripMillis = Math.round(

@@ -107,8 +107,8 @@ public record NetworksOptions(
         Path chart)
         implements BenchOptions {
     private static final List<Integer> RANDOM_HOST_COUNTS = List.of(6, 7, 8);
-    private static final double START_SECONDS = 8;
-    private static final double USUAL_RATIO_TO_BOUND = 2;
+    private static final double STARTUP_SECONDS_PER_TOOL = 8;
+    private static final double TYPICAL_RATIO_TO_LOWER_BOUND = 2;
 
     /** A distribution system to measure; the command line calls it a contestant. */
     public enum Tool {
@@ -156,7 +156,7 @@ public record NetworksOptions(
         if (randomCount == 0 && (changing || firstSeed != 1)) {
             throw new IllegalArgumentException("--seed and --changing require --random");
         }
-        shapeNames.forEach(NetworksOptions::named);
+        shapeNames.forEach(NetworksOptions::predefinedShape);
         if (sizeBytes != null) {
             Require.between("--size", 1, 256 << 20, sizeBytes);
         }
@@ -183,7 +183,7 @@ public record NetworksOptions(
     List<NetworkShape> shapes() {
         Stream<NetworkShape> named = shapeNames.isEmpty() && randomCount == 0
                 ? NetworkShape.predefined().stream()
-                : shapeNames.stream().map(NetworksOptions::named);
+                : shapeNames.stream().map(NetworksOptions::predefinedShape);
         return Stream.concat(named, IntStream.range(0, randomCount).mapToObj(i -> randomShape(firstSeed + i)))
                 .map(shape -> sizeBytes == null ? shape : shape.withFileBytes(sizeBytes))
                 .toList();
@@ -194,7 +194,7 @@ public record NetworksOptions(
         return changing ? NetworkShape.randomChanging(seed, hostCount) : NetworkShape.random(seed, hostCount);
     }
 
-    private static NetworkShape named(String name) {
+    private static NetworkShape predefinedShape(String name) {
         List<String> names =
                 NetworkShape.predefined().stream().map(NetworkShape::name).toList();
         if (!names.contains(name)) {
@@ -206,10 +206,10 @@ public record NetworksOptions(
 
     @Override
     public Duration expectedTime() {
-        int tools = tools().size();
+        int toolCount = tools().size();
         return BenchOptions.ofSeconds(shapes().stream()
-                .mapToDouble(shape -> START_SECONDS * tools
-                        + USUAL_RATIO_TO_BOUND * shape.lowerBoundSeconds() * (concurrent ? 1 : tools))
+                .mapToDouble(shape -> STARTUP_SECONDS_PER_TOOL * toolCount
+                        + TYPICAL_RATIO_TO_LOWER_BOUND * shape.lowerBoundSeconds() * (concurrent ? 1 : toolCount))
                 .sum());
     }
 }

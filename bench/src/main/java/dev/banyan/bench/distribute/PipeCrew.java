@@ -23,12 +23,12 @@ final class PipeCrew extends Crew<SocketCopy> {
         // Backwards, because each host of a chain needs the address of the next.
         for (int i = hosts.size() - 1; i > 0; i--) {
             String address = network.address(i);
-            SocketCopy.Expected copy = new SocketCopy.Expected(
+            SocketCopy.Expected expected = new SocketCopy.Expected(
                     directory(i).resolve(file.getFileName()),
                     file.toFile().length(),
                     contestant == Contestant.HASHING_CHAIN);
             InetSocketAddress next = contestant == Contestant.STAR || targets.isEmpty() ? null : targets.removeFirst();
-            targets.add(0, hosts.get(i).call(host -> host.listen(address, copy, next)));
+            targets.add(0, hosts.get(i).call(host -> host.listen(address, expected, next)));
         }
         return source().call(host -> host.send(file, targets, false));
     }

@@ -28,32 +28,32 @@ final class PushGroup implements BuildGroup {
             Pattern.compile("(?m)^banyan_transfer_cross_site_bytes_total\\{.*direction=\"received\".*} (\\S+)$");
 
     private final BenchHosts hosts;
-    private final int members;
-    private final Path pulled;
+    private final int recipientCount;
+    private final Path pulledFile;
     private final List<Integer> mirrorPorts;
     private final StandaloneGroup nodes;
 
-    PushGroup(boolean patches, int members, BenchHosts hosts, Harness harness) {
+    PushGroup(boolean usePatches, int recipientCount, BenchHosts hosts, Harness harness) {
         this.hosts = hosts;
-        this.members = members;
-        pulled = harness.scratch().resolve("pulled");
+        this.recipientCount = recipientCount;
+        pulledFile = harness.scratch().resolve("pulled");
         // On loopback and within a site, hosts share an address, so their ports must differ.
         List<Integer> ports = Stream.generate(Loopback::freePort)
                 .distinct()
-                .limit(members + 2L)
+                .limit(recipientCount + 2L)
                 .toList();
         mirrorPorts = ports.subList(2, ports.size());
         nodes = new StandaloneGroup(
-                Collections.nCopies(members + 1, Installation.current()),
+                Collections.nCopies(recipientCount + 1, Installation.current()),
                 hosts,
                 harness,
                 new StandaloneGroup.Ports(ports.get(0), ports.get(1), 0),
-                host -> settings(host, patches));
+                host -> settings(host, usePatches));
     }
 
-    private Map<String, Object> settings(int host, boolean patches) {
+    private Map<String, Object> settings(int host, boolean usePatches) {
         Map<String, Object> settings = new LinkedHashMap<>();
-        settings.put("banyan.bulk.patch", patches ? "auto" : "never");
+        settings.put("banyan.bulk.patch", usePatches ? "auto" : "never");
         hosts.site(host).ifPresent(site -> settings.put("banyan.labels.site", site));
         if (host > 0) {
             settings.put("banyan.deploy.from", List.of(StandaloneGroup.nodeName(0)));
@@ -81,7 +81,7 @@ final class PushGroup implements BuildGroup {
     /** Pulls the tag from each member, as a container runtime does. */
     @Override
     public void verify(AppBuild build) {
-        for (int host = 1; host <= members; host++) {
+        for (int host = 1; host <= recipientCount; host++) {
             pull(host, "manifests/" + TAG, build.image().manifest());
             for (Path blob : List.of(build.image().config(), build.layer())) {
                 pull(host, "blobs/" + OciImage.digest(blob), blob);
@@ -91,8 +91,8 @@ final class PushGroup implements BuildGroup {
 
     private void pull(int host, String path, Path original) {
         String url = "http://127.0.0.1:" + mirrorPorts.get(host - 1) + "/v2/" + REPOSITORY + "/" + path;
-        Shell.run(hosts.runner(host), "curl", "-q", "-sS", "--noproxy", "*", "--fail", "--output", pulled, url);
-        RandomFile.requireIdentical(original, pulled);
+        Shell.run(hosts.runner(host), "curl", "-q", "-sS", "--noproxy", "*", "--fail", "--output", pulledFile, url);
+        RandomFile.requireIdentical(original, pulledFile);
     }
 
     @Override

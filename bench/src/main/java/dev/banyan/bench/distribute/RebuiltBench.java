@@ -29,30 +29,30 @@ import org.jspecify.annotations.Nullable;
  * processes, whose only warm-up is the delivery of the first build.
  */
 public final class RebuiltBench {
-    private static final int DIGITS = 3;
+    private static final int DECIMALS = 3;
 
     private record Run(
             double seconds,
             @Nullable Long bytesPerMember,
             @Nullable Patch patch,
-            @Nullable Double siteCopies) {}
+            @Nullable Double patchCopiesIntoSite) {}
 
     private final RebuiltOptions options;
-    private final @Nullable HostNetwork links;
+    private final @Nullable HostNetwork network;
     private final BenchHosts hosts;
-    private final AppBuild first;
-    private final AppBuild second;
+    private final AppBuild firstBuild;
+    private final AppBuild secondBuild;
 
-    private RebuiltBench(RebuiltOptions options, @Nullable HostNetwork links, Path scratch) throws IOException {
+    private RebuiltBench(RebuiltOptions options, @Nullable HostNetwork network, Path scratch) throws IOException {
         this.options = options;
-        this.links = links;
-        if (links == null) {
+        this.network = network;
+        if (network == null) {
             hosts = BenchHosts.LOOPBACK;
         } else {
-            hosts = options.sites() > 1 ? new SiteHosts(links, options.sites()) : links;
+            hosts = options.sites() > 1 ? new SiteHosts(network, options.sites()) : network;
         }
-        first = AppBuild.write(scratch, 1, options.sizeBytes(), options.changedBytes());
-        second = AppBuild.write(scratch, 2, options.sizeBytes(), options.changedBytes());
+        firstBuild = AppBuild.write(scratch, 1, options.sizeBytes(), options.changedBytes());
+        secondBuild = AppBuild.write(scratch, 2, options.sizeBytes(), options.changedBytes());
     }
 
     /**
@@ -62,11 +62,11 @@ public final class RebuiltBench {
      */
     public static RebuiltReport run(RebuiltOptions options, Watcher watcher) {
         watcher.progress(0, options.runs() * options.contestants().size(), "generating two builds");
-        try (HostNetwork links = options.rate()
+        try (HostNetwork network = options.rate()
                         .map(rate -> new HostNetwork(linkCount(options), _ -> rate, Duration.ZERO))
                         .orElse(null);
                 Harness inputs = new Harness()) {
-            return new RebuiltBench(options, links, inputs.scratch()).measureAll(watcher);
+            return new RebuiltBench(options, network, inputs.scratch()).measureAll(watcher);
         } catch (IOException e) {
             throw new BenchException("the benchmark failed: " + e, e);
         }
@@ -88,7 +88,7 @@ public final class RebuiltBench {
                     case SEND_AUTO, SEND_NEVER, PRELOAD_AUTO, PRELOAD_NEVER ->
                         measureBanyan(startEmbedded(method, harness));
                     case PUSH_AUTO, PUSH_NEVER ->
-                        measureBanyan(new PushGroup(method.patches(), options.members(), hosts, harness));
+                        measureBanyan(new PushGroup(method.usesPatches(), options.members(), hosts, harness));
                     case PULL -> measurePull(harness);
                     case RSYNC -> measureRsync(harness);
                 };
@@ -97,16 +97,17 @@ public final class RebuiltBench {
         }
         List<Row> rows = new ArrayList<>();
         runs.forEach((method, all) -> {
-            Run middle = DistributeReport.medianRun(all, Run::seconds);
-            Summary seconds = Summary.of(all, Run::seconds, DIGITS);
-            rows.add(new Row(method.label(), seconds, middle.bytesPerMember(), middle.patch(), middle.siteCopies()));
+            Run median = DistributeReport.medianRun(all, Run::seconds);
+            Summary seconds = Summary.of(all, Run::seconds, DECIMALS);
+            rows.add(new Row(
+                    method.label(), seconds, median.bytesPerMember(), median.patch(), median.patchCopiesIntoSite()));
         });
         return new RebuiltReport(
                 options.members(),
                 options.rate().map(BitRate::bitsPerSecond).orElse(0L),
                 options.sites(),
-                Files.size(second.jar()),
-                Files.size(second.layer()),
+                Files.size(secondBuild.jar()),
+                Files.size(secondBuild.layer()),
                 rows,
                 Machine.current());
     }
@@ -117,35 +118,35 @@ public final class RebuiltBench {
         return crew;
     }
 
-    private Run measureBanyan(BuildGroup crew) {
-        crew.deliver(first);
-        crew.verify(first);
-        List<Long> before = crossSiteBytes(crew);
+    private Run measureBanyan(BuildGroup group) {
+        group.deliver(firstBuild);
+        group.verify(firstBuild);
+        List<Long> before = crossSiteBytes(group);
         long startBytes = receivedBytes();
         long startNanos = System.nanoTime();
-        Patch patch = crew.deliver(second);
+        Patch patch = group.deliver(secondBuild);
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         Long bytes = bytesPerMemberSince(startBytes);
-        crew.verify(second);
-        List<Long> after = crossSiteBytes(crew);
-        OptionalLong entered = IntStream.range(0, after.size())
+        group.verify(secondBuild);
+        List<Long> after = crossSiteBytes(group);
+        OptionalLong mostBytesIntoSite = IntStream.range(0, after.size())
                 .mapToLong(site -> after.get(site) - before.get(site))
                 .max();
         return new Run(
                 seconds,
                 bytes,
                 patch,
-                entered.isEmpty() || patch.bytes() == 0
+                mostBytesIntoSite.isEmpty() || patch.bytes() == 0
                         ? null
-                        : Summary.round((double) entered.getAsLong() / patch.bytes(), DIGITS));
+                        : Summary.round((double) mostBytesIntoSite.getAsLong() / patch.bytes(), DECIMALS));
     }
 
     /** Returns the bytes of file data that have entered each site so far; empty without sites. */
-    private List<Long> crossSiteBytes(BuildGroup crew) {
+    private List<Long> crossSiteBytes(BuildGroup group) {
         Map<String, Long> bySite = new LinkedHashMap<>();
         IntStream.rangeClosed(0, options.members())
                 .forEach(host ->
-                        hosts.site(host).ifPresent(site -> bySite.merge(site, crew.crossSiteBytes(host), Long::sum)));
+                        hosts.site(host).ifPresent(site -> bySite.merge(site, group.crossSiteBytes(host), Long::sum)));
         return List.copyOf(bySite.values());
     }
 
@@ -153,35 +154,35 @@ public final class RebuiltBench {
     private Run measurePull(Harness harness) throws IOException {
         Crew<?> crew = Contestant.STAR.start(new Crew.Testbed(hosts, harness), options.members());
         long startBytes = receivedBytes();
-        double seconds =
-                crew.measureTurn(second.layer(), Files.size(second.layer())).secondsOfLast();
+        double seconds = crew.measureTurn(secondBuild.layer(), Files.size(secondBuild.layer()))
+                .secondsOfLast();
         return new Run(seconds, bytesPerMemberSince(startBytes), null, null);
     }
 
     private Run measureRsync(Harness harness) throws IOException {
         List<Path> copies = new ArrayList<>();
         for (int member = 1; member <= options.members(); member++) {
-            copies.add(Files.copy(first.jar(), harness.scratch().resolve(member + ".jar")));
+            copies.add(Files.copy(firstBuild.jar(), harness.scratch().resolve(member + ".jar")));
         }
-        RsyncDaemon daemon = new RsyncDaemon(hosts, second.jar(), harness);
+        RsyncDaemon daemon = new RsyncDaemon(hosts, secondBuild.jar(), harness);
         long startBytes = receivedBytes();
         long startNanos = System.nanoTime();
         daemon.update(copies);
         Run run = new Run((System.nanoTime() - startNanos) / 1e9, bytesPerMemberSince(startBytes), null, null);
-        copies.forEach(copy -> RandomFile.requireIdentical(second.jar(), copy));
+        copies.forEach(copy -> RandomFile.requireIdentical(secondBuild.jar(), copy));
         return run;
     }
 
     private long receivedBytes() {
-        return links == null
+        return network == null
                 ? 0
                 : IntStream.range(1, linkCount(options))
-                        .mapToLong(links::receivedBytes)
+                        .mapToLong(network::receivedBytes)
                         .sum();
     }
 
     private @Nullable Long bytesPerMemberSince(long startBytes) {
         int remoteMembers = options.members() - options.members() / linkCount(options);
-        return links == null ? null : (receivedBytes() - startBytes) / remoteMembers;
+        return network == null ? null : (receivedBytes() - startBytes) / remoteMembers;
     }
 }

@@ -120,7 +120,7 @@ public record RebuiltOptions(
             return required.filter(program -> Programs.find(program).isEmpty());
         }
 
-        boolean patches() {
+        boolean usesPatches() {
             return this == SEND_AUTO || this == PRELOAD_AUTO || this == PUSH_AUTO;
         }
 

@@ -44,11 +44,11 @@ public record ReceiveOptions(
                         + " settled (default: ${DEFAULT-VALUE}).")
         int warmUpsMax)
         implements BenchOptions {
-    private static final int CONTESTANTS = 2;
+    private static final int MEASURED_SYSTEMS = 2;
     private static final int USUAL_WARM_UPS = 50;
     private static final double START_SECONDS = 10;
-    private static final double TURN_OVERHEAD_SECONDS = 0.2;
-    private static final double BYTES_PER_SECOND = 200e6;
+    private static final double TRANSFER_OVERHEAD_SECONDS = 0.2;
+    private static final double ASSUMED_BYTES_PER_SECOND = 200e6;
 
     public ReceiveOptions {
         Require.between("--size", 1, DistributeOptions.SIZE_MAX, sizeBytes);
@@ -58,7 +58,8 @@ public record ReceiveOptions(
 
     @Override
     public Duration expectedTime() {
-        double turns = CONTESTANTS * (rounds + Math.min(USUAL_WARM_UPS, warmUpsMax));
-        return BenchOptions.ofSeconds(START_SECONDS + turns * (TURN_OVERHEAD_SECONDS + sizeBytes / BYTES_PER_SECOND));
+        double transfers = MEASURED_SYSTEMS * (rounds + Math.min(USUAL_WARM_UPS, warmUpsMax));
+        return BenchOptions.ofSeconds(
+                START_SECONDS + transfers * (TRANSFER_OVERHEAD_SECONDS + sizeBytes / ASSUMED_BYTES_PER_SECOND));
     }
 }

@@ -30,13 +30,13 @@ final class Router {
     private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
     // Offsets in a datagram, which starts with 8 bytes of VXLAN header and 14 of Ethernet header.
-    private static final int DESTINATION_MAC_LAST = 13;
+    private static final int DESTINATION_MAC_LAST_BYTE = 13;
     private static final int ETHER_TYPE = 20;
     private static final int IP_OFFSET = 22;
     private static final int PROTOCOL = IP_OFFSET + 9;
     private static final int ADDRESSES = IP_OFFSET + 12;
-    private static final int SOURCE_LAST = IP_OFFSET + 15;
-    private static final int DESTINATION_LAST = IP_OFFSET + 19;
+    private static final int SOURCE_IP_LAST_BYTE = IP_OFFSET + 15;
+    private static final int DESTINATION_IP_LAST_BYTE = IP_OFFSET + 19;
     private static final int TRANSPORT_OFFSET = IP_OFFSET + 20;
     private static final int TCP_CHECKSUM = TRANSPORT_OFFSET + 16;
     private static final int UDP_CHECKSUM = TRANSPORT_OFFSET + 6;
@@ -60,7 +60,7 @@ final class Router {
      */
     record Counters(List<Long> sentBytes, List<Long> receivedBytes, long stallNanosMax, long overrunPackets) {}
 
-    private final long originNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(DATAGRAM_BYTES_MAX);
     private final PacketScheduler<byte[]> scheduler;
     private final List<InetSocketAddress> endpoints;
@@ -93,11 +93,11 @@ final class Router {
         scheduler.setRates(host, rates);
     }
 
-    Counters counters() throws IOException {
-        return counters(overrunPackets());
+    Counters readCountersAndResetStall() throws IOException {
+        return readCountersAndResetStall(overrunPackets());
     }
 
-    private synchronized Counters counters(long overrunPackets) throws IOException {
+    private synchronized Counters readCountersAndResetStall(long overrunPackets) throws IOException {
         if (!forwarder.isAlive()) {
             throw new IOException("the router has stopped");
         }
@@ -115,28 +115,28 @@ final class Router {
 
     /** Sends the packets that are due, schedules a batch of new ones, and returns whether packets remain in flight. */
     private synchronized boolean forwardBatch(DatagramChannel channel) throws IOException {
-        long nowNanos = System.nanoTime() - originNanos;
+        long nowNanos = System.nanoTime() - startNanos;
         if (!scheduler.isIdle()) {
             stallNanosMax = Math.max(stallNanosMax, nowNanos - previousBatchNanos);
         }
         previousBatchNanos = nowNanos;
         // Delivery comes first, so that this batch can also read the acknowledgements of the delivered packets.
         for (byte[] packet = scheduler.poll(nowNanos); packet != null; packet = scheduler.poll(nowNanos)) {
-            packet[DESTINATION_MAC_LAST] = packet[DESTINATION_LAST];
+            packet[DESTINATION_MAC_LAST_BYTE] = packet[DESTINATION_IP_LAST_BYTE];
             completeChecksum(ByteBuffer.wrap(packet));
-            channel.send(buffer.clear().put(packet).flip(), endpoints.get(packet[DESTINATION_LAST] - 1));
+            channel.send(buffer.clear().put(packet).flip(), endpoints.get(packet[DESTINATION_IP_LAST_BYTE] - 1));
         }
         for (int i = 0; i < BATCH_PACKETS_MAX && channel.receive(buffer.clear()) != null; i++) {
             if (buffer.flip().limit() > TRANSPORT_OFFSET
                     && buffer.getShort(ETHER_TYPE) == IPV4
-                    && isHost(buffer.get(SOURCE_LAST))
-                    && isHost(buffer.get(DESTINATION_LAST))) {
+                    && isHost(buffer.get(SOURCE_IP_LAST_BYTE))
+                    && isHost(buffer.get(DESTINATION_IP_LAST_BYTE))) {
                 byte[] packet = new byte[buffer.limit()];
                 buffer.get(packet);
                 scheduler.send(
                         nowNanos,
-                        packet[SOURCE_LAST] - 1,
-                        packet[DESTINATION_LAST] - 1,
+                        packet[SOURCE_IP_LAST_BYTE] - 1,
+                        packet[DESTINATION_IP_LAST_BYTE] - 1,
                         packet.length - IP_OFFSET,
                         packet);
             }
@@ -144,8 +144,8 @@ final class Router {
         return !scheduler.isIdle();
     }
 
-    private boolean isHost(byte lastOfAddress) {
-        return lastOfAddress > 0 && lastOfAddress <= endpoints.size();
+    private boolean isHost(byte lastAddressByte) {
+        return lastAddressByte > 0 && lastAddressByte <= endpoints.size();
     }
 
     /** Fills in the TCP or UDP checksum (RFC 1071), which the sender offloads. Assumes no IP options or fragments. */

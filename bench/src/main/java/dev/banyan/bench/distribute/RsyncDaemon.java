@@ -21,14 +21,14 @@ import java.util.stream.IntStream;
 final class RsyncDaemon {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private final BenchHosts network;
+    private final BenchHosts hosts;
     private final String url;
 
     /** Starts the daemon, and waits until it serves requests. */
-    RsyncDaemon(BenchHosts network, Path jar, Harness harness) throws IOException {
-        this.network = network;
+    RsyncDaemon(BenchHosts hosts, Path jar, Harness harness) throws IOException {
+        this.hosts = hosts;
         int port = Loopback.freePort();
-        url = "rsync://" + network.address(0) + ":" + port + "/app/" + jar.getFileName();
+        url = "rsync://" + hosts.address(0) + ":" + port + "/app/" + jar.getFileName();
         Path log = harness.log("rsync");
         Path config = Files.writeString(harness.scratch().resolve("rsyncd.conf"), """
                 address = %s
@@ -40,7 +40,7 @@ final class RsyncDaemon {
                 [app]
                 path = %s
                 """.formatted(
-                        network.address(0), port, log, Files.getAttribute(jar, "unix:uid"), jar.getParent()));
+                        hosts.address(0), port, log, Files.getAttribute(jar, "unix:uid"), jar.getParent()));
         ChildProcess process = harness.start("rsync", command(0, "--daemon", "--no-detach", "--config=" + config));
         process.awaitReady(Worker.TIMEOUT, POLL_INTERVAL, () -> {
             try {
@@ -67,6 +67,6 @@ final class RsyncDaemon {
     }
 
     private List<String> command(int host, String... arguments) {
-        return Shell.words(network.runner(host), "env", "-u", "RSYNC_PROXY", "rsync", List.of(arguments));
+        return Shell.words(hosts.runner(host), "env", "-u", "RSYNC_PROXY", "rsync", List.of(arguments));
     }
 }

@@ -29,14 +29,14 @@ final class ShapedNetwork implements BenchHosts {
      */
     ShapedNetwork(NetworkShape shape, HostNetwork underlay, Harness harness) {
         this.underlay = underlay;
-        String address = underlay.assignSwitchAddress();
+        String routerAddress = underlay.assignSwitchAddress();
         underlay.setMtu(Router.DATAGRAM_BYTES_MAX);
 
         List<String> endpoints = new ArrayList<>();
         for (int host = 0; host < shape.hosts().size(); host++) {
             endpoints.add(underlay.address(host));
             try {
-                Shell.run(runner(host), "sh", "-c", tunnelScript(host, address));
+                Shell.run(runner(host), "sh", "-c", tunnelScript(host, routerAddress));
             } catch (BenchException e) {
                 throw new BenchException(
                         "cannot emulate the network, which requires a kernel with VXLAN and CUBIC: " + e.getMessage(),
@@ -47,7 +47,7 @@ final class ShapedNetwork implements BenchHosts {
                 .map(host -> new PacketScheduler.AccessLink(
                         host.rates(), host.delay().toNanos()))
                 .toList();
-        Router.Setup setup = new Router.Setup(address, endpoints, links, shape.loss());
+        Router.Setup setup = new Router.Setup(routerAddress, endpoints, links, shape.loss());
         // Give the router the highest priority, because waiting for a CPU would add delay to the packets.
         Jvm jvm = Jvm.tuned(Jvm.C1_ONLY, "-Xmn16m").on(Shell.words(underlay.switchRunner(), "nice", "-n", "-20"));
         router = harness.startWorker("router", jvm, () -> new Router(setup));
@@ -76,7 +76,7 @@ final class ShapedNetwork implements BenchHosts {
     }
 
     Router.Counters counters() {
-        return router.call(Router::counters);
+        return router.call(Router::readCountersAndResetStall);
     }
 
     @Override

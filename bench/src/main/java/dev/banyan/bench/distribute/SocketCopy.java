@@ -29,7 +29,7 @@ public final class SocketCopy implements Crew.Recipient {
     /** A file to receive, and whether its SHA-256 is computed. */
     public record Expected(Path path, long bytes, boolean hashed) {}
 
-    private CompletableFuture<Long> arrival = new CompletableFuture<>();
+    private CompletableFuture<Long> arrivalNanos = new CompletableFuture<>();
 
     /** Starts sending a file to all targets at once, and returns the {@link System#nanoTime} of the start. */
     public long send(Path file, List<InetSocketAddress> targets, boolean hashed) {
@@ -50,7 +50,7 @@ public final class SocketCopy implements Crew.Recipient {
         ServerSocketChannel listening = ServerSocketChannel.open().bind(new InetSocketAddress(host, 0));
         MessageDigest digest = file.hashed() ? Sha256.create() : null;
         CompletableFuture<Long> complete = new CompletableFuture<>();
-        arrival = complete;
+        arrivalNanos = complete;
         Parallel.startDaemon("receiver", () -> {
             try (listening;
                     SocketChannel from = listening.accept()) {
@@ -68,7 +68,7 @@ public final class SocketCopy implements Crew.Recipient {
     /** Waits for the file of the latest {@link #listen}, whatever its name. */
     @Override
     public long awaitFile(String name) {
-        return arrival.join();
+        return arrivalNanos.join();
     }
 
     private static void receive(

@@ -28,7 +28,7 @@ import java.util.function.IntFunction;
  * are edge nodes.
  */
 final class StandaloneGroup implements Distributor {
-    private static final Duration POLL = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** The source's control port and each side's link port. A {@code recipientLink} of 0 selects any free port. */
     record Ports(int control, int sourceLink, int recipientLink) {
@@ -37,7 +37,7 @@ final class StandaloneGroup implements Distributor {
 
     private final BenchHosts network;
     private final List<StandaloneNode> nodes = new ArrayList<>();
-    private String fileName = "";
+    private String sentFileName = "";
 
     /** Starts nodes with the default ports and settings, which requires a network namespace for each node. */
     StandaloneGroup(List<Installation> installations, BenchHosts network, Harness harness) {
@@ -74,7 +74,7 @@ final class StandaloneGroup implements Distributor {
                 .await(
                         "did not list all members",
                         Worker.TIMEOUT,
-                        POLL,
+                        POLL_INTERVAL,
                         () -> Optional.of(treeSize()).filter(size -> size == nodes.size()));
     }
 
@@ -108,7 +108,7 @@ final class StandaloneGroup implements Distributor {
 
     @Override
     public long send(Path file) {
-        fileName = String.valueOf(file.getFileName());
+        sentFileName = String.valueOf(file.getFileName());
         return send(nodes.getFirst(), file);
     }
 
@@ -125,7 +125,7 @@ final class StandaloneGroup implements Distributor {
     @Override
     public Optional<Path> completedCopy(int host) {
         nodes.forEach(node -> node.process().requireAlive());
-        return Optional.of(nodes.get(host).launcher().receivedDirectory().resolve(fileName))
+        return Optional.of(nodes.get(host).launcher().receivedDirectory().resolve(sentFileName))
                 .filter(Files::exists);
     }
 

@@ -54,7 +54,7 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
 
     private final Contestant client;
 
-    private @Nullable ChildProcess peer;
+    private @Nullable ChildProcess process;
     private @Nullable Tracker tracker;
     private Path directory = Path.of(".");
 
@@ -96,9 +96,9 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
         return torrent;
     }
 
-    private void startClient(String torrent, boolean seeds) {
+    private void startClient(String torrent, boolean isSeeder) {
         List<String> command = client == Contestant.LIBTORRENT
-                ? List.of(PYTHON, "-I", "-c", LIBTORRENT_CLIENT, torrent, seeds ? "seed" : "fetch", DONE_FILE)
+                ? List.of(PYTHON, "-I", "-c", LIBTORRENT_CLIENT, torrent, isSeeder ? "seed" : "fetch", DONE_FILE)
                 : List.of(
                         ARIA2_COMMAND,
                         "--no-conf=true",
@@ -110,10 +110,10 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
                         "--file-allocation=none",
                         "--summary-interval=0",
                         "--show-console-readout=false",
-                        seeds ? "--bt-seed-unverified=true" : "--on-bt-download-complete=touch",
+                        isSeeder ? "--bt-seed-unverified=true" : "--on-bt-download-complete=touch",
                         torrent);
         ProcessBuilder builder = ChildProcess.isolated(command).directory(directory.toFile());
-        peer = ChildProcess.start(client.label(), builder, directory.resolve(LOG));
+        process = ChildProcess.start(client.label(), builder, directory.resolve(LOG));
     }
 
     private String readLog() throws IOException {
@@ -123,7 +123,7 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
     @Override
     public long awaitFile(String name) throws IOException {
         while (!Files.exists(directory.resolve(DONE_FILE))) {
-            if (peer == null || !peer.isAlive()) {
+            if (process == null || !process.isAlive()) {
                 throw new IOException(client.label() + " exited before it had received the file: " + readLog());
             }
             Pause.of(POLL_INTERVAL);
@@ -132,9 +132,9 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
     }
 
     void stop() {
-        if (peer != null) {
-            peer.close();
-            peer = null;
+        if (process != null) {
+            process.close();
+            process = null;
         }
         if (tracker != null) {
             tracker.close();
@@ -144,6 +144,6 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
 
     @Override
     public long childCpuNanos() {
-        return peer == null ? 0 : peer.cpuNanos();
+        return process == null ? 0 : process.cpuNanos();
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 
 /** Times one transfer on a {@link ShapedNetwork}, applies the shape's rate changes, and verifies the copies. Not thread-safe. */
 final class TimedTransfer {
-    private static final Duration POLL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** The CPU time of the whole machine since it started. */
     private record CpuTicks(long busy, long total) {
@@ -62,7 +62,7 @@ final class TimedTransfer {
     NetworksReport.Result run(Path file, DoubleSupplier limitSeconds) {
         Router.Counters before = network.counters();
         CpuTicks cpuBefore = CpuTicks.read();
-        double seconds = awaitArrivals(distributor.send(file), limitSeconds);
+        double seconds = applyRateChangesAndAwaitArrivals(distributor.send(file), limitSeconds);
         double cpuBusyShare = CpuTicks.read().busyShareSince(cpuBefore);
         Router.Counters after = network.counters();
         for (int host : arrivalSeconds.keySet()) {
@@ -75,8 +75,9 @@ final class TimedTransfer {
         List<NetworksReport.HostResult> hosts = IntStream.range(0, shape.hosts().size())
                 .mapToObj(host -> new NetworksReport.HostResult(
                         arrivalSeconds.get(host),
-                        copies(after.sentBytes().get(host) - before.sentBytes().get(host)),
-                        copies(after.receivedBytes().get(host)
+                        asFileCopies(
+                                after.sentBytes().get(host) - before.sentBytes().get(host)),
+                        asFileCopies(after.receivedBytes().get(host)
                                 - before.receivedBytes().get(host))))
                 .toList();
         return new NetworksReport.Result(
@@ -91,11 +92,11 @@ final class TimedTransfer {
                 after.overrunPackets() - before.overrunPackets());
     }
 
-    private double awaitArrivals(long startNanos, DoubleSupplier limitSeconds) {
+    private double applyRateChangesAndAwaitArrivals(long startNanos, DoubleSupplier limitSeconds) {
         Queue<NetworkShape.RateChange> changes = new ArrayDeque<>(shape.changes());
         double seconds;
         do {
-            Pause.of(POLL);
+            Pause.of(POLL_INTERVAL);
             while (!changes.isEmpty() && changes.element().after().toNanos() <= System.nanoTime() - startNanos) {
                 network.apply(changes.remove());
             }
@@ -116,7 +117,7 @@ final class TimedTransfer {
         return arrivalSeconds.keySet().containsAll(shape.awaited());
     }
 
-    private double copies(long bytes) {
+    private double asFileCopies(long bytes) {
         return NetworksReport.round((double) bytes / shape.fileBytes());
     }
 }

@@ -17,28 +17,28 @@ final class Torrent {
     private Torrent() {}
 
     /** Returns the bencoded torrent, given the tracker's announce URL. */
-    static byte[] of(Path file, String tracker) throws IOException, NoSuchAlgorithmException {
-        byte[] pieces = pieceHashes(file);
-        ByteArrayOutputStream written = new ByteArrayOutputStream();
+    static byte[] of(Path file, String announceUrl) throws IOException, NoSuchAlgorithmException {
+        byte[] hashes = pieceHashes(file);
+        ByteArrayOutputStream torrent = new ByteArrayOutputStream();
         // Bencoding requires sorted keys.
-        written.writeBytes(ascii("d" + bencode("announce") + bencode(tracker) + bencode("info")));
-        written.writeBytes(ascii("d" + bencode("length") + "i" + Files.size(file) + "e" + bencode("name")
+        torrent.writeBytes(ascii("d" + bencode("announce") + bencode(announceUrl) + bencode("info")));
+        torrent.writeBytes(ascii("d" + bencode("length") + "i" + Files.size(file) + "e" + bencode("name")
                 + bencode(String.valueOf(file.getFileName())) + bencode("piece length") + "i" + PIECE_BYTES + "e"
-                + bencode("pieces") + pieces.length + ":"));
-        written.writeBytes(pieces);
-        written.writeBytes(ascii("ee"));
-        return written.toByteArray();
+                + bencode("pieces") + hashes.length + ":"));
+        torrent.writeBytes(hashes);
+        torrent.writeBytes(ascii("ee"));
+        return torrent.toByteArray();
     }
 
     private static byte[] pieceHashes(Path file) throws IOException, NoSuchAlgorithmException {
-        MessageDigest digest = MessageDigest.getInstance("SHA-1");
-        ByteArrayOutputStream digests = new ByteArrayOutputStream();
+        MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
+        ByteArrayOutputStream hashes = new ByteArrayOutputStream();
         try (InputStream in = Files.newInputStream(file)) {
             for (byte[] piece = in.readNBytes(PIECE_BYTES); piece.length > 0; piece = in.readNBytes(PIECE_BYTES)) {
-                digests.writeBytes(digest.digest(piece));
+                hashes.writeBytes(sha1.digest(piece));
             }
         }
-        return digests.toByteArray();
+        return hashes.toByteArray();
     }
 
     private static String bencode(String text) {

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /** A minimal BitTorrent tracker. It gives each peer all peers that announced earlier (BEP 3, BEP 23). */
 final class Tracker implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile("(?:^|&)port=(\\d{1,5})(?:&|$)");
-    private static final int PEER_BYTES = 6;
+    private static final int COMPACT_PEER_BYTES = 6;
     private static final int BAD_REQUEST = 400;
     private static final int OK = 200;
     /** The announce interval. It is longer than any measurement, so each peer announces only once. */
@@ -46,7 +46,8 @@ final class Tracker implements AutoCloseable {
     private void announce(HttpExchange exchange) throws IOException {
         Matcher port = PORT.matcher(String.valueOf(exchange.getRequestURI().getRawQuery()));
         byte[] response = port.find()
-                ? response(exchange.getRemoteAddress().getAddress().getAddress(), Integer.parseInt(port.group(1)))
+                ? registerAndListPeers(
+                        exchange.getRemoteAddress().getAddress().getAddress(), Integer.parseInt(port.group(1)))
                 : new byte[0];
         exchange.sendResponseHeaders(
                 response.length == 0 ? BAD_REQUEST : OK, response.length == 0 ? -1 : response.length);
@@ -57,8 +58,8 @@ final class Tracker implements AutoCloseable {
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // each buffer has an array of its own
-    private synchronized byte[] response(byte[] address, int port) {
-        ByteBuffer announcer = ByteBuffer.allocate(PEER_BYTES)
+    private synchronized byte[] registerAndListPeers(byte[] address, int port) {
+        ByteBuffer announcer = ByteBuffer.allocate(COMPACT_PEER_BYTES)
                 .put(address)
                 .putShort((short) port)
                 .flip();

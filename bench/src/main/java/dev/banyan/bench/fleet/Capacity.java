@@ -27,30 +27,32 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     private static final long CACHE_BYTES = 32 * MIB;
 
     private static final long DISK_MARGIN_BYTES = 256 * MIB;
-    private static final int JVM_FILES = 300;
+    private static final int JVM_DESCRIPTORS = 300;
     /** File descriptors per node: its tree, bulk and mail links during a transfer, and its files. */
-    private static final int NODE_FILES = 60;
+    private static final int NODE_DESCRIPTORS = 60;
     /** The sockets between two core nodes, which Pekko's remoting (Artery) opens. */
-    private static final int CORE_PEER_FILES = 4;
+    private static final int CORE_PEER_DESCRIPTORS = 4;
     /** File descriptors per child JVM in the benchmark's own process: the child's pipes, and a connection to it. */
-    private static final int CHILD_FILES = 4;
+    private static final int CHILD_DESCRIPTORS = 4;
 
     /** Estimates what a run needs. */
     static Capacity neededBy(FleetOptions options, Layout layout) {
         FleetOptions.Nodes nodes = options.nodes();
-        long files = Stream.of(Phase.FILE, Phase.KILL, Phase.CORE)
+        long sentFileCount = Stream.of(Phase.FILE, Phase.KILL, Phase.CORE)
                 .filter(options.phases()::contains)
                 .count();
-        long largest =
+        long nodesInLargestJvm =
                 layout.jvms().stream().mapToInt(jvm -> jvm.nodes().size()).max().orElseThrow();
-        long filesPerNode = NODE_FILES + (nodes.edges() ? 0L : (long) CORE_PEER_FILES * nodes.count());
+        long descriptorsPerNode =
+                NODE_DESCRIPTORS + (nodes.edges() ? 0L : (long) CORE_PEER_DESCRIPTORS * nodes.count());
         return new Capacity(
-                layout.jvms().size() * JVM_BYTES + nodes.count() * nodeBytes(files == 0 ? 0 : options.fileBytes()),
-                files * nodes.count() * options.fileBytes() + DISK_MARGIN_BYTES,
-                JVM_FILES
+                layout.jvms().size() * JVM_BYTES
+                        + nodes.count() * nodeBytes(sentFileCount == 0 ? 0 : options.fileBytes()),
+                sentFileCount * nodes.count() * options.fileBytes() + DISK_MARGIN_BYTES,
+                JVM_DESCRIPTORS
                         + Math.max(
-                                largest * filesPerNode,
-                                (long) CHILD_FILES * layout.jvms().size()));
+                                nodesInLargestJvm * descriptorsPerNode,
+                                (long) CHILD_DESCRIPTORS * layout.jvms().size()));
     }
 
     private static long nodeBytes(long fileBytes) {

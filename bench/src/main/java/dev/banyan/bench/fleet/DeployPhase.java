@@ -25,8 +25,8 @@ record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
         RandomFile.write(original, bytes, Phase.DEPLOY.toString().hashCode());
         List<String> recipients = fleet.recipients();
         double start = fleet.now();
-        Path deployed = directory.directory("deployed");
-        fleet.runOnSource("deploy", source -> source.node.deploy(deployed, OPTIONS));
+        Path sourceDirectory = directory.directory("deployed");
+        fleet.runOnSource("deploy", source -> source.node.deploy(sourceDirectory, OPTIONS));
         double end = fleet.await("the rollout", _ -> {
             DeploymentReport report = report();
             if (report.finished() && !report.succeeded()) {
@@ -41,14 +41,14 @@ record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
                 NodeConfigs.receiveDirectory(directory, node)
                         .resolve(NodeHandle.FLEET_NAME)
                         .resolve(FILE)));
-        double asked = fleet.now();
+        double queryStart = fleet.now();
         DeploymentReport report = report();
         findings.addLine(Format.bytes(bytes) + " current at all " + findings.putCount("recipients", recipients.size())
                 + " recipients in " + findings.putSeconds("deploySeconds", end - start) + ", in "
                 + findings.putCount("waves", report.wave()) + " waves of " + report.waveSizes());
         findings.addLine(
                 "the status of " + findings.putCount("reported", report.count(DeploymentStatus.MemberState.CURRENT))
-                        + " current members in " + findings.putSeconds("statusSeconds", fleet.now() - asked));
+                        + " current members in " + findings.putSeconds("statusSeconds", fleet.now() - queryStart));
     }
 
     private DeploymentReport report() {

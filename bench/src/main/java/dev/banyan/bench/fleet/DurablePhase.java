@@ -29,8 +29,8 @@ final class DurablePhase {
     /** @throws BenchException if a node loses, repeats or reorders a message of either topic */
     void run(Findings findings) {
         List<String> all = fleet.nodes();
-        List<Layout.Jvm> away = layout.killedHalf();
-        List<String> staying = Snapshot.without(all, Layout.nodesOf(away));
+        List<Layout.Jvm> victims = layout.killedHalf();
+        List<String> survivors = Snapshot.without(all, Layout.nodesOf(victims));
         awaitStores();
         double start = fleet.now();
         fleet.runOnAll("name", FleetMember::subscribeDurable);
@@ -40,20 +40,20 @@ final class DurablePhase {
         fleet.runOnAll("listen", FleetMember::subscribeTicks);
         Duration timeout = fleet.timeout();
         fleet.runOnSource("start_ticks", source -> source.startTicks(timeout));
-        int ticks;
+        int tickCount;
         try {
-            missAndCatchUp(away, staying, findings);
+            missAndCatchUp(victims, survivors, findings);
         } finally {
-            ticks = fleet.askSource("stop_ticks", FleetMember::stopTicks);
+            tickCount = fleet.askSource("stop_ticks", FleetMember::stopTicks);
         }
-        awaitMessages("the plain messages", staying, FleetMember.Progress::ticks, ticks);
+        awaitMessages("the plain messages", survivors, FleetMember.Progress::ticks, tickCount);
         Map<String, FleetMember.Progress> progress = progress();
-        long pauseMillis = staying.stream()
+        long pauseMillis = survivors.stream()
                 .mapToLong(node -> Objects.requireNonNull(progress.get(node)).longestPauseMillis())
                 .max()
                 .orElse(0);
         findings.addLine(
-                findings.putCount("plainMessages", ticks) + " plain messages meanwhile at all " + staying.size()
+                findings.putCount("plainMessages", tickCount) + " plain messages meanwhile at all " + survivors.size()
                         + " nodes that stayed; the longest pause was "
                         + findings.putSeconds("plainPauseSeconds", pauseMillis / 1e3));
         fleet.sumOverJvms(ProcessUsage::residentBytes)
@@ -76,8 +76,8 @@ final class DurablePhase {
         });
     }
 
-    private void missAndCatchUp(List<Layout.Jvm> away, List<String> staying, Findings findings) {
-        fleet.kill(away);
+    private void missAndCatchUp(List<Layout.Jvm> victims, List<String> survivors, Findings findings) {
+        fleet.kill(victims);
         fleet.awaitOneTree();
         double start = fleet.now();
         int copies = layout.stores().size();
@@ -85,11 +85,11 @@ final class DurablePhase {
         fleet.runOnSource("store", source -> source.publishDurable(copies, timeout));
         findings.addLine(findings.putCount("messages", MessageCheck.MESSAGES) + " messages stored in "
                 + findings.putSeconds("storeSeconds", fleet.now() - start) + " while "
-                + findings.putCount("away", Layout.nodesOf(away).size()) + " nodes were killed");
-        awaitMessages("the live messages", staying, FleetMember.Progress::stored, MessageCheck.MESSAGES);
+                + findings.putCount("away", Layout.nodesOf(victims).size()) + " nodes were killed");
+        awaitMessages("the live messages", survivors, FleetMember.Progress::stored, MessageCheck.MESSAGES);
 
         start = fleet.now();
-        fleet.start(away);
+        fleet.start(victims);
         double joined = fleet.awaitOneTree();
         fleet.runOnAll("name", FleetMember::subscribeDurable);
         double end = awaitMessages(
@@ -109,15 +109,15 @@ final class DurablePhase {
             Map<String, FleetMember.Progress> progress = progress();
             List<String> behind = new ArrayList<>();
             for (String node : nodes) {
-                FleetMember.Progress own = Objects.requireNonNull(progress.get(node), node);
-                if (!own.violation().isEmpty()) {
-                    throw new BenchException(node + " " + own.violation());
+                FleetMember.Progress nodeProgress = Objects.requireNonNull(progress.get(node), node);
+                if (!nodeProgress.violation().isEmpty()) {
+                    throw new BenchException(node + " " + nodeProgress.violation());
                 }
-                if (count.applyAsInt(own) < wanted) {
-                    behind.add(node + " (" + count.applyAsInt(own) + ")");
+                if (count.applyAsInt(nodeProgress) < wanted) {
+                    behind.add(node + " (" + count.applyAsInt(nodeProgress) + ")");
                 }
             }
-            return Snapshot.shortfall(nodes.size(), "have all", "behind", behind);
+            return Snapshot.describeShortfall(nodes.size(), "have all", "behind", behind);
         });
     }
 }

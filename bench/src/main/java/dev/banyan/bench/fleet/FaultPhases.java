@@ -37,8 +37,10 @@ final class FaultPhases {
             if (done < KILL_AT_FRACTION) {
                 return Optional.of(Format.percent(done) + " verified");
             }
-            String actual = snapshot.position(layout.source()).root();
-            return actual.equals(root) ? Optional.empty() : Optional.of("the root is '" + actual + "', not " + root);
+            String actualRoot = snapshot.position(layout.source()).root();
+            return actualRoot.equals(root)
+                    ? Optional.empty()
+                    : Optional.of("the root is '" + actualRoot + "', not " + root);
         });
         fleet.kill(victims);
         double killedAt = fleet.now();
@@ -88,12 +90,12 @@ final class FaultPhases {
         network.disconnect(1);
         double cutAt = fleet.now();
         try {
-            double split = fleet.await(
+            double splitAt = fleet.await(
                     "one tree on each side",
                     snapshot -> snapshot.oneTreeProblem(first).or(() -> snapshot.oneTreeProblem(second)));
             findings.addLine("two trees of " + first.size() + " and " + second.size() + " nodes "
-                    + findings.putSeconds("splitSeconds", split - cutAt) + " after the cut");
-            fleet.rest("partitioned", options.partition().minusMillis(Math.round(1e3 * (split - cutAt))));
+                    + findings.putSeconds("splitSeconds", splitAt - cutAt) + " after the cut");
+            fleet.waitIdle("partitioned", options.partition().minusMillis(Math.round(1e3 * (splitAt - cutAt))));
         } finally {
             network.reconnect(1);
         }

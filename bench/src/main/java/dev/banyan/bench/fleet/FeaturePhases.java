@@ -33,12 +33,12 @@ final class FeaturePhases {
     /** Starts all JVMs at once, and waits until their nodes form a single tree. */
     void runTree(Findings findings) {
         double launchedAt = fleet.now();
-        double cpuBefore = fleet.cpuSeconds();
+        double cpuBefore = fleet.sampleCpuSeconds();
         fleet.start(fleet.layout().jvms());
         String tree = findings.putSeconds("treeSeconds", fleet.awaitOneTree() - launchedAt);
         findings.addLine("one tree of " + fleet.nodes().size() + " nodes " + tree + " after the launch, with the root "
                 + fleet.latestSnapshot().position(fleet.layout().source()).root() + "; "
-                + findings.putSeconds("cpuSeconds", fleet.cpuSeconds() - cpuBefore) + " of CPU time");
+                + findings.putSeconds("cpuSeconds", fleet.sampleCpuSeconds() - cpuBefore) + " of CPU time");
         fleet.awaitMemberList();
         findings.addLine("the source listed all members after "
                 + findings.putSeconds("memberListSeconds", fleet.now() - launchedAt));
@@ -67,7 +67,7 @@ final class FeaturePhases {
 
     private void repeatSurvey(List<String> nodes, Findings findings) {
         for (int attempt = 2; ; attempt++) {
-            fleet.rest("waiting to repeat the survey", SURVEY_PAUSE);
+            fleet.waitIdle("waiting to repeat the survey", SURVEY_PAUSE);
             String difference =
                     Snapshot.difference(nodes, fleet.askSource("survey", source -> source.node.surveyedNames()));
             if (difference.isEmpty()) {
@@ -93,7 +93,7 @@ final class FeaturePhases {
                 "subscribe",
                 member -> member.name.equals(publisher)
                         ? CompletableFuture.allOf()
-                        : member.node.subscribe(NodeHandle.FLEET_NAME, Optional.empty(), member.messages));
+                        : member.node.subscribe(NodeHandle.FLEET_NAME, Optional.empty(), member.topicCheck));
         double start = fleet.now();
         NodeHandle.Acknowledged receipt;
         try {
@@ -131,17 +131,17 @@ final class FeaturePhases {
                 behind.add(subscriber + " (" + count + ")");
             }
         }
-        return Snapshot.shortfall(subscribers.size(), "have all", "behind", behind);
+        return Snapshot.describeShortfall(subscribers.size(), "have all", "behind", behind);
     }
 
     void runState(Findings findings) {
-        replicate("first");
+        timeReplication("first");
         findings.addLine("a changed value at all " + fleet.nodes().size() + " nodes in "
-                + findings.putSeconds("stateSeconds", replicate("second")));
+                + findings.putSeconds("stateSeconds", timeReplication("second")));
     }
 
     /** Writes a value at the source, and returns the seconds until all nodes have it. */
-    private double replicate(String value) {
+    private double timeReplication(String value) {
         List<String> nodes = fleet.nodes();
         double start = fleet.now();
         String writer = fleet.layout().source();
@@ -151,17 +151,17 @@ final class FeaturePhases {
                     .filter(entry -> entry.getValue().equals(value))
                     .map(Map.Entry::getKey)
                     .toList();
-            return Snapshot.shortfall(nodes.size(), "have it", "missing", Snapshot.without(nodes, current));
+            return Snapshot.describeShortfall(nodes.size(), "have it", "missing", Snapshot.without(nodes, current));
         });
         return end - start;
     }
 
     void runIdle(Findings findings) {
-        fleet.rest("settling", options.settle());
-        double cpuBefore = fleet.cpuSeconds();
+        fleet.waitIdle("settling", options.settle());
+        double cpuBefore = fleet.sampleCpuSeconds();
         double start = fleet.now();
-        fleet.rest("measuring", options.idle());
-        double cores = findings.putFigure("cpuCores", (fleet.cpuSeconds() - cpuBefore) / (fleet.now() - start));
+        fleet.waitIdle("measuring", options.idle());
+        double cores = findings.putFigure("cpuCores", (fleet.sampleCpuSeconds() - cpuBefore) / (fleet.now() - start));
         int nodes = fleet.nodes().size();
         findings.addLine(Format.decimal(cores, 2) + " CPU cores for all JVMs, " + Format.decimal(100 * cores / nodes, 3)
                 + " % of a core per node");

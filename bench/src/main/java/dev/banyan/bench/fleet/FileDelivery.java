@@ -16,8 +16,8 @@ final class FileDelivery {
     private final RunDirectory directory;
     private final long bytes;
     private final Path original;
-    private final double startedAt;
-    private double arrivedAt = Double.POSITIVE_INFINITY;
+    private final double startSeconds;
+    private double arrivalSeconds = Double.POSITIVE_INFINITY;
 
     /**
      * Writes a file whose name and content are derived from the phase, and starts to send it.
@@ -30,7 +30,7 @@ final class FileDelivery {
         this.bytes = bytes;
         original = directory.directory("sent").resolve(phase + ".bin");
         RandomFile.write(original, bytes, phase.toString().hashCode());
-        startedAt = fleet.now();
+        startSeconds = fleet.now();
         Path file = original;
         fleet.runOnSource("send", source -> source.node.send(file, limitBitsPerSecond));
     }
@@ -49,10 +49,10 @@ final class FileDelivery {
     /** Waits until all running recipients have the file, and returns the time at which that was first seen. */
     double awaitCopies() {
         int recipients = fleet.recipients().size();
-        double seenAt =
-                fleet.await("the file", _ -> Snapshot.shortfall(recipients, "have it", "missing", nodesWithoutFile()));
-        arrivedAt = Math.min(arrivedAt, seenAt);
-        return arrivedAt;
+        double seenSeconds = fleet.await(
+                "the file", _ -> Snapshot.describeShortfall(recipients, "have it", "missing", nodesWithoutFile()));
+        arrivalSeconds = Math.min(arrivalSeconds, seenSeconds);
+        return arrivalSeconds;
     }
 
     /**
@@ -63,7 +63,7 @@ final class FileDelivery {
      */
     void verify(Findings findings, boolean afterFault) {
         List<String> recipients = fleet.recipients();
-        String seconds = findings.putSeconds("fileSeconds", awaitCopies() - startedAt);
+        String seconds = findings.putSeconds("fileSeconds", awaitCopies() - startSeconds);
         fleet.await("the result at the source", _ -> {
             NodeHandle.Sending sending = sendStatus();
             return sending.done()
@@ -81,12 +81,12 @@ final class FileDelivery {
                 .map(node -> node + " (" + result.missing().get(node) + ")")
                 .toList();
         if (findings.putCount("reportedMissing", givenUp.size()) > 0 || result.verified() < recipients.size()) {
-            String difference = "the source reported " + result.verified() + " as verified"
+            String discrepancy = "the source reported " + result.verified() + " as verified"
                     + Snapshot.namesClause("reported missing", givenUp);
             if (!afterFault) {
-                throw new BenchException("all recipients have the file, but " + difference);
+                throw new BenchException("all recipients have the file, but " + discrepancy);
             }
-            findings.addLine(difference);
+            findings.addLine(discrepancy);
         }
     }
 

@@ -13,7 +13,7 @@ final class Findings {
     private static final int DIGITS = 3;
 
     private final Map<String, Number> figures = new LinkedHashMap<>();
-    private final List<String> statements = new ArrayList<>();
+    private final List<String> lines = new ArrayList<>();
 
     /** Records a figure for the JSON report, and returns it. */
     double putFigure(String name, double value) {
@@ -33,17 +33,12 @@ final class Findings {
     }
 
     /** Adds a line to the text report. */
-    void addLine(String statement) {
-        statements.add(statement);
+    void addLine(String line) {
+        lines.add(line);
     }
 
     FleetReport.Result result(Phase phase, FleetReport.Status status, double startedAt, @Nullable String reason) {
         return new FleetReport.Result(
-                phase,
-                status,
-                Summary.round(startedAt, 1),
-                new LinkedHashMap<>(figures),
-                List.copyOf(statements),
-                reason);
+                phase, status, Summary.round(startedAt, 1), new LinkedHashMap<>(figures), List.copyOf(lines), reason);
     }
 }

@@ -61,12 +61,12 @@ final class Fleet {
 
     /** Returns the seconds since the start of the run. */
     double now() {
-        return timeline.now();
+        return timeline.elapsedSeconds();
     }
 
     /** Records the CPU use in the timeline, and returns the CPU seconds of all JVMs since the start of the run. */
-    double cpuSeconds() {
-        return timeline.readCpu(pids());
+    double sampleCpuSeconds() {
+        return timeline.sampleCpu(pids());
     }
 
     /** @throws BenchException if a signal has ended the run */
@@ -118,7 +118,7 @@ final class Fleet {
 
     /** Kills JVMs with SIGKILL, after a last sample of their CPU time. */
     void kill(List<Layout.Jvm> jvms) {
-        cpuSeconds();
+        sampleCpuSeconds();
         processes.kill(jvms);
     }
 
@@ -176,7 +176,7 @@ final class Fleet {
             try {
                 return response.get(TICK.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                cpuSeconds();
+                sampleCpuSeconds();
                 if (now() > deadline) {
                     throw new BenchException(what + " got no response within " + Durations.format(timeout), e);
                 }
@@ -206,7 +206,7 @@ final class Fleet {
         Backoff polls = Backoff.of(FIRST_POLL.multipliedBy(scale), TICK.multipliedBy(scale));
         for (long pause = polls.firstNanos(); ; pause = polls.nextNanos(pause)) {
             Optional<String> lacking = obstacle.apply(sample());
-            cpuSeconds();
+            sampleCpuSeconds();
             if (lacking.isEmpty()) {
                 return now();
             }
@@ -238,12 +238,12 @@ final class Fleet {
     }
 
     /** Waits without sending requests to the nodes. Their CPU time is still read from the operating system. */
-    void rest(String what, Duration time) {
+    void waitIdle(String what, Duration time) {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
             progress.accept(what + ", " + Format.estimate(left / 1e9) + " left");
             Pause.of(Duration.ofNanos(Math.min(left, TICK.toNanos())));
-            cpuSeconds();
+            sampleCpuSeconds();
         }
     }
 }

@@ -40,7 +40,7 @@ public final class FleetBench {
         if (!options.nodes().edges()) {
             skipped.put(Phase.CORE, "there are no edge nodes");
         }
-        Optional<HostNetwork> network = network();
+        Optional<HostNetwork> network = createNetworkIfNeeded();
         try (Ports ports = new Ports();
                 RunDirectory directory = new RunDirectory(
                         options.directory(),
@@ -62,7 +62,7 @@ public final class FleetBench {
     }
 
     /** Creates the partition phase's namespaces up front, as nodes cannot change address, or skips that phase. */
-    private Optional<HostNetwork> network() {
+    private Optional<HostNetwork> createNetworkIfNeeded() {
         if (!options.phases().contains(Phase.PARTITION)) {
             return Optional.empty();
         }
@@ -142,12 +142,12 @@ public final class FleetBench {
         };
     }
 
-    private FleetReport report(Fleet fleet, RunDirectory directory, boolean namespaces) {
+    private FleetReport report(Fleet fleet, RunDirectory directory, boolean usesNamespaces) {
         List<String> seeds = Layout.nodesOf(layout.of(Layout.Kind.SEEDS));
         Timeline timeline = fleet.timeline();
         return new FleetReport(
                 Machine.current(),
-                new FleetReport.Setup(options.nodes(), layout.jvms().size(), namespaces, options.fileBytes()),
+                new FleetReport.Setup(options.nodes(), layout.jvms().size(), usesNamespaces, options.fileBytes()),
                 List.copyOf(results),
                 timeline.socketPeak(Snapshot.without(Layout.nodesOf(layout.jvms()), seeds))
                         .orElse(null),

@@ -32,7 +32,7 @@ final class FleetMember {
     final NodeHandle node;
 
     /** Checks the messages of the benchmark phase {@code topic}; the next two fields, those of {@code durable}. */
-    final MessageCheck messages = new MessageCheck();
+    final MessageCheck topicCheck = new MessageCheck();
 
     private final MessageCheck stored = new MessageCheck(MessageCheck.MESSAGES, true);
     private final MessageCheck ticks = new MessageCheck(Integer.MAX_VALUE, true);
@@ -40,7 +40,7 @@ final class FleetMember {
     private CompletableFuture<NodeHandle.Position> position =
             CompletableFuture.completedFuture(NodeHandle.Position.UNKNOWN);
     private @Nullable CompletableFuture<?> durableReady;
-    private volatile boolean stopping;
+    private volatile boolean stoppingTicks;
 
     FleetMember(String name, NodeHandle node) {
         this.name = name;
@@ -60,8 +60,8 @@ final class FleetMember {
                 name,
                 position.getNow(NodeHandle.Position.UNKNOWN),
                 node.sockets(),
-                messages.count(),
-                messages.violation());
+                topicCheck.count(),
+                topicCheck.violation());
     }
 
     /** Creates or resumes the durable subscription, unless it is open. The result completes when the subscription is ready. */
@@ -84,7 +84,7 @@ final class FleetMember {
         ticksPublished.completeAsync(
                 () -> {
                     int[] count = {0};
-                    IntStream numbers = IntStream.iterate(1, _ -> !stopping, number -> {
+                    IntStream numbers = IntStream.iterate(1, _ -> !stoppingTicks, number -> {
                         Pause.of(TICK_INTERVAL);
                         count[0] = number;
                         return number + 1;
@@ -97,16 +97,16 @@ final class FleetMember {
 
     /** Stops publishing ticks, and returns the number that were published. */
     int stopTicks() {
-        stopping = true;
+        stoppingTicks = true;
         return ticksPublished.join();
     }
 
     Progress progress() {
-        String plain = ticks.violation().isEmpty() ? "" : ticks.violation() + " of the plain topic";
+        String tickViolation = ticks.violation().isEmpty() ? "" : ticks.violation() + " of the plain topic";
         return new Progress(
                 stored.count(),
                 ticks.count(),
                 ticks.longestPause().toMillis(),
-                stored.violation().isEmpty() ? plain : stored.violation());
+                stored.violation().isEmpty() ? tickViolation : stored.violation());
     }
 }

@@ -131,13 +131,13 @@ public record FleetOptions(
         boolean keep)
         implements BenchOptions {
     /** A smaller file has too few chunks for its transfer to be interrupted reliably. */
-    private static final long KILL_BYTES_MIN = 1 << 20;
+    private static final long KILL_PHASE_FILE_BYTES_MIN = 1 << 20;
 
     private static final int SMALL_FLEET_NODES = 250;
     private static final Duration TIME_MAX = Duration.ofDays(1);
-    private static final double PHASE_SECONDS = 8;
-    private static final double PHASE_SECONDS_PER_NODE = 0.04;
-    private static final double PHASE_SECONDS_PER_PROCESS = 1;
+    private static final double EXPECTED_PHASE_SECONDS = 8;
+    private static final double EXPECTED_SECONDS_PER_NODE = 0.04;
+    private static final double EXPECTED_SECONDS_PER_PROCESS = 1;
 
     /** The role of the nodes that are not seeds. */
     public enum Role {
@@ -176,11 +176,12 @@ public record FleetOptions(
         requireTime("--settle", Duration.ZERO, givenSettle);
         requireTime("--idle", Duration.ofSeconds(1), idle);
         requireTime("--partition", Duration.ZERO, partition);
-        Set<Phase> all = phases.isEmpty() ? EnumSet.complementOf(EnumSet.of(Phase.DURABLE)) : EnumSet.copyOf(phases);
-        all.add(Phase.TREE);
-        phases = List.copyOf(all);
+        Set<Phase> selected =
+                phases.isEmpty() ? EnumSet.complementOf(EnumSet.of(Phase.DURABLE)) : EnumSet.copyOf(phases);
+        selected.add(Phase.TREE);
+        phases = List.copyOf(selected);
         Require.between("--size", 1, 1L << 36, fileBytes);
-        if (phases.contains(Phase.KILL) && fileBytes < KILL_BYTES_MIN) {
+        if (phases.contains(Phase.KILL) && fileBytes < KILL_PHASE_FILE_BYTES_MIN) {
             throw new IllegalArgumentException("--size must be at least 1MiB for the phase kill, was " + fileBytes
                     + "; use a larger file or other --phases");
         }
@@ -204,8 +205,8 @@ public record FleetOptions(
 
     @Override
     public Duration expectedTime() {
-        double perNode = nodes().standalone() ? PHASE_SECONDS_PER_PROCESS : PHASE_SECONDS_PER_NODE;
-        return BenchOptions.ofSeconds(phases.size() * (PHASE_SECONDS + perNode * nodeCount))
+        double perNode = nodes().standalone() ? EXPECTED_SECONDS_PER_PROCESS : EXPECTED_SECONDS_PER_NODE;
+        return BenchOptions.ofSeconds(phases.size() * (EXPECTED_PHASE_SECONDS + perNode * nodeCount))
                 .plus(phases.contains(Phase.IDLE) ? settle().plus(idle) : Duration.ZERO)
                 .plus(phases.contains(Phase.PARTITION) ? partition : Duration.ZERO);
     }

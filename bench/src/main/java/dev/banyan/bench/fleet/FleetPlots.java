@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Plots the members, CPU use and sockets of a {@code bench fleet} run over time. */
 public final class FleetPlots {
-    private static final Plot.Axis TIME = new Plot.Axis("time since the launch (s)", false);
+    private static final Plot.Axis TIME_AXIS = new Plot.Axis("time since the launch (s)", false);
 
     private FleetPlots() {}
 
@@ -21,17 +21,17 @@ public final class FleetPlots {
      * @param command the command line of the run
      */
     public static String page(FleetReport report, String command) {
-        Plot members = new Plot("Members", TIME, new Plot.Axis("nodes", false))
+        Plot members = new Plot("Members", TIME_AXIS, new Plot.Axis("nodes", false))
                 .curve("started", curve(report, FleetReport.Census::started))
                 .curve("attached", curve(report, FleetReport.Census::attached))
                 .curve("in the largest tree", curve(report, FleetReport.Census::largestTree));
-        Plot cpu = new Plot("CPU", TIME, new Plot.Axis("cores", false))
+        Plot cpu = new Plot("CPU", TIME_AXIS, new Plot.Axis("cores", false))
                 .curve(
                         "all JVMs",
                         report.cpu().stream()
                                 .map(each -> new Point(each.at(), each.cores()))
                                 .toList());
-        Plot sockets = new Plot("Sockets", TIME, new Plot.Axis("open sockets", false))
+        Plot sockets = new Plot("Sockets", TIME_AXIS, new Plot.Axis("open sockets", false))
                 .curve("all nodes", curve(report, FleetReport.Census::sockets));
         List<String> text = new ArrayList<>(report.lines());
         text.add(report.phases().stream()
@@ -41,9 +41,9 @@ public final class FleetPlots {
         return PlotPage.of("Banyan fleet", command, List.of(members, cpu, sockets), text);
     }
 
-    private static List<Point> curve(FleetReport report, ToIntFunction<FleetReport.Census> figure) {
+    private static List<Point> curve(FleetReport report, ToIntFunction<FleetReport.Census> metric) {
         return report.census().stream()
-                .map(census -> new Point(census.at(), figure.applyAsInt(census)))
+                .map(census -> new Point(census.at(), metric.applyAsInt(census)))
                 .toList();
     }
 }

@@ -37,11 +37,11 @@ record Layout(List<Jvm> jvms) {
         List<String> others = names(nodes.edges() ? "edge-" : "node-", nodes.count() - nodes.seeds());
         int quarter = FleetOptions.Nodes.quarterOf(nodes.count());
         List<Jvm> jvms = new ArrayList<>();
-        add(jvms, Kind.SEEDS, seeds, nodes.perJvm());
-        add(jvms, Kind.QUARTER, others.subList(0, quarter), nodes.perJvm());
+        addJvms(jvms, Kind.SEEDS, seeds, nodes.perJvm());
+        addJvms(jvms, Kind.QUARTER, others.subList(0, quarter), nodes.perJvm());
         int half = killsHalf ? Math.max(quarter, Math.min(nodes.count() / 2, others.size() - 1)) : quarter;
-        add(jvms, Kind.SECOND_QUARTER, others.subList(quarter, half), nodes.perJvm());
-        add(jvms, Kind.REST, others.subList(half, others.size()), nodes.perJvm());
+        addJvms(jvms, Kind.SECOND_QUARTER, others.subList(quarter, half), nodes.perJvm());
+        addJvms(jvms, Kind.REST, others.subList(half, others.size()), nodes.perJvm());
         return new Layout(List.copyOf(jvms));
     }
 
@@ -52,12 +52,12 @@ record Layout(List<Jvm> jvms) {
     }
 
     /** Spreads nodes evenly over as few JVMs as possible. JVMs without seeds alternate between the sides. */
-    private static void add(List<Jvm> jvms, Kind kind, List<String> nodes, int perJvm) {
+    private static void addJvms(List<Jvm> jvms, Kind kind, List<String> nodes, int perJvm) {
         int count = Math.ceilDiv(nodes.size(), perJvm);
         for (int i = 0; i < count; i++) {
-            List<String> share = nodes.subList(i * nodes.size() / count, (i + 1) * nodes.size() / count);
+            List<String> jvmNodes = nodes.subList(i * nodes.size() / count, (i + 1) * nodes.size() / count);
             int side = kind == Kind.SEEDS || jvms.getLast().side() == 1 ? 0 : 1;
-            jvms.add(new Jvm(perJvm == 1 ? share.getFirst() : "jvm-" + (jvms.size() + 1), kind, side, share));
+            jvms.add(new Jvm(perJvm == 1 ? jvmNodes.getFirst() : "jvm-" + (jvms.size() + 1), kind, side, jvmNodes));
         }
     }
 

@@ -29,7 +29,7 @@ final class NodeConfigs {
     NodeConfigs(
             FleetOptions options, Layout layout, RunDirectory directory, Optional<HostNetwork> network, Ports ports) {
         this.directory = directory;
-        FleetOptions.Nodes nodes = options.nodes();
+        FleetOptions.Nodes nodeOptions = options.nodes();
         List<String> controlSeeds = new ArrayList<>();
         List<String> linkSeeds = new ArrayList<>();
         // The seeds come first, so the lists are complete when the other nodes need them.
@@ -39,7 +39,7 @@ final class NodeConfigs {
             for (String name : jvm.nodes()) {
                 Map<String, Object> settings = new TreeMap<>();
 
-                settings.put("banyan.light", !nodes.standalone());
+                settings.put("banyan.light", !nodeOptions.standalone());
                 settings.put("banyan.deploy.from", name.equals(layout.source()) ? List.of() : List.of(layout.source()));
                 settings.put(
                         "banyan.state-directory",
@@ -47,9 +47,9 @@ final class NodeConfigs {
                 settings.put(
                         "banyan.bulk.receive-directory",
                         receiveDirectory(directory, name).toString());
-                settings.put("banyan.security.insecure", network.isPresent() && !nodes.tls());
+                settings.put("banyan.security.insecure", network.isPresent() && !nodeOptions.tls());
                 String link = putAddress(settings, "banyan.link", host, ports.take());
-                if (seed || !nodes.edges()) {
+                if (seed || !nodeOptions.edges()) {
                     String control = putAddress(settings, "banyan.control", host, ports.take());
                     settings.put("banyan.seed-nodes", controlSeeds);
                     if (seed) {
@@ -69,7 +69,7 @@ final class NodeConfigs {
         if (options.phases().contains(Phase.DURABLE)) {
             layout.stores().forEach(store -> of(store).put("banyan.topic.durable", List.of(FleetMember.DURABLE_TOPIC)));
         }
-        if (nodes.tls()) {
+        if (nodeOptions.tls()) {
             Certificates authority = new Certificates(directory.directory("certificates"));
             byNode.forEach((name, settings) -> settings.putAll(authority.issue(name)));
         }

@@ -92,9 +92,11 @@ final class Processes {
     private Running embedded(Layout.Jvm jvm, String logName) {
         Map<String, Map<String, Object>> settings = new LinkedHashMap<>();
         jvm.nodes().forEach(node -> settings.put(node, configs.of(node)));
-        List<String> runner = network.map(hosts -> hosts.runner(jvm.side())).orElse(List.of());
-        Jvm sized = Capacity.sharedJvm(jvm.nodes().size(), options.fileBytes());
-        return new Embedded(harness.startWorker(logName, sized.on(runner), () -> NodeSet.embedded(settings)));
+        List<String> commandPrefix =
+                network.map(hosts -> hosts.runner(jvm.side())).orElse(List.of());
+        Jvm launchOptions = Capacity.sharedJvm(jvm.nodes().size(), options.fileBytes());
+        return new Embedded(
+                harness.startWorker(logName, launchOptions.on(commandPrefix), () -> NodeSet.embedded(settings)));
     }
 
     private Running standalone(Installation build, String name, String logName) {

@@ -75,7 +75,7 @@ record Snapshot(Map<String, NodeSample> nodes) {
     }
 
     /** Describes how many of {@code total} nodes have reached a goal, and lists the lagging nodes; empty if none lags. */
-    static Optional<String> shortfall(int total, String goal, String label, List<String> lagging) {
+    static Optional<String> describeShortfall(int total, String goal, String label, List<String> lagging) {
         return lagging.isEmpty()
                 ? Optional.empty()
                 : Optional.of((total - lagging.size()) + " of " + total + " " + goal + namesClause(label, lagging));

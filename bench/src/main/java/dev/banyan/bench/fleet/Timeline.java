@@ -22,36 +22,37 @@ final class Timeline {
     private final List<FleetReport.Cpu> cpu = new ArrayList<>();
     private final List<FleetReport.Census> census = new ArrayList<>();
     private final Map<String, Integer> socketPeaks = new TreeMap<>();
-    private double recordedAt;
+    private double lastSampleSeconds;
     private double recordedCpuSeconds;
 
     /** Returns the seconds since the start of the run. */
-    double now() {
+    double elapsedSeconds() {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
     /** Records a CPU sample if one is due, and returns the total CPU seconds, including ended processes. */
-    double readCpu(List<Long> pids) {
+    double sampleCpu(List<Long> pids) {
         pids.forEach(pid -> cpuByPid.merge(pid, ProcessUsage.cpu(pid), (a, b) -> a.compareTo(b) > 0 ? a : b));
         double total = cpuByPid.values().stream().mapToLong(Duration::toMillis).sum() / 1e3;
-        double now = now();
-        if (now - recordedAt >= CPU_INTERVAL_SECONDS) {
+        double now = elapsedSeconds();
+        if (now - lastSampleSeconds >= CPU_INTERVAL_SECONDS) {
             cpu.add(new FleetReport.Cpu(
-                    Summary.round(now, 1), Summary.round((total - recordedCpuSeconds) / (now - recordedAt), 2)));
-            recordedAt = now;
+                    Summary.round(now, 1), Summary.round((total - recordedCpuSeconds) / (now - lastSampleSeconds), 2)));
+            lastSampleSeconds = now;
             recordedCpuSeconds = total;
         }
         return total;
     }
 
     void add(Snapshot snapshot) {
-        Collection<Long> trees = snapshot.treeSizes(snapshot.nodes().keySet()).values();
+        Collection<Long> treeSizes =
+                snapshot.treeSizes(snapshot.nodes().keySet()).values();
         Collection<NodeSample> samples = snapshot.nodes().values();
         census.add(new FleetReport.Census(
-                Summary.round(now(), 1),
+                Summary.round(elapsedSeconds(), 1),
                 samples.size(),
-                trees.stream().mapToInt(Long::intValue).sum(),
-                trees.stream().mapToInt(Long::intValue).max().orElse(0),
+                treeSizes.stream().mapToInt(Long::intValue).sum(),
+                treeSizes.stream().mapToInt(Long::intValue).max().orElse(0),
                 samples.stream().mapToInt(sample -> sample.sockets().open()).sum()));
         samples.forEach(
                 sample -> socketPeaks.merge(sample.name(), sample.sockets().peak(), Math::max));

@@ -114,7 +114,7 @@ public final class AdminClient {
     /** Writes the authorization header to a file, and returns a curl command that requests a path with it. */
     public List<String> curlCommand(String path) throws IOException {
         // Other users could read a token on the command line.
-        Path header = Files.writeString(node.stateDirectory().resolve("header"), "Authorization: Bearer " + token);
+        Path headerFile = Files.writeString(node.stateDirectory().resolve("header"), "Authorization: Bearer " + token);
         return Shell.words(
                 node.runner(),
                 "curl",
@@ -123,7 +123,7 @@ public final class AdminClient {
                 "--noproxy",
                 "*",
                 "--header",
-                "@" + header,
+                "@" + headerFile,
                 "http://" + address + path);
     }
 
@@ -150,13 +150,13 @@ public final class AdminClient {
     }
 
     /** Returns the result of an asynchronous HTTP or WebSocket call, waiting at most {@link #TIMEOUT}. */
-    public static <T> T await(CompletableFuture<T> step) throws IOException {
+    public static <T> T await(CompletableFuture<T> future) throws IOException {
         try {
-            return step.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException(String.valueOf(e.getCause()), e);
         } catch (TimeoutException e) {
-            step.cancel(true);
+            future.cancel(true);
             throw new IOException("no response within " + TIMEOUT.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             throw BenchException.interrupted(e);

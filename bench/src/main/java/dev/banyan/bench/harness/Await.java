@@ -59,14 +59,14 @@ public final class Await {
     /**
      * Polls a value until it meets a condition, and returns it.
      *
-     * @param problem on timeout, turns the last value into the message of the {@link BenchException}
+     * @param timeoutMessage on timeout, turns the last value into the message of the {@link BenchException}
      */
     public static <T> T value(
             Duration timeout,
             Duration interval,
             Supplier<T> probe,
             Predicate<T> condition,
-            Function<T, String> problem) {
+            Function<T, String> timeoutMessage) {
         long startNanos = System.nanoTime();
         while (true) {
             T value = probe.get();
@@ -74,7 +74,7 @@ public final class Await {
                 return value;
             }
             if (System.nanoTime() - startNanos > timeout.toNanos()) {
-                throw new BenchException(problem.apply(value));
+                throw new BenchException(timeoutMessage.apply(value));
             }
             Pause.of(interval);
         }

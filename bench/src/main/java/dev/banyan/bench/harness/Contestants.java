@@ -26,8 +26,8 @@ public final class Contestants {
     }
 
     /** Returns the problem and its remedy if a class from the Maven profile {@code peers} is missing; else empty. */
-    public static Optional<String> problemIfMissing(String name) {
-        return Contestants.class.getClassLoader().getResource(name.replace('.', '/') + ".class") == null
+    public static Optional<String> problemIfMissing(String className) {
+        return Contestants.class.getClassLoader().getResource(className.replace('.', '/') + ".class") == null
                 ? Optional.of("it is not built; run the benchmark with ./banyan, or build with mvn -Ppeers")
                 : Optional.empty();
     }

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /** A node in this JVM. It must join a group before it is used. Failures throw a {@link BenchException}. */
 public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     /** The name of the group of {@link #join}, and of its {@link #topic}. */
-    private static final String BENCH = "bench";
+    private static final String BENCH_NAME = "bench";
 
     /**
      * The node's view of the tree. {@code root} and {@code parent} are empty if there is none or it is unknown.
@@ -55,7 +55,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     public record TreeView(boolean attached, String root, String parent, int children, Map<String, String> parents) {}
 
     private final OverlayNode node;
-    private @Nullable GroupMember group;
+    private @Nullable GroupMember groupMember;
     private @Nullable Transfer transfer;
 
     /** Starts a node with these settings, whose keys are fully qualified. */
@@ -81,13 +81,13 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
 
     /** Joins the group of the benchmarks, and waits until the node is in its tree. */
     public void join() {
-        group = node.member(BENCH);
-        Await.result(node.join(BENCH), "joining");
+        groupMember = node.member(BENCH_NAME);
+        Await.result(node.join(BENCH_NAME), "joining");
     }
 
     /** Joins the group that a standalone node joins, without waiting. */
     public void joinMainGroup() {
-        group = node.member(node.settings().mainGroup());
+        groupMember = node.member(node.settings().mainGroup());
     }
 
     public Group group() {
@@ -95,11 +95,11 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     }
 
     private GroupMember member() {
-        return Objects.requireNonNull(group, "not joined");
+        return Objects.requireNonNull(groupMember, "not joined");
     }
 
     public Topic<byte[]> topic() {
-        return group().topic(BENCH, TopicCodec.bytes());
+        return group().topic(BENCH_NAME, TopicCodec.bytes());
     }
 
     public TreeView tree() {

@@ -30,7 +30,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final String SELECT_RENO = "echo reno >/proc/sys/net/ipv4/tcp_congestion_control";
 
     /** The limit of netem's queue, far above a TCP window. */
-    private static final int DELAYED_PACKETS = 100_000;
+    private static final int NETEM_QUEUE_PACKETS_MAX = 100_000;
 
     private static final int HOSTS_PER_NET = 250;
     private static final String SWITCH_ADDRESS = "10.213.255.254";
@@ -40,8 +40,8 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     private final String namePrefix =
             PREFIX + ProcessHandle.current().pid() + "-" + NETWORK_COUNT.incrementAndGet() + "-";
     private final String switchNamespace = namePrefix + "switch";
-    private final List<String> hosts = new ArrayList<>();
-    private final ShutdownHook onExit = new ShutdownHook("network-end", this::remove);
+    private final List<String> hostNamespaces = new ArrayList<>();
+    private final ShutdownHook onExit = new ShutdownHook("network-end", this::deleteNamespaces);
 
     /**
      * Creates a network with rate limits.
@@ -68,28 +68,32 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     }
 
     private HostNetwork(
-            int count, IntFunction<List<List<String>>> up, IntFunction<List<List<String>>> down, String required) {
+            int count,
+            IntFunction<List<List<String>>> uplinkQdiscs,
+            IntFunction<List<List<String>>> downlinkQdiscs,
+            String requirements) {
         try {
             removeLeftOvers();
-            create(count, up, down);
+            create(count, uplinkQdiscs, downlinkQdiscs);
         } catch (BenchException e) {
             close();
             throw new BenchException(
-                    "cannot create a network of " + count + " hosts, which requires " + required + ": "
+                    "cannot create a network of " + count + " hosts, which requires " + requirements + ": "
                             + e.getMessage(),
                     e);
         }
     }
 
-    private void create(int count, IntFunction<List<List<String>>> up, IntFunction<List<List<String>>> down) {
+    private void create(
+            int count, IntFunction<List<List<String>>> uplinkQdiscs, IntFunction<List<List<String>>> downlinkQdiscs) {
         Shell.run("ip", "netns", "add", switchNamespace);
         Shell.run("ip", "-n", switchNamespace, "link", "add", "br0", "type", "bridge");
         Shell.run("ip", "-n", switchNamespace, "link", "set", "br0", "up");
         for (int i = 0; i < count; i++) {
             String host = namePrefix + i;
-            String port = port(i);
+            String port = switchPort(i);
             Shell.run("ip", "netns", "add", host);
-            hosts.add(host);
+            hostNamespaces.add(host);
             Shell.run(
                     "ip",
                     "link",
@@ -109,31 +113,31 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
             Shell.run("ip", "-n", host, "link", "set", "eth0", "up");
             Shell.run("ip", "netns", "exec", host, "sh", "-c", SELECT_RENO);
             Shell.run("ip", "-n", switchNamespace, "link", "set", port, "master", "br0", "up");
-            up.apply(i).forEach(queue -> addQdisc(host, "eth0", queue));
-            down.apply(i).forEach(queue -> addQdisc(switchNamespace, port, queue));
+            uplinkQdiscs.apply(i).forEach(qdisc -> addQdisc(host, "eth0", qdisc));
+            downlinkQdiscs.apply(i).forEach(qdisc -> addQdisc(switchNamespace, port, qdisc));
         }
     }
 
-    private static String port(int host) {
+    private static String switchPort(int host) {
         return "v" + host;
     }
 
     /** Sets the MTU of all links, in bytes. */
     public void setMtu(int bytes) {
-        for (int i = 0; i < hosts.size(); i++) {
-            Shell.run("ip", "-n", hosts.get(i), "link", "set", "eth0", "mtu", Integer.toString(bytes));
-            Shell.run("ip", "-n", switchNamespace, "link", "set", port(i), "mtu", Integer.toString(bytes));
+        for (int i = 0; i < hostNamespaces.size(); i++) {
+            Shell.run("ip", "-n", hostNamespaces.get(i), "link", "set", "eth0", "mtu", Integer.toString(bytes));
+            Shell.run("ip", "-n", switchNamespace, "link", "set", switchPort(i), "mtu", Integer.toString(bytes));
         }
     }
 
     /** Silently drops all packets to and from a host. Its own interface stays up. */
     public void disconnect(int host) {
-        Shell.run("ip", "-n", switchNamespace, "link", "set", port(host), "nomaster");
+        Shell.run("ip", "-n", switchNamespace, "link", "set", switchPort(host), "nomaster");
     }
 
     /** Undoes {@link #disconnect}; does nothing if the host is connected. */
     public void reconnect(int host) {
-        Shell.run("ip", "-n", switchNamespace, "link", "set", port(host), "master", "br0");
+        Shell.run("ip", "-n", switchNamespace, "link", "set", switchPort(host), "master", "br0");
     }
 
     /** Assigns an IP address to the switch and returns it. A command {@linkplain #switchRunner on the switch} can then reach all hosts. */
@@ -150,16 +154,17 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
 
     /** Like {@link #runner}, but the command stays in the mount namespace of its caller. */
     public List<String> nsenterRunner(int host) {
-        return List.of("nsenter", "--net=/var/run/netns/" + hosts.get(host));
+        return List.of("nsenter", "--net=/var/run/netns/" + hostNamespaces.get(host));
     }
 
     /** Returns the names of the network namespaces, including that of the switch. */
     public synchronized List<String> namespaces() {
-        return Stream.concat(hosts.stream(), Stream.of(switchNamespace)).toList();
+        return Stream.concat(hostNamespaces.stream(), Stream.of(switchNamespace))
+                .toList();
     }
 
-    private static void addQdisc(String namespace, String device, List<String> queue) {
-        Shell.run("tc", "-n", namespace, "qdisc", "add", "dev", device, queue);
+    private static void addQdisc(String namespace, String device, List<String> qdisc) {
+        Shell.run("tc", "-n", namespace, "qdisc", "add", "dev", device, qdisc);
     }
 
     /**
@@ -183,12 +188,20 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
         }
         String millis = String.format(Locale.ROOT, "%.3fms", delay.toNanos() / 1e6);
         return List.of(
-                List.of("root", "handle", "1:", "netem", "delay", millis, "limit", Integer.toString(DELAYED_PACKETS)),
+                List.of(
+                        "root",
+                        "handle",
+                        "1:",
+                        "netem",
+                        "delay",
+                        millis,
+                        "limit",
+                        Integer.toString(NETEM_QUEUE_PACKETS_MAX)),
                 concat(List.of("parent", "1:1"), limit));
     }
 
-    private static List<String> concat(List<String> parent, List<String> queue) {
-        return Stream.concat(parent.stream(), queue.stream()).toList();
+    private static List<String> concat(List<String> parent, List<String> qdisc) {
+        return Stream.concat(parent.stream(), qdisc.stream()).toList();
     }
 
     @Override
@@ -198,24 +211,24 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
 
     @Override
     public List<String> runner(int host) {
-        return List.of("ip", "netns", "exec", hosts.get(host));
+        return List.of("ip", "netns", "exec", hostNamespaces.get(host));
     }
 
     @Override
     public long sentBytes(int host) {
-        return transmittedBytes(hosts.get(host), "eth0");
+        return transmittedBytes(hostNamespaces.get(host), "eth0");
     }
 
     /** Returns the bytes that the switch has sent to a host so far, with all headers. */
     public long receivedBytes(int host) {
-        return transmittedBytes(switchNamespace, port(host));
+        return transmittedBytes(switchNamespace, switchPort(host));
     }
 
     private static long transmittedBytes(String namespace, String device) {
         String printed = Shell.run("tc", "-n", namespace, "-s", "-j", "qdisc", "show", "dev", device);
-        for (JsonNode discipline : JsonTrees.parse(printed)) {
-            if (discipline.path("root").asBoolean()) {
-                return discipline.path("bytes").asLong();
+        for (JsonNode qdisc : JsonTrees.parse(printed)) {
+            if (qdisc.path("root").asBoolean()) {
+                return qdisc.path("bytes").asLong();
             }
         }
 
@@ -226,17 +239,17 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
         for (String line : Shell.run("ip", "netns", "list").lines().toList()) {
             String name = line.split(" ", 2)[0];
             if (name.matches(PREFIX + "\\d+-.*")) {
-                long owner = Long.parseLong(name.substring(PREFIX.length()).split("-", 2)[0]);
-                if (ProcessHandle.of(owner).isEmpty()) {
+                long ownerPid = Long.parseLong(name.substring(PREFIX.length()).split("-", 2)[0]);
+                if (ProcessHandle.of(ownerPid).isEmpty()) {
                     delete(name);
                 }
             }
         }
     }
 
-    private synchronized void remove() {
+    private synchronized void deleteNamespaces() {
         List<String> all = namespaces();
-        hosts.clear();
+        hostNamespaces.clear();
         all.forEach(HostNetwork::delete);
     }
 
@@ -250,7 +263,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
 
     @Override
     public void close() {
-        remove();
+        deleteNamespaces();
         onExit.close();
     }
 }

@@ -19,7 +19,7 @@ public record Installation(List<String> command) {
     /** With Aeron on the class path, Pekko's remoting runs on Aeron's newer Agrona, which needs this option. */
     private static final String AGRONA_ACCESS = "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED";
 
-    private static final Duration FIRST_USE_TIMEOUT = Duration.ofMinutes(15);
+    private static final Duration FIRST_RUN_TIMEOUT = Duration.ofMinutes(15);
 
     /** Returns the running build, or throws a {@link BenchException} if its launcher fails. */
     public static Installation current() {
@@ -47,7 +47,7 @@ public record Installation(List<String> command) {
                         ? List.of(launcher.toString())
                         : Programs.java(List.of(COLLECTOR), jars.resolve("*").toString(), MAIN));
         // Run it once now: the first run may compile a checkout or create the CDS archive, which must not be timed.
-        Shell.run(FIRST_USE_TIMEOUT, Shell.words(build.command, "version"));
+        Shell.run(FIRST_RUN_TIMEOUT, Shell.words(build.command, "version"));
         return build;
     }
 

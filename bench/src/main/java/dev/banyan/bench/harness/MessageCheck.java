@@ -9,9 +9,9 @@ public final class MessageCheck {
 
     private static final String PADDING = ".".repeat(96);
 
-    private final int expected;
+    private final int expectedCount;
     private final boolean allowInterruptions;
-    private int received;
+    private int receivedCount;
     private long lastReceivedNanos;
     private long longestPauseNanos;
     private String violation = "";
@@ -21,9 +21,9 @@ public final class MessageCheck {
     }
 
     /** @param allowInterruptions whether to tolerate notices of possibly missed messages, as when nodes are killed */
-    public MessageCheck(int expected, boolean allowInterruptions) {
+    public MessageCheck(int expectedCount, boolean allowInterruptions) {
         this.allowInterruptions = allowInterruptions;
-        this.expected = expected;
+        this.expectedCount = expectedCount;
     }
 
     /** Returns the text of a message, of about 100 bytes. Numbers start at 1. */
@@ -32,13 +32,13 @@ public final class MessageCheck {
     }
 
     public synchronized void received(String message) {
-        if (!isComplete() && message.equals(message(received + 1))) {
+        if (!isComplete() && message.equals(message(receivedCount + 1))) {
             long now = System.nanoTime();
-            longestPauseNanos = received == 0 ? 0 : Math.max(longestPauseNanos, now - lastReceivedNanos);
+            longestPauseNanos = receivedCount == 0 ? 0 : Math.max(longestPauseNanos, now - lastReceivedNanos);
             lastReceivedNanos = now;
-            received++;
+            receivedCount++;
         } else {
-            recordViolation("received '" + message.replace(PADDING, "") + "' after message " + received);
+            recordViolation("received '" + message.replace(PADDING, "") + "' after message " + receivedCount);
         }
     }
 
@@ -49,19 +49,19 @@ public final class MessageCheck {
     }
 
     /** Records a violation, unless there is an earlier one. */
-    synchronized void recordViolation(String how) {
+    synchronized void recordViolation(String description) {
         if (violation.isEmpty()) {
-            violation = how;
+            violation = description;
         }
     }
 
     /** Returns the number of messages that have arrived in order. */
     public synchronized int count() {
-        return received;
+        return receivedCount;
     }
 
     synchronized boolean isComplete() {
-        return received == expected;
+        return receivedCount == expectedCount;
     }
 
     /** Returns the longest time between two messages. */

@@ -41,8 +41,8 @@ public record OciImage(Path layout, Path manifest, Path config, List<Path> layer
     }
 
     /** Returns the digest of one of the image's blobs. */
-    public static String digest(Path part) {
-        return Digests.PREFIX + part.getFileName();
+    public static String digest(Path blob) {
+        return Digests.PREFIX + blob.getFileName();
     }
 
     /** Writes a blob, and fills in its descriptor. */

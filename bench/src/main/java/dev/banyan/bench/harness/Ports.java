@@ -25,7 +25,7 @@ public final class Ports implements AutoCloseable {
 
     private static final int BLOCK_SIZE = 250;
 
-    private final int end = Math.min(DEFAULT_EPHEMERAL_FIRST, ephemeralFirst());
+    private final int rangeEnd = Math.min(DEFAULT_EPHEMERAL_FIRST, ephemeralFirst());
     private final List<ServerSocket> reservations = new ArrayList<>();
     private int next = FIRST_PORT;
 
@@ -35,7 +35,7 @@ public final class Ports implements AutoCloseable {
      * @throws BenchException if there is none
      */
     public int take() {
-        while (next < end) {
+        while (next < rangeEnd) {
             int port = next++;
             Optional<ServerSocket> socket = listen(port);
             if (port % BLOCK_SIZE == 0) {
@@ -47,7 +47,7 @@ public final class Ports implements AutoCloseable {
         }
         throw new BenchException(
                 "there are not enough free ports between " + FIRST_PORT + " and the ephemeral range, which starts at "
-                        + end + "; raise the start of net.ipv4.ip_local_port_range, or use fewer --nodes");
+                        + rangeEnd + "; raise the start of net.ipv4.ip_local_port_range, or use fewer --nodes");
     }
 
     private static int ephemeralFirst() {

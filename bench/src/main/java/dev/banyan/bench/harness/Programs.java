@@ -33,7 +33,7 @@ public final class Programs {
     public static Optional<Path> find(String name) {
         return Stream.concat(
                         Stream.of(String.valueOf(System.getenv("PATH")).split(File.pathSeparator)), Stream.of(SBIN))
-                .map(place -> Path.of(place, name))
+                .map(directory -> Path.of(directory, name))
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
                 .findFirst();
     }

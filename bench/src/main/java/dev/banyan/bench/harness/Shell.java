@@ -28,25 +28,25 @@ public final class Shell {
      * @return its standard output and error
      * @throws BenchException with its output, if it cannot be run or fails
      */
-    public static String run(Object... words) {
-        return run(TIMEOUT, words(words));
+    public static String run(Object... parts) {
+        return run(TIMEOUT, words(parts));
     }
 
     /** Like {@link #run(Object...)}, with the given timeout. */
-    public static String run(Duration limit, List<String> command) {
+    public static String run(Duration timeout, List<String> command) {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
-            CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
+            CompletableFuture.delayedExecutor(timeout.toSeconds(), TimeUnit.SECONDS)
                     .execute(process::destroyForcibly);
             process.getOutputStream().close();
-            String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             int status = process.waitFor();
             if (status != 0) {
                 throw new BenchException(
-                        String.join(" ", command) + " failed with status " + status + ": " + printed.strip());
+                        String.join(" ", command) + " failed with status " + status + ": " + output.strip());
             }
-            return printed;
+            return output;
         } catch (IOException e) {
             throw new BenchException("cannot run " + command.getFirst() + ": " + e.getMessage(), e);
         } catch (InterruptedException e) {

@@ -78,14 +78,14 @@ public final class StandaloneNode implements NodeHandle {
     }
 
     /** Creates the CLI's client. Not cached, because the node writes its address and token only after it starts. */
-    private dev.banyan.server.cli.client.AdminClient client() {
+    private dev.banyan.server.cli.client.AdminClient cliClient() {
         return new dev.banyan.server.cli.client.AdminClient(NodeAddress.find(launcher.configFile(), List.of()));
     }
 
     @Override
     public CompletableFuture<Position> position() {
         try {
-            NodeStatus.Place place = client().status().place();
+            NodeStatus.Place place = cliClient().status().place();
             return CompletableFuture.completedFuture(new Position(
                     place.attached(), Objects.requireNonNullElse(place.root(), ""), place.subtreeMembers(), null));
         } catch (CommandFailedException e) {
@@ -103,7 +103,7 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public Members members() {
-        List<MemberLine> members = client().members();
+        List<MemberLine> members = cliClient().members();
         return new Members(members.stream().map(MemberLine::name).toList(), (int)
                 members.stream().filter(member -> member.rttMillis() != null).count());
     }
@@ -115,24 +115,25 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public List<String> surveyedNames() {
-        return client().tree().nodes().stream().map(TreeReport.Node::name).toList();
+        return cliClient().tree().nodes().stream().map(TreeReport.Node::name).toList();
     }
 
     @Override
     public void send(Path file, long limitBitsPerSecond) {
-        transferId = client().transfers()
+        transferId = cliClient()
+                .transfers()
                 .send(file, Optional.empty(), SendOptions.defaults().withLimit(limitBitsPerSecond))
                 .id();
     }
 
     @Override
     public void removeLimit() {
-        client().transfers().setLimit(transferId, new BitRate(0));
+        cliClient().transfers().setLimit(transferId, new BitRate(0));
     }
 
     @Override
     public Sending transferStatus() {
-        SendReport report = client().transfers().progress(transferId);
+        SendReport report = cliClient().transfers().progress(transferId);
         Map<String, String> missing = new TreeMap<>();
         report.missing().forEach(member -> missing.put(member.member(), member.outcome() + " " + member.detail()));
         return new Sending(report.done(), report.verified(), report.verifiedBytes(), report.bytesSent(), missing);
@@ -142,7 +143,8 @@ public final class StandaloneNode implements NodeHandle {
     public CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check) {
         // Messages are never acknowledged here: a test publishes too few to reach a durable subscription's limit on
         // unacknowledged messages.
-        LineStream lines = client().topics()
+        LineStream lines = cliClient()
+                .topics()
                 .subscribe(
                         topic, durableName.map(name -> Map.of("durable", name)).orElse(Map.of("from", "latest")));
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
@@ -176,7 +178,8 @@ public final class StandaloneNode implements NodeHandle {
     @Override
     public Acknowledged publish(int subscribers, Duration timeout) {
         AtomicReference<PublishReport.OfMessage> receipt = new AtomicReference<>();
-        client().topics()
+        cliClient()
+                .topics()
                 .publish(
                         FLEET_NAME,
                         sink -> {
@@ -195,7 +198,8 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public void publish(String topic, IntStream numbers, int copies, Duration timeout) {
-        client().topics()
+        cliClient()
+                .topics()
                 .publish(
                         topic,
                         sink -> {
@@ -209,12 +213,12 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public void putState(String value) {
-        client().state().put(FLEET_NAME, value);
+        cliClient().state().put(FLEET_NAME, value);
     }
 
     @Override
     public String stateOf(String member) {
-        return client().state().values(FLEET_NAME).stream()
+        return cliClient().state().values(FLEET_NAME).stream()
                 .filter(line -> member.equals(line.member()))
                 .map(ValueLine::displayText)
                 .findFirst()
@@ -223,7 +227,8 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public void deploy(Path directory, DeployOptions options) {
-        var _ = client().deployments()
+        var _ = cliClient()
+                .deployments()
                 .prepareDeployment(directory, FLEET_NAME, options)
                 .start()
                 .get();
@@ -231,6 +236,6 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public DeploymentReport deployment() {
-        return client().deployments().status(FLEET_NAME);
+        return cliClient().deployments().status(FLEET_NAME);
     }
 }

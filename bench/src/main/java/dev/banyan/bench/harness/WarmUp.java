@@ -18,24 +18,24 @@ public final class WarmUp {
     /** Returns when compilation has settled, or after the given time. */
     public static void awaitSettled(List<? extends Worker<?>> workers, Duration atMost) {
         List<Reading<Boolean>> before = readings(workers);
-        int settled = 0;
-        for (long step = 0; step < atMost.dividedBy(STEP) && settled < SETTLED_STEPS; step++) {
+        int quietSteps = 0;
+        for (long step = 0; step < atMost.dividedBy(STEP) && quietSteps < SETTLED_STEPS; step++) {
             Pause.of(STEP);
             List<Reading<Boolean>> now = readings(workers);
-            settled = isSettled(before, now) ? settled + 1 : 0;
+            quietSteps = isSettled(before, now) ? quietSteps + 1 : 0;
             before = now;
         }
     }
 
     /** Returns whether compilation was negligible between two {@link #readings}. */
     public static boolean isSettled(List<Reading<Boolean>> before, List<Reading<Boolean>> now) {
-        double compiling = 0;
-        double working = 0;
+        double compilingSeconds = 0;
+        double cpuSeconds = 0;
         for (int i = 0; i < now.size(); i++) {
-            compiling += now.get(i).compilingSecondsSince(before.get(i));
-            working += now.get(i).cpuSecondsSince(before.get(i));
+            compilingSeconds += now.get(i).compilingSecondsSince(before.get(i));
+            cpuSeconds += now.get(i).cpuSecondsSince(before.get(i));
         }
-        return compiling <= COMPILING_SHARE_MAX * working;
+        return compilingSeconds <= COMPILING_SHARE_MAX * cpuSeconds;
     }
 
     public static List<Reading<Boolean>> readings(List<? extends Worker<?>> workers) {

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** A {@link Worker}'s main class. Reads a {@link Worker.Factory}, then requests, from stdin; halts at EOF. */
 public final class WorkerMain {
-    private static final OperatingSystemMXBean SYSTEM =
+    private static final OperatingSystemMXBean OS_BEAN =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     private static final Logger LOG = LoggerFactory.getLogger(WorkerMain.class);
 
@@ -43,7 +43,7 @@ public final class WorkerMain {
             }
         });
         try {
-            initializeCodecs();
+            warmUpCodecs();
             Object target = ((Worker.Factory<?>) Wire.decode(requests.take())).create();
             while (true) {
                 responses.println(respond(target, requests.take()));
@@ -58,7 +58,7 @@ public final class WorkerMain {
     }
 
     /** The first use of Java serialization and of Jackson takes CPU time, which must not be measured as the target's. */
-    private static void initializeCodecs() throws IOException, ClassNotFoundException {
+    private static void warmUpCodecs() throws IOException, ClassNotFoundException {
         List<Object> sample = List.of(Path.of("."), Jvm.plain());
         Wire.decode(respond(sample, Wire.encode((Worker.Query<Object, Object>) _ -> sample)));
     }
@@ -67,7 +67,7 @@ public final class WorkerMain {
     private static String respond(Object target, String request) throws IOException {
         try {
             Object value = ((Worker.Query<Object, Object>) Wire.decode(request)).apply(target);
-            long cpuNanos = SYSTEM.getProcessCpuTime()
+            long cpuNanos = OS_BEAN.getProcessCpuTime()
                     + (target instanceof Worker.WithChildren parent ? parent.childCpuNanos() : 0);
             long compileMillis = ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
             return Wire.encode(

@@ -31,17 +31,17 @@ public final class FigureTable<T> {
 
     /** Creates a table with one row for each entry of a map. The keys form the first column. */
     public static <T> FigureTable<T> byName(String heading, Map<String, T> rows) {
-        return new FigureTable<>(rows.values()).add(heading, Columns.Align.LEFT, List.copyOf(rows.keySet()));
+        return new FigureTable<>(rows.values()).addColumn(heading, Columns.Align.LEFT, List.copyOf(rows.keySet()));
     }
 
     /** Adds a left-aligned column. */
     public FigureTable<T> text(String heading, Function<T, String> text) {
-        return add(heading, Columns.Align.LEFT, rows.stream().map(text).toList());
+        return addColumn(heading, Columns.Align.LEFT, rows.stream().map(text).toList());
     }
 
     /** Adds a right-aligned column. */
     public FigureTable<T> figure(String heading, Function<T, @Nullable Object> value) {
-        return add(
+        return addColumn(
                 heading,
                 Columns.Align.RIGHT,
                 rows.stream().map(row -> Objects.toString(value.apply(row), "")).toList());
@@ -81,7 +81,7 @@ public final class FigureTable<T> {
         return new ArrayList<>(Columns.lines(alignments, cells));
     }
 
-    private FigureTable<T> add(String heading, Columns.Align align, List<String> values) {
+    private FigureTable<T> addColumn(String heading, Columns.Align align, List<String> values) {
         alignments.add(align);
         cells.getFirst().add(heading);
         for (int row = 0; row < values.size(); row++) {

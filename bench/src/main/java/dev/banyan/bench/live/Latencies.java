@@ -11,9 +11,9 @@ import org.HdrHistogram.Histogram;
 /** A histogram of message latencies, with three significant digits. Not thread-safe. */
 public final class Latencies {
     private static final long NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
-    private static final int DIGITS = 3;
+    private static final int SIGNIFICANT_DIGITS = 3;
 
-    private final Histogram histogram = new Histogram(NANOS_MAX, DIGITS);
+    private final Histogram histogram = new Histogram(NANOS_MAX, SIGNIFICANT_DIGITS);
 
     /** Percentiles in milliseconds, and the number of messages. */
     public record Figures(double p50Millis, double p99Millis, double p999Millis, double maxMillis, long count) {}
@@ -36,7 +36,7 @@ public final class Latencies {
 
     /** Merges {@link #encoded} histograms, and returns the percentiles of the result. */
     public static Figures merge(Collection<String> encoded) {
-        Histogram all = new Histogram(NANOS_MAX, DIGITS);
+        Histogram all = new Histogram(NANOS_MAX, SIGNIFICANT_DIGITS);
         try {
             for (String one : encoded) {
                 all.add(Histogram.decodeFromCompressedByteBuffer(

@@ -16,7 +16,7 @@ public final class LoadPublisher {
     private static final Duration SUBSCRIBERS_TIMEOUT = Duration.ofSeconds(60);
 
     private final Publisher<byte[]> publisher;
-    private @Nullable Thread flood;
+    private @Nullable Thread floodThread;
     private volatile boolean stopped;
     private volatile long published;
 
@@ -43,7 +43,7 @@ public final class LoadPublisher {
     @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
     public void flood(int sizeBytes) {
         stopped = false;
-        flood = Parallel.startDaemon("flood", () -> {
+        floodThread = Parallel.startDaemon("flood", () -> {
             byte[] message = new byte[sizeBytes];
             ByteBuffer layout = ByteBuffer.wrap(message);
             while (!stopped) {
@@ -57,15 +57,15 @@ public final class LoadPublisher {
         });
     }
 
-    /** Returns the number of messages that all calls of {@link #flood} have published. */
+    /** Returns the number of messages that all calls of {@link #floodThread} have published. */
     public long published() {
         return published;
     }
 
     public void stop() throws InterruptedException {
         stopped = true;
-        if (flood != null) {
-            flood.join();
+        if (floodThread != null) {
+            floodThread.join();
         }
     }
 }

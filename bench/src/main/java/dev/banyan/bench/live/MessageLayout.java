@@ -9,13 +9,13 @@ import java.nio.ByteBuffer;
 public final class MessageLayout {
     public static final int BYTES_MIN = 2 * Long.BYTES;
 
-    private static final int SENT_AT_OFFSET = Long.BYTES;
+    private static final int SENT_NANOS_OFFSET = Long.BYTES;
 
     private MessageLayout() {}
 
     public static void write(ByteBuffer message, int offset, long number, long sentNanos) {
         message.putLong(offset, number);
-        message.putLong(offset + SENT_AT_OFFSET, sentNanos);
+        message.putLong(offset + SENT_NANOS_OFFSET, sentNanos);
     }
 
     public static long number(ByteBuffer message, int offset) {
@@ -23,6 +23,6 @@ public final class MessageLayout {
     }
 
     public static long sentNanos(ByteBuffer message, int offset) {
-        return message.getLong(offset + SENT_AT_OFFSET);
+        return message.getLong(offset + SENT_NANOS_OFFSET);
     }
 }

@@ -17,9 +17,9 @@ public final class SequenceCheck {
     private long received;
     private long repeated;
     private long reordered;
-    private long givenUp;
+    private long declaredLost;
     /** Bit i is set if the number {@code lowWaterMark + i} has arrived. */
-    private BitSet ahead = new BitSet();
+    private BitSet arrivedBits = new BitSet();
 
     /** Creates a check that expects the given number first. Smaller numbers count as repeated. */
     public SequenceCheck(long first) {
@@ -43,36 +43,38 @@ public final class SequenceCheck {
     }
 
     private boolean acceptUnexpected(long number) {
-        if (number < lowWaterMark || (number < next && ahead.get((int) (number - lowWaterMark)))) {
+        if (number < lowWaterMark || (number < next && arrivedBits.get((int) (number - lowWaterMark)))) {
             repeated++;
             return false;
         }
         if (number - lowWaterMark >= WINDOW_NUMBERS) {
-            giveUpBelow(number - WINDOW_NUMBERS + 1);
+            declareMissingLostBelow(number - WINDOW_NUMBERS + 1);
         }
-        ahead.set((int) (number - lowWaterMark));
+        arrivedBits.set((int) (number - lowWaterMark));
         received++;
         if (number < next) {
             reordered++;
         }
         next = Math.max(next, number + 1);
-        advanceWindow(ahead.nextClearBit(0));
+        advanceWindow(arrivedBits.nextClearBit(0));
         return true;
     }
 
-    private void giveUpBelow(long begin) {
-        long passed = begin - lowWaterMark;
-        int arrived = ahead.get(0, (int) Math.min(passed, ahead.length())).cardinality();
-        givenUp += passed - arrived;
-        ahead = ahead.get((int) Math.min(passed, ahead.length()), ahead.length());
-        lowWaterMark = begin;
+    private void declareMissingLostBelow(long newLowWaterMark) {
+        long skipped = newLowWaterMark - lowWaterMark;
+        int arrived = arrivedBits
+                .get(0, (int) Math.min(skipped, arrivedBits.length()))
+                .cardinality();
+        declaredLost += skipped - arrived;
+        arrivedBits = arrivedBits.get((int) Math.min(skipped, arrivedBits.length()), arrivedBits.length());
+        lowWaterMark = newLowWaterMark;
         next = Math.max(next, lowWaterMark);
     }
 
     private void advanceWindow(int count) {
         if (count > 0) {
             lowWaterMark += count;
-            ahead = ahead.get(count, Math.max(count, ahead.length()));
+            arrivedBits = arrivedBits.get(count, Math.max(count, arrivedBits.length()));
             next = Math.max(next, lowWaterMark);
         }
     }
@@ -89,7 +91,7 @@ public final class SequenceCheck {
 
     /** Returns the number of missing messages, given the last published number plus one. */
     public long lost(long end) {
-        long missing = givenUp + Math.max(0, end - lowWaterMark) - ahead.cardinality();
+        long missing = declaredLost + Math.max(0, end - lowWaterMark) - arrivedBits.cardinality();
         return Math.max(0, missing);
     }
 

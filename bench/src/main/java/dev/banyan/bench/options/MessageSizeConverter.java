@@ -10,11 +10,11 @@ public final class MessageSizeConverter implements ITypeConverter<Integer> {
         try {
             return Integer.valueOf(text);
         } catch (NumberFormatException e) {
-            return withUnit(text);
+            return parseWithUnit(text);
         }
     }
 
-    private static int withUnit(String text) {
+    private static int parseWithUnit(String text) {
         try {
             return Math.toIntExact(new FileSizeConverter().convert(text));
         } catch (TypeConversionException | ArithmeticException e) {

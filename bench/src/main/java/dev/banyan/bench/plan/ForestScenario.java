@@ -56,8 +56,8 @@ public record ForestScenario(
                 topology.locationName(source),
                 settings.stripes(),
                 limit,
-                max(forest, member -> children(forest, member)),
-                max(forest, member -> interiorStripes(forest, member)),
+                maxOverMembers(forest, member -> totalChildCount(forest, member)),
+                maxOverMembers(forest, member -> countStripesWithChildren(forest, member)),
                 millis((double) maxDelayNanos(forest)),
                 compared.ofMean(),
                 compared.ofMax(),
@@ -69,11 +69,11 @@ public record ForestScenario(
                                 millis(forest.meanDelayNanos(s)),
                                 millis((double) forest.maxDelayNanos(s))))
                         .toList(),
-                afterDepartures(forest));
+                replanAfterDepartures(forest));
     }
 
-    private @Nullable LeaveFigures afterDepartures(Forest forest) {
-        List<Integer> leavers = leavers(forest.roster());
+    private @Nullable LeaveFigures replanAfterDepartures(Forest forest) {
+        List<Integer> leavers = chooseLeavers(forest.roster());
         if (leavers.isEmpty()) {
             return null;
         }
@@ -85,14 +85,14 @@ public record ForestScenario(
         return new LeaveFigures(
                 leavers.size(),
                 edges,
-                lostEdges(forest, survivors),
+                countLostEdges(forest, survivors),
                 changed,
                 Rounded.of((double) changed / Math.max(1, edges)),
                 compared.ofMean(),
                 compared.ofMax());
     }
 
-    private List<Integer> leavers(ForestRoster roster) {
+    private List<Integer> chooseLeavers(ForestRoster roster) {
         List<Integer> others = new ArrayList<>(roster.members());
         others.remove(Integer.valueOf(source));
         int count = (int) Math.round(leaveShare * others.size());
@@ -104,7 +104,7 @@ public record ForestScenario(
         return leavers;
     }
 
-    private int lostEdges(Forest forest, ForestRoster survivors) {
+    private int countLostEdges(Forest forest, ForestRoster survivors) {
         int lost = 0;
         for (int s = 0; s < forest.stripeCount(); s++) {
             for (int member : survivors.members()) {
@@ -120,31 +120,31 @@ public record ForestScenario(
     /** The fraction of the edges, other than those from the source, whose child has a backup parent. */
     private BigDecimal backupShare(Forest forest) {
         int edges = 0;
-        int backed = 0;
+        int edgesWithBackup = 0;
         for (int s = 0; s < forest.stripeCount(); s++) {
             for (int member : forest.roster().members()) {
                 if (member != source && forest.parent(s, member) != source) {
                     edges++;
-                    backed += forest.backup(s, member) == Forest.NONE ? 0 : 1;
+                    edgesWithBackup += forest.backup(s, member) == Forest.NONE ? 0 : 1;
                 }
             }
         }
-        return Rounded.of(edges == 0 ? 1 : (double) backed / edges);
+        return Rounded.of(edges == 0 ? 1 : (double) edgesWithBackup / edges);
     }
 
-    private int children(Forest forest, int member) {
+    private int totalChildCount(Forest forest, int member) {
         return IntStream.range(0, forest.stripeCount())
                 .map(s -> forest.childCount(s, member))
                 .sum();
     }
 
-    private int interiorStripes(Forest forest, int member) {
+    private int countStripesWithChildren(Forest forest, int member) {
         return (int) IntStream.range(0, forest.stripeCount())
                 .filter(s -> member != source && forest.childCount(s, member) > 0)
                 .count();
     }
 
-    private static int max(Forest forest, IntUnaryOperator figure) {
+    private static int maxOverMembers(Forest forest, IntUnaryOperator figure) {
         return forest.roster().members().stream()
                 .mapToInt(figure::applyAsInt)
                 .max()

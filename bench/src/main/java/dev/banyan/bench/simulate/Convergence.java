@@ -25,11 +25,11 @@ final class Convergence {
         this.intervalSeconds = Math.max(INTERVAL_SECONDS_MIN, plan.duration().toSeconds() / SAMPLES_MAX);
     }
 
-    boolean isDue(long second) {
+    boolean isSampleDue(long second) {
         return second % intervalSeconds == 0 && second <= plan.duration().toSeconds();
     }
 
-    void sample(long second, PathQuality quality) {
+    void addSample(long second, PathQuality quality) {
         samples.add(new Sample(second, quality.reachedCount(), quality.meanDelayNanos()));
     }
 
@@ -47,14 +47,14 @@ final class Convergence {
             return null;
         }
         double delayMax = samples.getLast().meanDelayNanos() / CONVERGED_QUALITY;
-        double joinsEnd = plan.joinNanos() / 1e9;
-        double since = joinsEnd;
+        double joinsEndSecond = plan.joinNanos() / 1e9;
+        double convergedSecond = joinsEndSecond;
         for (Sample sample : samples) {
             boolean allJoined = sample.joined() == plan.members();
-            if (sample.second() >= joinsEnd && !(allJoined && sample.meanDelayNanos() <= delayMax)) {
-                since = sample.second() + intervalSeconds;
+            if (sample.second() >= joinsEndSecond && !(allJoined && sample.meanDelayNanos() <= delayMax)) {
+                convergedSecond = sample.second() + intervalSeconds;
             }
         }
-        return since > samples.getLast().second() ? null : Rounded.of(since - joinsEnd);
+        return convergedSecond > samples.getLast().second() ? null : Rounded.of(convergedSecond - joinsEndSecond);
     }
 }

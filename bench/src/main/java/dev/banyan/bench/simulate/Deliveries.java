@@ -50,32 +50,32 @@ final class Deliveries {
     }
 
     private void send(long sentNanos) {
-        BitSet expected = running();
-        BitSet got = new BitSet();
-        arrive(world.source(), got);
+        BitSet expected = runningMembers();
+        BitSet reached = new BitSet();
+        receiveAndForward(world.source(), reached);
         group.simulation().at(sentNanos + FLIGHT_TIME.toNanos(), "packet flown", () -> {
-            expected.and(running());
-            got.and(expected);
-            finished.add(new Delivery(sentNanos, (double) got.cardinality() / Math.max(1, expected.cardinality())));
+            expected.and(runningMembers());
+            reached.and(expected);
+            finished.add(new Delivery(sentNanos, (double) reached.cardinality() / Math.max(1, expected.cardinality())));
         });
     }
 
-    private void arrive(int member, BitSet got) {
+    private void receiveAndForward(int member, BitSet reached) {
         Optional<SimNode> node = group.node(member);
-        if (node.isEmpty() || group.simulation().isFrozen(member) || got.get(member)) {
+        if (node.isEmpty() || group.simulation().isFrozen(member) || reached.get(member)) {
             return;
         }
-        got.set(member);
+        reached.set(member);
         for (NodeId child : node.get().attachment().children()) {
             int to = SimNames.index(child);
             if (!group.simulation().isPartitioned(member, to)) {
                 long at = group.simulation().nowNanos() + world.topology().oneWayNanos(member, to);
-                group.simulation().at(at, "packet arrives", () -> arrive(to, got));
+                group.simulation().at(at, "packet arrives", () -> receiveAndForward(to, reached));
             }
         }
     }
 
-    private BitSet running() {
+    private BitSet runningMembers() {
         BitSet running = new BitSet();
         for (SimNode node : group.alive()) {
             int member = SimNames.index(node.id());

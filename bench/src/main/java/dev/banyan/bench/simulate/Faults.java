@@ -24,13 +24,13 @@ final class Faults {
     private static final Duration WINDOW_LENGTH = Duration.ofSeconds(10);
     private static final Duration PARTITION_TIME = Duration.ofSeconds(60);
     /** The time after a fault window from which packets should reach all members, as in the NICE paper. */
-    private static final Duration CALM_AFTER = Duration.ofSeconds(30);
+    private static final Duration RECOVERY_TIME = Duration.ofSeconds(30);
     /** Probe packets start this long before the faults, as a baseline. */
     private static final Duration BASELINE_TIME = Duration.ofSeconds(20);
     /** Added to the link timeout before a silent member is removed. */
     private static final Duration SILENCE_MARGIN = Duration.ofSeconds(1);
 
-    private record Window(long fromNanos, long toNanos) {
+    private record FaultWindow(long fromNanos, long toNanos) {
         boolean contains(long nanos) {
             return nanos >= fromNanos && nanos < toNanos;
         }
@@ -43,7 +43,7 @@ final class Faults {
     private final Deliveries deliveries;
     private final Recoveries recoveries;
     private final RandomGenerator random;
-    private final List<Window> windows = new ArrayList<>();
+    private final List<FaultWindow> faultWindows = new ArrayList<>();
     private @Nullable SimPartition partition;
     private int failedCount;
 
@@ -77,25 +77,25 @@ final class Faults {
                 }
             }
             case CRASH_10, CRASH_30, CRASH_50 -> {
-                windows.add(new Window(begin, begin + WINDOW_LENGTH.toNanos()));
+                faultWindows.add(new FaultWindow(begin, begin + WINDOW_LENGTH.toNanos()));
                 group.simulation().at(begin, "mass crash", this::massCrash);
             }
             case PARTITION -> {
-                windows.add(new Window(begin, begin + PARTITION_TIME.toNanos()));
+                faultWindows.add(new FaultWindow(begin, begin + PARTITION_TIME.toNanos()));
                 group.simulation().at(begin, "partition", this::startPartition);
                 group.simulation().at(begin + PARTITION_TIME.toNanos(), "heal", this::heal);
             }
             case NONE, JOIN_STORM -> {}
         }
-        if (!windows.isEmpty()) {
+        if (!faultWindows.isEmpty()) {
             deliveries.schedule(Math.max(0, begin - BASELINE_TIME.toNanos()), plan.endNanos());
         }
     }
 
     private void scheduleChurnRound(long begin) {
-        windows.add(new Window(begin, begin + WINDOW_LENGTH.toNanos()));
+        faultWindows.add(new FaultWindow(begin, begin + WINDOW_LENGTH.toNanos()));
         group.simulation().at(begin, "round of leavers", () -> {
-            for (int member : randomMembers(Scenario.CHURN_LEAVERS)) {
+            for (int member : randomMembers(Scenario.CHURN_FAILURES_PER_ROUND)) {
                 long at = begin + random.nextLong(WINDOW_LENGTH.toNanos());
                 group.simulation().at(at, "silence of " + member, () -> silence(member));
             }
@@ -120,10 +120,10 @@ final class Faults {
     }
 
     private void startPartition() {
-        List<Integer> apart = randomMembers(plan.members() / 2);
+        List<Integer> separated = randomMembers(plan.members() / 2);
         List<Integer> rest = aliveMembers();
-        rest.removeAll(apart);
-        partition = group.simulation().partition(rest, apart);
+        rest.removeAll(separated);
+        partition = group.simulation().partition(rest, separated);
     }
 
     private void heal() {
@@ -151,24 +151,25 @@ final class Faults {
     /** Returns the delivery and recovery measurements; null if there were no faults. */
     @Nullable
     FaultMetrics metrics() {
-        List<Deliveries.Delivery> done = deliveries.finished();
-        if (windows.isEmpty() || done.isEmpty()) {
+        List<Deliveries.Delivery> finished = deliveries.finished();
+        if (faultWindows.isEmpty() || finished.isEmpty()) {
             return null;
         }
-        long lastEnd = windows.getLast().toNanos();
-        Percentiles recovery = Rounded.percentilesOrZero(recoveries.millis());
+        long faultsEndNanos = faultWindows.getLast().toNanos();
+        Percentiles recovery = Rounded.percentilesOrZero(recoveries.recoveryMillis());
         return new FaultMetrics(
                 failedCount,
-                Rounded.of(done.stream()
-                        .filter(d -> windows.stream().anyMatch(w -> w.contains(d.sentNanos())))
+                Rounded.of(finished.stream()
+                        .filter(d -> faultWindows.stream().anyMatch(w -> w.contains(d.sentNanos())))
                         .mapToDouble(Deliveries.Delivery::share)
                         .average()
                         .orElse(1)),
-                Rounded.of(minShare(done.stream().mapToDouble(Deliveries.Delivery::share))),
-                Rounded.of(minShare(
-                        done.stream().filter(d -> isCalm(d.sentNanos())).mapToDouble(Deliveries.Delivery::share))),
-                Rounded.of(secondsToFullDelivery(done, lastEnd)),
-                recoveries.millis().size() + recoveries.pendingCount(),
+                Rounded.of(minShare(finished.stream().mapToDouble(Deliveries.Delivery::share))),
+                Rounded.of(minShare(finished.stream()
+                        .filter(d -> isOutsideFaultAndRecovery(d.sentNanos()))
+                        .mapToDouble(Deliveries.Delivery::share))),
+                Rounded.of(secondsToFullDelivery(finished, faultsEndNanos)),
+                recoveries.recoveryMillis().size() + recoveries.pendingCount(),
                 recoveries.pendingCount(),
                 Rounded.of(recovery.at(50)),
                 Rounded.of(recovery.at(95)),
@@ -180,17 +181,17 @@ final class Faults {
         return shares.min().orElse(1);
     }
 
-    private boolean isCalm(long nanos) {
-        return windows.stream()
-                .noneMatch(w -> new Window(w.fromNanos(), w.toNanos() + CALM_AFTER.toNanos()).contains(nanos));
+    private boolean isOutsideFaultAndRecovery(long nanos) {
+        return faultWindows.stream()
+                .noneMatch(w -> new FaultWindow(w.fromNanos(), w.toNanos() + RECOVERY_TIME.toNanos()).contains(nanos));
     }
 
-    private static double secondsToFullDelivery(List<Deliveries.Delivery> done, long lastEnd) {
-        long lastIncomplete = done.stream()
+    private static double secondsToFullDelivery(List<Deliveries.Delivery> finished, long faultsEndNanos) {
+        long lastIncomplete = finished.stream()
                 .filter(d -> d.share() < 1)
                 .mapToLong(Deliveries.Delivery::sentNanos)
                 .max()
                 .orElse(0);
-        return Math.max(0, (double) (lastIncomplete - lastEnd) / SECOND_NANOS);
+        return Math.max(0, (double) (lastIncomplete - faultsEndNanos) / SECOND_NANOS);
     }
 }

@@ -10,21 +10,21 @@ import java.util.TreeMap;
 final class JoinWatch {
     private static final double NANOS_PER_MILLI = 1e6;
 
-    private final TreeMap<NodeId, Long> startedNanos = new TreeMap<>();
+    private final TreeMap<NodeId, Long> pendingJoinStartNanos = new TreeMap<>();
     private final List<Double> joinMillis = new ArrayList<>();
     private long parentChanges;
 
-    void started(long nowNanos, NodeId node) {
-        startedNanos.put(node, nowNanos);
+    void joinStarted(long nowNanos, NodeId node) {
+        pendingJoinStartNanos.put(node, nowNanos);
     }
 
     void parentChanged(long nowNanos, NodeId node, TreeEvent.ParentChanged change) {
         if (change.to().isEmpty()) {
             return;
         }
-        Long started = startedNanos.remove(node);
-        if (started != null) {
-            joinMillis.add((nowNanos - started) / NANOS_PER_MILLI);
+        Long startNanos = pendingJoinStartNanos.remove(node);
+        if (startNanos != null) {
+            joinMillis.add((nowNanos - startNanos) / NANOS_PER_MILLI);
         } else if (!change.from().equals(change.to())) {
             parentChanges++;
         }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 final class MeshInvariants {
     private final NaradaSettings settings;
     private final TreeMap<NodeId, MeshView> views = new TreeMap<>();
-    private final TreeSet<String> found = new TreeSet<>();
+    private final TreeSet<String> violations = new TreeSet<>();
     private final PersistentViolations persistent = new PersistentViolations();
 
     MeshInvariants(NaradaSettings settings) {
@@ -29,24 +29,24 @@ final class MeshInvariants {
     List<String> check(List<MeshView> viewsOfLiving) {
         views.clear();
         viewsOfLiving.forEach(view -> views.put(view.self(), view));
-        found.clear();
+        violations.clear();
         if (views.size() <= settings.memberLimit()) {
             views.values().forEach(this::checkLinks);
             checkConnected();
         }
-        return persistent.intersect(found);
+        return persistent.intersect(violations);
     }
 
     private void checkLinks(MeshView view) {
         if (view.neighbours().size() > NaradaSettings.MAX_DEGREE) {
-            found.add(view.self() + " has more than " + NaradaSettings.MAX_DEGREE + " links");
+            violations.add(view.self() + " has more than " + NaradaSettings.MAX_DEGREE + " links");
         }
         for (NodeId neighbour : view.neighbours()) {
             MeshView other = views.get(neighbour);
             if (other == null) {
-                found.add(view.self() + " has a link to the dead member " + neighbour);
+                violations.add(view.self() + " has a link to the dead member " + neighbour);
             } else if (!other.neighbours().contains(view.self())) {
-                found.add(view.self() + " lists " + neighbour + " as a neighbour, but not vice versa");
+                violations.add(view.self() + " lists " + neighbour + " as a neighbour, but not vice versa");
             }
         }
     }
@@ -67,6 +67,6 @@ final class MeshInvariants {
         }
         views.keySet().stream()
                 .filter(node -> !reached.contains(node))
-                .forEach(node -> found.add("no path from " + views.firstKey() + " to " + node));
+                .forEach(node -> violations.add("no path from " + views.firstKey() + " to " + node));
     }
 }

@@ -15,9 +15,9 @@ import java.util.TreeMap;
  * packet only if it came from the member's next hop towards the source, and only to neighbours whose next hop is this member.
  */
 final class MeshPaths implements DataPaths {
-    private record Arrival(MeshView from, MeshView at) {
+    private record Arrival(MeshView from, MeshView receiver) {
         Copy copy() {
-            return new Copy(SimNames.index(from.self()), SimNames.index(at.self()));
+            return new Copy(SimNames.index(from.self()), SimNames.index(receiver.self()));
         }
     }
 
@@ -48,40 +48,40 @@ final class MeshPaths implements DataPaths {
     public List<Copy> copies(int source) {
         List<Copy> copies = new ArrayList<>();
         List<Copy> offRoute = new ArrayList<>();
-        Optional<MeshView> from = view(source);
-        if (from.isEmpty()) {
+        Optional<MeshView> sourceView = view(source);
+        if (sourceView.isEmpty()) {
             return copies;
         }
-        NodeId root = from.get().self();
+        NodeId sourceId = sourceView.get().self();
         BitSet forwarded = new BitSet();
         forwarded.set(source);
-        ArrayDeque<Arrival> arrivals = new ArrayDeque<>(forward(from.get(), root, Optional.empty()));
+        ArrayDeque<Arrival> arrivals = new ArrayDeque<>(arrivalsFrom(sourceView.get(), sourceId, Optional.empty()));
         while (!arrivals.isEmpty()) {
             Arrival arrival = arrivals.remove();
             Copy copy = arrival.copy();
             NodeId sender = arrival.from().self();
-            if (forwarded.get(copy.to()) || !isOnReversePath(arrival.at(), root, sender)) {
+            if (forwarded.get(copy.to()) || !isOnReversePath(arrival.receiver(), sourceId, sender)) {
                 offRoute.add(copy);
             } else {
                 forwarded.set(copy.to());
                 copies.add(copy);
-                arrivals.addAll(forward(arrival.at(), root, Optional.of(sender)));
+                arrivals.addAll(arrivalsFrom(arrival.receiver(), sourceId, Optional.of(sender)));
             }
         }
         copies.addAll(offRoute);
         return copies;
     }
 
-    private static boolean isOnReversePath(MeshView at, NodeId source, NodeId sender) {
-        MeshView.Route back = at.routes().get(source);
-        return back != null && back.nextHop().equals(sender);
+    private static boolean isOnReversePath(MeshView receiver, NodeId source, NodeId sender) {
+        MeshView.Route routeToSource = receiver.routes().get(source);
+        return routeToSource != null && routeToSource.nextHop().equals(sender);
     }
 
     /** Omits the copies to dead members: they load only the sender, which stops sending them within seconds. */
-    private List<Arrival> forward(MeshView member, NodeId source, Optional<NodeId> from) {
+    private List<Arrival> arrivalsFrom(MeshView member, NodeId source, Optional<NodeId> from) {
         return member.forwardTo(source, from).stream()
                 .flatMap(to -> view(SimNames.index(to)).stream())
-                .map(at -> new Arrival(member, at))
+                .map(receiver -> new Arrival(member, receiver))
                 .toList();
     }
 

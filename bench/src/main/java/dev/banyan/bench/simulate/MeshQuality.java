@@ -43,7 +43,7 @@ final class MeshQuality {
         return new MeshMetrics(
                 Rounded.of(degree.mean()),
                 (int) degree.max(),
-                Rounded.of(pairsReached()),
+                Rounded.of(fractionOfPairsReached()),
                 Rounded.of(rdp.at(50)),
                 Rounded.of(rdp.at(90)),
                 Rounded.of(rdp.max()),
@@ -52,7 +52,7 @@ final class MeshQuality {
                 (int) stressMax.max());
     }
 
-    private double pairsReached() {
+    private double fractionOfPairsReached() {
         int members = trees.size();
         long reached = trees.stream().mapToLong(tree -> tree.reached() - 1).sum();
         return members < 2 ? 1 : reached / ((double) members * (members - 1));

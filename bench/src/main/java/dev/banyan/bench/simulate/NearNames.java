@@ -15,11 +15,11 @@ final class NearNames {
     private NearNames() {}
 
     /** Returns the most similar names, best first; empty if none is similar. */
-    static List<String> of(List<String> names, String wanted) {
+    static List<String> of(List<String> names, String misspelt) {
         return names.stream()
                 .distinct()
-                .filter(name -> similarity(name, wanted) >= SIMILARITY_MIN)
-                .sorted(Comparator.<String>comparingDouble(name -> -similarity(name, wanted))
+                .filter(name -> similarity(name, misspelt) >= SIMILARITY_MIN)
+                .sorted(Comparator.<String>comparingDouble(name -> -similarity(name, misspelt))
                         .thenComparing(Comparator.naturalOrder()))
                 .limit(SUGGESTIONS_MAX)
                 .toList();
@@ -29,9 +29,9 @@ final class NearNames {
     private static double similarity(String a, String b) {
         SortedSet<String> pairsOfA = bigrams(a);
         SortedSet<String> pairsOfB = bigrams(b);
-        int all = pairsOfA.size() + pairsOfB.size();
+        int totalPairs = pairsOfA.size() + pairsOfB.size();
         pairsOfA.retainAll(pairsOfB);
-        return all == 0 ? 0 : 2.0 * pairsOfA.size() / all;
+        return totalPairs == 0 ? 0 : 2.0 * pairsOfA.size() / totalPairs;
     }
 
     private static SortedSet<String> bigrams(String text) {

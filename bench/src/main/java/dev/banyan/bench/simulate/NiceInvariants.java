@@ -15,30 +15,30 @@ import java.util.TreeSet;
  * check finds it.
  */
 final class NiceInvariants {
-    private final TreeMap<NodeId, List<ClusterRoster>> clusters = new TreeMap<>();
+    private final TreeMap<NodeId, List<ClusterRoster>> rostersByMember = new TreeMap<>();
     private final TreeMap<Integer, TreeMap<NodeId, ClusterRoster>> leadersByLayer = new TreeMap<>();
-    private final TreeSet<String> found = new TreeSet<>();
+    private final TreeSet<String> violations = new TreeSet<>();
     private final PersistentViolations persistent = new PersistentViolations();
 
     /** Checks the live members, and returns the violations that every check so far has found. */
-    List<String> check(SortedMap<NodeId, List<ClusterRoster>> clustersOfLiving) {
-        clusters.clear();
-        clusters.putAll(clustersOfLiving);
-        found.clear();
-        findLeaders();
-        clusters.forEach((node, rosters) -> rosters.forEach(roster -> checkAgreement(node, roster)));
+    List<String> check(SortedMap<NodeId, List<ClusterRoster>> rostersOfLiveMembers) {
+        rostersByMember.clear();
+        rostersByMember.putAll(rostersOfLiveMembers);
+        violations.clear();
+        indexAndCheckLeaders();
+        rostersByMember.forEach((node, rosters) -> rosters.forEach(roster -> checkAgreement(node, roster)));
         leadersByLayer.forEach((_, leaders) -> leaders.forEach((leader, roster) -> checkCluster(leader, roster)));
         if (!leadersByLayer.isEmpty() && leadersByLayer.lastEntry().getValue().size() > 1) {
-            found.add("the top layer has more than one cluster");
+            violations.add("the top layer has more than one cluster");
         }
-        return persistent.intersect(found);
+        return persistent.intersect(violations);
     }
 
-    private void findLeaders() {
+    private void indexAndCheckLeaders() {
         leadersByLayer.clear();
-        clusters.forEach((node, rosters) -> {
+        rostersByMember.forEach((node, rosters) -> {
             if (rosters.isEmpty()) {
-                found.add(node + " is in no cluster");
+                violations.add(node + " is in no cluster");
             }
             for (ClusterRoster roster : rosters) {
                 if (roster.leader().equals(node)) {
@@ -46,7 +46,7 @@ final class NiceInvariants {
                             .computeIfAbsent(roster.layer(), _ -> new TreeMap<>())
                             .put(node, roster);
                 } else if (roster.layer() != rosters.size() - 1) {
-                    found.add(node + " does not lead its cluster of layer " + roster.layer() + " below its top");
+                    violations.add(node + " does not lead its cluster of layer " + roster.layer() + " below its top");
                 }
             }
         });
@@ -56,29 +56,30 @@ final class NiceInvariants {
         ClusterRoster leadersRoster =
                 leadersByLayer.getOrDefault(roster.layer(), new TreeMap<>()).get(roster.leader());
         if (leadersRoster == null) {
-            found.add("the leader of " + node + " in layer " + roster.layer() + " leads no cluster there");
+            violations.add("the leader of " + node + " in layer " + roster.layer() + " leads no cluster there");
         } else if (!leadersRoster.members().equals(roster.members())) {
-            found.add(node + " and its leader disagree on the members of their cluster in layer " + roster.layer());
+            violations.add(
+                    node + " and its leader disagree on the members of their cluster in layer " + roster.layer());
         }
     }
 
     private void checkCluster(NodeId leader, ClusterRoster roster) {
         int layer = roster.layer();
         int size = roster.members().size();
-        int top = leadersByLayer.lastKey();
+        int topLayer = leadersByLayer.lastKey();
         String cluster = "the cluster of " + leader + " in layer " + layer;
         if (size > 3 * NiceSettings.K - 1) {
-            found.add(cluster + " has more than " + (3 * NiceSettings.K - 1) + " members");
+            violations.add(cluster + " has more than " + (3 * NiceSettings.K - 1) + " members");
         }
-        if (layer < top && size < NiceSettings.K) {
-            found.add(cluster + " has fewer than " + NiceSettings.K + " members");
+        if (layer < topLayer && size < NiceSettings.K) {
+            violations.add(cluster + " has fewer than " + NiceSettings.K + " members");
         }
-        if (!clusters.keySet().containsAll(roster.members())) {
-            found.add(cluster + " contains dead members");
+        if (!rostersByMember.keySet().containsAll(roster.members())) {
+            violations.add(cluster + " contains dead members");
         }
-        List<ClusterRoster> own = clusters.getOrDefault(leader, List.of());
-        if (layer < top && own.stream().noneMatch(r -> r.layer() == layer + 1)) {
-            found.add(leader + " leads layer " + layer + " and is not in the layer above");
+        List<ClusterRoster> allRostersOfLeader = rostersByMember.getOrDefault(leader, List.of());
+        if (layer < topLayer && allRostersOfLeader.stream().noneMatch(r -> r.layer() == layer + 1)) {
+            violations.add(leader + " leads layer " + layer + " and is not in the layer above");
         }
     }
 }

@@ -30,7 +30,7 @@ final class NicePaths implements DataPaths {
         ArrayDeque<Copy> arrivals = new ArrayDeque<>(List.of(new Copy(source, source)));
         while (!arrivals.isEmpty()) {
             Copy arrival = arrivals.remove();
-            for (Copy copy : forwarded(arrival.to(), arrival.from())) {
+            for (Copy copy : copiesSentBy(arrival.to(), arrival.from())) {
                 copies.add(copy);
                 if (!reached.get(copy.to())) {
                     reached.set(copy.to());
@@ -42,13 +42,13 @@ final class NicePaths implements DataPaths {
     }
 
     /** @param from the member that sent the packet; equal to {@code member} at the source */
-    private List<Copy> forwarded(int member, int from) {
+    private List<Copy> copiesSentBy(int member, int from) {
         List<Copy> copies = new ArrayList<>();
         for (ClusterRoster cluster : clusters.getOrDefault(member, List.of())) {
-            List<Integer> others =
+            List<Integer> clusterMembers =
                     cluster.members().stream().map(SimNames::index).toList();
-            if (from == member || !others.contains(from)) {
-                others.stream().filter(o -> o != member).forEach(other -> copies.add(new Copy(member, other)));
+            if (from == member || !clusterMembers.contains(from)) {
+                clusterMembers.stream().filter(o -> o != member).forEach(other -> copies.add(new Copy(member, other)));
             }
         }
         return copies;

@@ -13,42 +13,42 @@ final class PathQuality {
     private static final long UNREACHED = -1;
 
     private final Topology topology;
-    private final @Nullable TransitStub routers;
+    private final @Nullable TransitStub routerGraph;
     private final int source;
     private final long[] delayNanos;
-    private final int[] hops;
+    private final int[] physicalHops;
     private final int[] copiesSent;
     private final int[] copiesOnLink;
 
     private PathQuality(Topology topology, int source) {
         this.topology = topology;
-        this.routers = topology instanceof TransitStub graph ? graph : null;
+        this.routerGraph = topology instanceof TransitStub graph ? graph : null;
         this.source = source;
         this.delayNanos = new long[topology.size()];
         Arrays.fill(delayNanos, UNREACHED);
         delayNanos[source] = 0;
-        this.hops = new int[topology.size()];
+        this.physicalHops = new int[topology.size()];
         this.copiesSent = new int[topology.size()];
-        this.copiesOnLink = new int[routers == null ? 0 : routers.linkCount()];
+        this.copiesOnLink = new int[routerGraph == null ? 0 : routerGraph.linkCount()];
     }
 
     static PathQuality of(Topology topology, int source, DataPaths paths) {
         PathQuality quality = new PathQuality(topology, source);
-        paths.copies(source).forEach(quality::send);
+        paths.copies(source).forEach(quality::recordCopy);
         return quality;
     }
 
-    private void send(DataPaths.Copy copy) {
+    private void recordCopy(DataPaths.Copy copy) {
         copiesSent[copy.from()]++;
-        boolean first = delayNanos[copy.to()] == UNREACHED;
-        if (first) {
+        boolean isFirstCopy = delayNanos[copy.to()] == UNREACHED;
+        if (isFirstCopy) {
             delayNanos[copy.to()] = delayNanos[copy.from()] + topology.oneWayNanos(copy.from(), copy.to());
-            hops[copy.to()] = hops[copy.from()];
+            physicalHops[copy.to()] = physicalHops[copy.from()];
         }
-        if (routers != null) {
-            routers.forEachLink(copy.from(), copy.to(), link -> {
+        if (routerGraph != null) {
+            routerGraph.forEachLink(copy.from(), copy.to(), link -> {
                 copiesOnLink[link]++;
-                hops[copy.to()] += first ? 1 : 0;
+                physicalHops[copy.to()] += isFirstCopy ? 1 : 0;
             });
         }
     }
@@ -65,17 +65,17 @@ final class PathQuality {
 
     /** The mean delay to the reached members other than the source; 0 if there are none. */
     double meanDelayNanos() {
-        return receivers().mapToLong(m -> delayNanos[m]).average().orElse(0);
+        return reachedRecipients().mapToLong(m -> delayNanos[m]).average().orElse(0);
     }
 
     /** The largest delay to a reached member other than the source; 0 if there is none. */
     long maxDelayNanos() {
-        return receivers().mapToLong(m -> delayNanos[m]).max().orElse(0);
+        return reachedRecipients().mapToLong(m -> delayNanos[m]).max().orElse(0);
     }
 
     /** Returns each recipient's stretch: its delay along the path divided by its direct delay from the source. */
     double[] stretches() {
-        return receivers()
+        return reachedRecipients()
                 .filter(m -> topology.oneWayNanos(source, m) > 0)
                 .mapToDouble(m -> (double) delayNanos[m] / topology.oneWayNanos(source, m))
                 .toArray();
@@ -83,24 +83,27 @@ final class PathQuality {
 
     PathMetrics metrics() {
         Percentiles stretch = Rounded.percentilesOrZero(stretches());
-        Percentiles degree = percentilesOfNonZero(copiesSent);
-        Percentiles stress = routers == null ? degree : percentilesOfNonZero(copiesOnLink);
-        BigDecimal hopsMean = routers == null
+        Percentiles outDegree = percentilesOfNonZero(copiesSent);
+        Percentiles linkStress = routerGraph == null ? outDegree : percentilesOfNonZero(copiesOnLink);
+        BigDecimal hopsMean = routerGraph == null
                 ? null
-                : Rounded.of(receivers().mapToLong(m -> hops[m]).average().orElse(0));
+                : Rounded.of(reachedRecipients()
+                        .mapToLong(m -> physicalHops[m])
+                        .average()
+                        .orElse(0));
         return new PathMetrics(
                 reachedCount(),
                 Rounded.of(stretch.at(50)),
                 Rounded.of(stretch.at(90)),
                 Rounded.of(stretch.max()),
-                Rounded.of(stress.mean()),
-                (int) stress.max(),
-                Rounded.of(degree.mean()),
-                (int) degree.max(),
+                Rounded.of(linkStress.mean()),
+                (int) linkStress.max(),
+                Rounded.of(outDegree.mean()),
+                (int) outDegree.max(),
                 hopsMean);
     }
 
-    private IntStream receivers() {
+    private IntStream reachedRecipients() {
         return IntStream.range(0, delayNanos.length).filter(m -> m != source && isReached(m));
     }
 

@@ -14,8 +14,8 @@ final class Recoveries {
     private static final double NANOS_PER_MILLI = 1e6;
 
     private final SimGroup group;
-    private final TreeMap<NodeId, Long> orphanedNanos = new TreeMap<>();
-    private final List<Double> millis = new ArrayList<>();
+    private final TreeMap<NodeId, Long> orphanedAtNanos = new TreeMap<>();
+    private final List<Double> recoveryMillis = new ArrayList<>();
 
     Recoveries(SimGroup group) {
         this.group = group;
@@ -24,36 +24,36 @@ final class Recoveries {
     /** Records the member's running children as orphans. */
     void beforeFailureOf(int member) {
         group.node(member).ifPresent(parent -> {
-            orphanedNanos.remove(parent.id());
+            orphanedAtNanos.remove(parent.id());
             for (NodeId child : parent.attachment().children()) {
                 group.node(child)
                         .filter(_ -> !group.simulation().isFrozen(SimNames.index(child)))
                         .filter(node -> isParent(node, parent.id()))
-                        .ifPresent(_ -> orphanedNanos.putIfAbsent(
+                        .ifPresent(_ -> orphanedAtNanos.putIfAbsent(
                                 child, group.simulation().nowNanos()));
             }
         });
     }
 
     void parentChanged(long nowNanos, NodeId node, TreeEvent.ParentChanged change) {
-        boolean runs = change.to()
+        boolean hasRunningParent = change.to()
                 .filter(parent ->
                         group.node(parent).isPresent() && !group.simulation().isFrozen(SimNames.index(parent)))
                 .isPresent();
-        Long since = runs ? orphanedNanos.remove(node) : null;
+        Long since = hasRunningParent ? orphanedAtNanos.remove(node) : null;
         if (since != null) {
-            millis.add((nowNanos - since) / NANOS_PER_MILLI);
+            recoveryMillis.add((nowNanos - since) / NANOS_PER_MILLI);
         }
     }
 
     /** Returns the recovery times of the orphans that have a parent again. */
-    List<Double> millis() {
-        return millis;
+    List<Double> recoveryMillis() {
+        return recoveryMillis;
     }
 
     /** Returns the number of living orphans that have no parent yet. */
     int pendingCount() {
-        return (int) orphanedNanos.keySet().stream()
+        return (int) orphanedAtNanos.keySet().stream()
                 .filter(node -> group.node(node).isPresent())
                 .count();
     }

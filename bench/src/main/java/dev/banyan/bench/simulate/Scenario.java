@@ -20,7 +20,7 @@ public enum Scenario {
     PARTITION(0, Duration.ofMinutes(3));
 
     static final int CHURN_ROUNDS = 5;
-    static final int CHURN_LEAVERS = 16;
+    static final int CHURN_FAILURES_PER_ROUND = 16;
 
     private final double crashFraction;
     private final Duration faultTime;
@@ -41,7 +41,7 @@ public enum Scenario {
     }
 
     int membersMin() {
-        return this == CHURN ? CHURN_ROUNDS * CHURN_LEAVERS + 2 : faultTime.isZero() ? 1 : 4;
+        return this == CHURN ? CHURN_ROUNDS * CHURN_FAILURES_PER_ROUND + 2 : faultTime.isZero() ? 1 : 4;
     }
 
     /** Returns the name on the command line. */

@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * The outcome of one run of {@code banyan simulate}.
  *
- * @param broken the invariant that is violated at the end, with the command that reproduces it; empty if none is
+ * @param violation the invariant that is violated at the end, with the command that reproduces it; empty if none is
  */
-public record SimulationRun(SimulationMetrics figures, Curves curves, Optional<String> broken) {
+public record SimulationRun(SimulationMetrics figures, Curves curves, Optional<String> violation) {
     /** A point of a curve. */
     public record Point(double x, double y) {}
 

@@ -23,53 +23,58 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
     /**
      * Places the members in world cities, chosen by the seed. Delays follow from great-circle distances.
      *
-     * @param source the city of the source; if empty, member 0 is the source
+     * @param sourceLocation the city of the source; if empty, member 0 is the source
      * @throws IllegalArgumentException if no member is in that city
      */
-    public static SimulationWorld ofCities(SimulationPlan plan, Optional<String> source) {
+    public static SimulationWorld ofCities(SimulationPlan plan, Optional<String> sourceLocation) {
         Topology topology = Topology.cities(plan.members(), plan.seed());
-        int member = source.map(name -> SourceChoice.memberAt(topology, name)).orElse(0);
-        return new SimulationWorld(topology, member, 0, sourceOption(source));
+        int sourceMember = sourceLocation
+                .map(name -> SourceChoice.memberAt(topology, name))
+                .orElse(0);
+        return new SimulationWorld(topology, sourceMember, 0, sourceOption(sourceLocation));
     }
 
     /**
      * Places the members in a generated transit-stub graph of routers, which does not depend on the number of members.
      *
      * @param routers the number of routers; see {@link TransitStub#of}
-     * @param source the router of the source; if empty, member 0 is the source
+     * @param sourceLocation the router of the source; if empty, member 0 is the source
      * @throws IllegalArgumentException if no member is at that router, or for a wrong number of routers
      */
-    public static SimulationWorld ofTransitStub(SimulationPlan plan, int routers, Optional<String> source) {
+    public static SimulationWorld ofTransitStub(SimulationPlan plan, int routers, Optional<String> sourceLocation) {
         Topology topology = TransitStub.of(plan.members(), routers, plan.seed());
-        int member = source.map(name -> SourceChoice.memberAt(topology, name)).orElse(0);
+        int sourceMember = sourceLocation
+                .map(name -> SourceChoice.memberAt(topology, name))
+                .orElse(0);
         List<String> options =
                 new ArrayList<>(List.of("--topology", "transit-stub", "--routers", Integer.toString(routers)));
-        options.addAll(sourceOption(source));
-        return new SimulationWorld(topology, member, 0, options);
+        options.addAll(sourceOption(sourceLocation));
+        return new SimulationWorld(topology, sourceMember, 0, options);
     }
 
     /**
      * Places the members at the locations of a latency matrix, in the matrix's order.
      *
      * @param file the name of the matrix file, for {@link #options}
-     * @param source the location of the source; by default, {@link SourceChoice#median}
+     * @param sourceLocation the location of the source; by default, {@link SourceChoice#median}
      * @throws IllegalArgumentException if no member is at that location
      */
     public static SimulationWorld ofMatrix(
-            SimulationPlan plan, LatencyMatrix matrix, String file, Optional<String> source) {
+            SimulationPlan plan, LatencyMatrix matrix, String file, Optional<String> sourceLocation) {
         Topology topology = Topology.ofMatrix(matrix, plan.members(), plan.seed());
-        int member = source.map(name -> SourceChoice.memberAt(topology, name))
+        int sourceMember = sourceLocation
+                .map(name -> SourceChoice.memberAt(topology, name))
                 .orElseGet(() -> SourceChoice.median(matrix::rttNanos, Math.min(plan.members(), matrix.size())));
         List<String> options = new ArrayList<>(List.of("--rtt", file));
-        options.addAll(sourceOption(source));
-        return new SimulationWorld(topology, member, matrix.filledCount(), options);
+        options.addAll(sourceOption(sourceLocation));
+        return new SimulationWorld(topology, sourceMember, matrix.filledCount(), options);
     }
 
-    String sourcePlace() {
+    String sourceLocationName() {
         return topology.locationName(source);
     }
 
-    private static List<String> sourceOption(Optional<String> source) {
-        return source.map(name -> List.of("--source", name)).orElse(List.of());
+    private static List<String> sourceOption(Optional<String> sourceLocation) {
+        return sourceLocation.map(name -> List.of("--source", name)).orElse(List.of());
     }
 }

@@ -26,7 +26,7 @@ public final class SiteScenario {
     private static final long UPLINK_BITS_PER_SECOND = 100_000_000;
     private static final int JOINS_PER_SECOND = 250;
     private static final Duration STEP = Duration.ofSeconds(1);
-    private static final Duration PHASE_MAX = Duration.ofMinutes(10);
+    private static final Duration PHASE_TIMEOUT = Duration.ofMinutes(10);
 
     /**
      * The figures of one site: a region, or a zone in a region. Copies are bytes divided by the size of the file.
@@ -120,7 +120,7 @@ public final class SiteScenario {
     }
 
     private void runUntil(BooleanSupplier condition) {
-        long endNanos = group.simulation().nowNanos() + PHASE_MAX.toNanos();
+        long endNanos = group.simulation().nowNanos() + PHASE_TIMEOUT.toNanos();
         do {
             group.simulation().runFor(STEP);
         } while (!condition.getAsBoolean() && group.simulation().nowNanos() < endNanos);
@@ -128,16 +128,16 @@ public final class SiteScenario {
 
     private List<Row> rows() {
         List<Row> rows = new ArrayList<>();
-        sites.enteringEdgeCounts(group).forEach((name, entries) -> {
-            List<Integer> inside = sites.membersOf(name);
-            boolean hasSource = inside.contains(0);
+        sites.enteringEdgeCounts(group).forEach((name, enteringLinks) -> {
+            List<Integer> siteMembers = sites.membersOf(name);
+            boolean hasSource = siteMembers.contains(0);
             rows.add(new Row(
                     name,
-                    inside.size(),
-                    entries,
+                    siteMembers.size(),
+                    enteringLinks,
                     copies(sites.enteredBytes(name)),
                     hasSource ? 0 : 1,
-                    hasSource ? 0 : inside.size()));
+                    hasSource ? 0 : siteMembers.size()));
         });
         return rows;
     }

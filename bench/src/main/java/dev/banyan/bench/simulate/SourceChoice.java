@@ -15,18 +15,18 @@ public final class SourceChoice {
      *
      * @throws IllegalArgumentException if no member is there; the message suggests similar location names
      */
-    public static int memberAt(Topology topology, String place) {
-        List<String> places = IntStream.range(0, topology.size())
+    public static int memberAt(Topology topology, String location) {
+        List<String> locations = IntStream.range(0, topology.size())
                 .mapToObj(topology::locationName)
                 .toList();
-        int member = places.indexOf(place);
+        int member = locations.indexOf(location);
         if (member < 0) {
-            List<String> near = NearNames.of(places, place);
-            throw new IllegalArgumentException(
-                    "source must be the location of one of the " + places.size() + " members, was '" + place + "'; "
-                            + (near.isEmpty()
-                                    ? "no location has a similar name"
-                                    : "similar names: '" + String.join("', '", near) + "'"));
+            List<String> similarNames = NearNames.of(locations, location);
+            throw new IllegalArgumentException("source must be the location of one of the " + locations.size()
+                    + " members, was '" + location + "'; "
+                    + (similarNames.isEmpty()
+                            ? "no location has a similar name"
+                            : "similar names: '" + String.join("', '", similarNames) + "'"));
         }
         return member;
     }

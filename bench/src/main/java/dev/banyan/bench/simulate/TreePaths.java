@@ -22,10 +22,10 @@ final class TreePaths implements DataPaths {
     public List<Copy> copies(int source) {
         List<Copy> copies = new ArrayList<>();
         BitSet reached = new BitSet();
-        ArrayDeque<Integer> open = new ArrayDeque<>(List.of(source));
+        ArrayDeque<Integer> queue = new ArrayDeque<>(List.of(source));
         reached.set(source);
-        while (!open.isEmpty()) {
-            Optional<SimNode> parent = group.node(open.remove());
+        while (!queue.isEmpty()) {
+            Optional<SimNode> parent = group.node(queue.remove());
             if (parent.isEmpty()) {
                 continue;
             }
@@ -33,7 +33,7 @@ final class TreePaths implements DataPaths {
                 int index = SimNames.index(child);
                 if (!reached.get(index) && isParent(parent.get().id(), child)) {
                     reached.set(index);
-                    open.add(index);
+                    queue.add(index);
                     copies.add(new Copy(SimNames.index(parent.get().id()), index));
                 }
             }

@@ -48,7 +48,7 @@ public final class TreeScenario {
     private final JoinWatch joins = new JoinWatch();
     private final Convergence convergence;
     private final Faults faults;
-    private @Nullable Percentiles controlBytes;
+    private @Nullable Percentiles controlBytesPerSecond;
     private int maxFanOut;
 
     /** Prepares a run. The world must have as many members as the plan. */
@@ -61,7 +61,7 @@ public final class TreeScenario {
         this.world = world;
         this.settings = SimGroupSettings.from(Section.at(config(), "banyan"), plan.fanOut());
         this.group = new SimGroup(
-                plan.seed(), settings, world.topology()::oneWayNanos, this::watchedBuilder, new CodecSizes());
+                plan.seed(), settings, world.topology()::oneWayNanos, this::createAndRegisterBuilder, new CodecSizes());
         if (plan.members() <= SimulationPlan.MEMBER_TABLE_MEMBERS_MAX) {
             group.useEdgeNodes(List.of(world.source()));
         }
@@ -74,7 +74,7 @@ public final class TreeScenario {
         faults.schedule();
     }
 
-    private WatchedBuilder watchedBuilder(Member self, RandomGenerator random) {
+    private WatchedBuilder createAndRegisterBuilder(Member self, RandomGenerator random) {
         WatchedBuilder builder =
                 new WatchedBuilder(self.id(), settings.builder().create(self, random));
         builders.put(self.id(), builder);
@@ -91,16 +91,16 @@ public final class TreeScenario {
     }
 
     private Config config() {
-        Config ofProtocol = ConfigFactory.defaultReference()
+        Config baseConfig = ConfigFactory.defaultReference()
                 // Disable idle mode: the scenario models a busy tree, but computes deliveries instead of sending data.
                 .withValue("banyan.tree.attach.idle-after", ConfigValueFactory.fromAnyRef("0s"))
                 .withValue(
                         "banyan.tree.protocol",
                         ConfigValueFactory.fromAnyRef(plan.protocol().settingName()));
         return plan.heartbeat()
-                .map(heartbeat -> ofProtocol.withValue(
+                .map(heartbeat -> baseConfig.withValue(
                         heartbeatKey(), ConfigValueFactory.fromAnyRef(heartbeat.toMillis() + "ms")))
-                .orElse(ofProtocol);
+                .orElse(baseConfig);
     }
 
     private String heartbeatKey() {
@@ -134,7 +134,7 @@ public final class TreeScenario {
 
     private void join(int member) {
         NodeId id = group.join(member, member == world.source() ? 1 : 0);
-        joins.started(group.simulation().nowNanos(), id);
+        joins.joinStarted(group.simulation().nowNanos(), id);
     }
 
     private void onTreeEvent(long nowNanos, NodeId node, TreeEvent event) {
@@ -158,19 +158,19 @@ public final class TreeScenario {
         Simulation simulation = group.simulation();
         for (long second = 1; second <= plan.endSeconds(); second++) {
             simulation.runUntil(second * SECOND_NANOS);
-            if (convergence.isDue(second)) {
-                convergence.sample(second, treeQuality());
+            if (convergence.isSampleDue(second)) {
+                convergence.addSample(second, treeQuality());
             }
             if (second == plan.duration().toSeconds()) {
-                controlBytes = ControlBytes.perSecond(simulation.metrics(), plan.members(), (double) second);
+                controlBytesPerSecond = ControlBytes.perSecond(simulation.metrics(), plan.members(), (double) second);
             }
             progress.accept(second);
         }
         PathQuality tree = treeQuality();
         PlainForwarding plain = PlainForwarding.of(plan.protocol(), world, livingBuilders());
-        SimulationMetrics figures = figures(tree, plain);
+        SimulationMetrics metrics = computeMetrics(tree, plain);
         Curves curves = curves(tree, plain);
-        return new SimulationRun(figures, curves, awaitSettled());
+        return new SimulationRun(metrics, curves, awaitSettled());
     }
 
     private PathQuality treeQuality() {
@@ -201,10 +201,10 @@ public final class TreeScenario {
         Optional<String> violation = Optional.empty();
         for (long second = plan.endSeconds(); second <= plan.endSeconds() + settleSeconds; second++) {
             group.simulation().runUntil(second * SECOND_NANOS);
-            Optional<String> unsettled = structureCheck.get();
+            Optional<String> structureViolation = structureCheck.get();
             violation = group.treeDefect()
                     .map(why -> "the members do not form one tree: " + why)
-                    .or(() -> unsettled);
+                    .or(() -> structureViolation);
             if (violation.isEmpty()) {
                 return violation;
             }
@@ -218,7 +218,7 @@ public final class TreeScenario {
         return switch (plan.protocol()) {
             case NICE -> {
                 NiceInvariants clusters = new NiceInvariants();
-                yield () -> firstViolation("NICE's clusters do not converge: ", clusters.check(rosters()));
+                yield () -> firstViolation("NICE's clusters do not converge: ", clusters.check(clusterRosters()));
             }
             case NARADA -> {
                 MeshInvariants mesh = new MeshInvariants(settings.builder().narada());
@@ -232,7 +232,7 @@ public final class TreeScenario {
         return violations.stream().findFirst().map(why -> prefix + why + " (and " + (violations.size() - 1) + " more)");
     }
 
-    private SortedMap<NodeId, List<ClusterRoster>> rosters() {
+    private SortedMap<NodeId, List<ClusterRoster>> clusterRosters() {
         TreeMap<NodeId, List<ClusterRoster>> rosters = new TreeMap<>();
         livingBuilders().forEach((node, builder) -> rosters.put(node, builder.clusters()));
         return rosters;
@@ -244,17 +244,17 @@ public final class TreeScenario {
                 .toList();
     }
 
-    private SimulationMetrics figures(PathQuality tree, PlainForwarding plain) {
+    private SimulationMetrics computeMetrics(PathQuality tree, PlainForwarding plain) {
         PathMetrics paths = tree.metrics();
         Optional<CompactTree> compact = compactTree(tree);
         Percentiles join = Rounded.percentilesOrZero(joins.joinMillis());
-        Percentiles known = Rounded.percentilesOrZero(livingBuilders().values().stream()
+        Percentiles peersKnownToBuilder = Rounded.percentilesOrZero(livingBuilders().values().stream()
                 .map(builder -> (double) builder.peersKnown().size())
                 .toList());
-        Percentiles remembered = Rounded.percentilesOrZero(group.alive().stream()
-                .map(node -> (double) peersRemembered(node))
+        Percentiles peersKnownToNode = Rounded.percentilesOrZero(group.alive().stream()
+                .map(node -> (double) countPeersKnownToNode(node))
                 .toList());
-        Percentiles bytes = controlBytes != null ? controlBytes : Rounded.percentilesOrZero();
+        Percentiles bytes = controlBytesPerSecond != null ? controlBytesPerSecond : Rounded.percentilesOrZero();
         return new SimulationMetrics(
                 plan.protocol().settingName(),
                 plan.members(),
@@ -262,7 +262,7 @@ public final class TreeScenario {
                         .filter(node -> isJoined(tree, node))
                         .count(),
                 plan.seed(),
-                world.sourcePlace(),
+                world.sourceLocationName(),
                 world.filledPairs(),
                 plan.fanOut(),
                 maxFanOut,
@@ -281,8 +281,8 @@ public final class TreeScenario {
                 Rounded.of(bytes.mean()),
                 Rounded.of(bytes.at(99)),
                 Rounded.of(bytes.max()),
-                (int) known.at(99),
-                (int) remembered.at(99),
+                (int) peersKnownToBuilder.at(99),
+                (int) peersKnownToNode.at(99),
                 Rounded.of(join.at(50)),
                 Rounded.of(join.at(99)),
                 Rounded.of((double) joins.parentChanges() / plan.members()),
@@ -295,10 +295,11 @@ public final class TreeScenario {
                 faults.metrics());
     }
 
-    private int peersRemembered(SimNode node) {
-        TreeSet<NodeId> remembered = new TreeSet<>(node.attachment().knownPeers());
-        Optional.ofNullable(builders.get(node.id())).ifPresent(builder -> remembered.addAll(builder.peersKnown()));
-        return remembered.size();
+    private int countPeersKnownToNode(SimNode node) {
+        TreeSet<NodeId> peersKnownToNode = new TreeSet<>(node.attachment().knownPeers());
+        Optional.ofNullable(builders.get(node.id()))
+                .ifPresent(builder -> peersKnownToNode.addAll(builder.peersKnown()));
+        return peersKnownToNode.size();
     }
 
     private double coordinateErrorP50() {
@@ -324,8 +325,8 @@ public final class TreeScenario {
 
     private Curves curves(PathQuality tree, PlainForwarding plain) {
         return new Curves(
-                distribution(tree.stretches()),
-                distribution(plain.stretches()),
+                cumulativeDistribution(tree.stretches()),
+                cumulativeDistribution(plain.stretches()),
                 convergence.samples().stream()
                         .map(s -> new Point(s.second(), s.meanDelayNanos() / NANOS_PER_MILLI))
                         .toList(),
@@ -334,7 +335,7 @@ public final class TreeScenario {
                         .toList());
     }
 
-    private static List<Point> distribution(double[] stretches) {
+    private static List<Point> cumulativeDistribution(double[] stretches) {
         if (stretches.length == 0) {
             return List.of();
         }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 final class WatchedBuilder implements TreeProtocol {
     private final NodeId self;
     private final TreeProtocol builder;
-    private List<Candidate> offered = List.of();
+    private List<Candidate> offeredCandidates = List.of();
 
     WatchedBuilder(NodeId self, TreeProtocol builder) {
         this.self = self;
@@ -30,7 +30,7 @@ final class WatchedBuilder implements TreeProtocol {
         List<Effect> effects = builder.handle(nowNanos, input);
         for (Effect effect : effects) {
             if (effect instanceof Effect.OfferCandidates offer) {
-                offered = offer.nearestFirst();
+                offeredCandidates = offer.nearestFirst();
             }
         }
         return effects;
@@ -58,7 +58,7 @@ final class WatchedBuilder implements TreeProtocol {
         if (builder instanceof Narada narada) {
             known.addAll(narada.members());
         }
-        offered.forEach(candidate -> known.add(candidate.node()));
+        offeredCandidates.forEach(candidate -> known.add(candidate.node()));
         known.remove(self);
         return known;
     }

@@ -18,6 +18,7 @@ class BenchmarkDefaultsTest {
         bench.parseArgs(name);
         BenchmarkCommand<?, ?> benchmark = bench.getSubcommands().get(name).getCommand();
 
-        assertThat(benchmark.options().expectedTime()).isBetween(Duration.ofSeconds(30), Duration.ofMinutes(5));
+        assertThat(benchmark.validatedOptions().expectedTime())
+                .isBetween(Duration.ofSeconds(30), Duration.ofMinutes(5));
     }
 }

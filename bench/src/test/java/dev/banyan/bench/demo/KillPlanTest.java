@@ -73,7 +73,7 @@ class KillPlanTest {
         KillPlan plan = new KillPlan(kills, 1);
         List<Integer> points = new ArrayList<>();
         for (int perMille = 0; perMille <= 1000; perMille++) {
-            while (plan.due(perMille / 1000.0)) {
+            while (plan.isDue(perMille / 1000.0)) {
                 points.add(perMille);
                 plan.nextVictim(tree, receivers);
             }
@@ -85,6 +85,6 @@ class KillPlanTest {
 
     @Test
     void nothingIsDueWithoutKills() {
-        assertThat(new KillPlan(0, 1).due(1)).isFalse();
+        assertThat(new KillPlan(0, 1).isDue(1)).isFalse();
     }
 }

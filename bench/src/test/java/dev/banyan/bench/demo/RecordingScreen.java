@@ -37,7 +37,7 @@ final class RecordingScreen implements Screen {
             private long before;
 
             @Override
-            public void reached(long bytes, int complete, int receivers) {
+            public void update(long bytes, int complete, int receivers) {
                 if (bytes < before || bytes > totalBytes) {
                     throw new AssertionError("went from " + before + " to " + bytes + " of " + totalBytes);
                 }

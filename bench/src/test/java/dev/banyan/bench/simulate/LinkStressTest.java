@@ -47,7 +47,7 @@ class LinkStressTest {
                 BuilderProtocol.NICE, members, seed, 4, Duration.ofMinutes(2), Optional.empty(), Scenario.NONE);
         SimulationWorld world = SimulationWorld.ofTransitStub(plan, ROUTERS, Optional.empty());
         SimulationRun run = new TreeScenario(plan, world).run(second -> {});
-        assertThat(run.broken()).isEmpty();
+        assertThat(run.violation()).isEmpty();
         return run.figures();
     }
 }

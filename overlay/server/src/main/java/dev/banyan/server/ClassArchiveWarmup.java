@@ -56,7 +56,7 @@ final class ClassArchiveWarmup {
     private ClassArchiveWarmup() {}
 
     public static void main(String[] args) throws IOException {
-        int code = 1;
+        int exitCode = 1;
         Path home = Scratch.createDirectory(Scratch.directory(), "banyan-warmup");
         try {
             DnsCache.shortenTtl();
@@ -64,12 +64,12 @@ final class ClassArchiveWarmup {
             LogLevel.off.apply();
             warmUpTreeRepair();
             warmUpProviders(home);
-            code = 0;
+            exitCode = 0;
         } catch (IOException | RuntimeException e) {
             System.err.println("warm-up failed: " + e);
         } finally {
             RecursiveDelete.deleteOrWarn(home);
-            Runtime.getRuntime().exit(code);
+            Runtime.getRuntime().exit(exitCode);
         }
     }
 
@@ -88,13 +88,13 @@ final class ClassArchiveWarmup {
     private static void warmUpNodes(Path home) throws IOException {
         Path coreHome = home.resolve("core");
         Path edgeHome = home.resolve("edge");
-        Path core = coreHome.resolve("node.conf");
-        Path edge = edgeHome.resolve("node.conf");
+        Path coreConfig = coreHome.resolve("node.conf");
+        Path edgeConfig = edgeHome.resolve("node.conf");
         setUpNode(coreHome, "init");
-        try (StandaloneNode issuer = start(core)) {
-            setUpNode(edgeHome, "join", createToken(core));
-            CompletableFuture<Integer> member = CompletableFuture.supplyAsync(
-                    () -> Main.run(Console.silent(), "node", "--config", edge.toString()),
+        try (StandaloneNode issuer = start(coreConfig)) {
+            setUpNode(edgeHome, "join", createToken(coreConfig));
+            CompletableFuture<Integer> edgeExitCode = CompletableFuture.supplyAsync(
+                    () -> Main.run(Console.silent(), "node", "--config", edgeConfig.toString()),
                     task -> new Thread(task, "edge").start());
             await(issuer.group().awaitMembers(2, Duration.ofSeconds(TIMEOUT_SECONDS)));
             issuer.healthProblem();
@@ -108,19 +108,19 @@ final class ClassArchiveWarmup {
             await(issuer.group().send(Files.write(home.resolve("large"), large)).completion());
             await(issuer.group().topic("news", TopicCodec.text()).publisher().publish("hello"));
             for (String command : COMMANDS) {
-                runCommand(core, command.split(" "));
-                runCommand(edge, (command + " --json").split(" "));
+                runCommand(coreConfig, command.split(" "));
+                runCommand(edgeConfig, (command + " --json").split(" "));
             }
             await(issuer.group().send(directory).completion());
-            runCommand(core, "send", file.toString(), "--timeout", TIMEOUT_SECONDS + "s");
-            warmUpDownload(edge, home.resolve("fetched"));
-            runCommand(edge, "leave");
-            await(member);
+            runCommand(coreConfig, "send", file.toString(), "--timeout", TIMEOUT_SECONDS + "s");
+            warmUpDownload(edgeConfig, home.resolve("fetched"));
+            runCommand(edgeConfig, "leave");
+            await(edgeExitCode);
         }
     }
 
     /** Runs 'init' or 'join' for a node on free ports of the loopback address. */
-    private static void setUpNode(Path home, String... words) throws IOException {
+    private static void setUpNode(Path home, String... arguments) throws IOException {
         InetAddress loopback = InetAddress.getAllByName(LOOPBACK)[0];
         try (ServerSocket link = new ServerSocket(0, 1, loopback);
                 ServerSocket control = new ServerSocket(0, 1, loopback)) {
@@ -128,7 +128,7 @@ final class ClassArchiveWarmup {
                     Files.createDirectory(home).resolve("node.conf"),
                     "banyan { name = " + home.getFileName() + ", link.port = " + link.getLocalPort()
                             + ", control.port = " + control.getLocalPort() + " }\n");
-            Main.run(Console.silent(), append(words, "--directory", home.toString(), "--address", LOOPBACK));
+            Main.run(Console.silent(), append(arguments, "--directory", home.toString(), "--address", LOOPBACK));
         }
     }
 
@@ -137,23 +137,23 @@ final class ClassArchiveWarmup {
         return StandaloneNode.start(NodeConfig.load(config, List.of("banyan.bulk.patch=always")));
     }
 
-    private static String createToken(Path issuer) {
+    private static String createToken(Path issuerConfig) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Console console = new Console(
                 out, OutputStream.nullOutputStream(), Console.TerminalFeatures.of(new Properties(), Map.of()));
-        Main.run(console, "token", "create", "--quiet", "--node", issuer.toString());
+        Main.run(console, "token", "create", "--quiet", "--node", issuerConfig.toString());
         return out.toString(StandardCharsets.UTF_8).strip();
     }
 
-    private static String[] append(String[] words, String... more) {
-        return Stream.concat(Stream.of(words), Stream.of(more)).toArray(String[]::new);
+    private static String[] append(String[] arguments, String... more) {
+        return Stream.concat(Stream.of(arguments), Stream.of(more)).toArray(String[]::new);
     }
 
     /** Kills the relay in a chain of three nodes, so that a node's first repair does not wait for class loading. */
     private static void warmUpTreeRepair() {
-        OverlaySettings line = OverlaySettings.load().with("banyan.tree.fan-out", 1);
-        Overlay root = Overlay.start(line.withName("root").with("banyan.tree.root-preference", 1));
-        OverlaySettings joining = line.withSeeds(List.of(root.controlAddress()));
+        OverlaySettings chainSettings = OverlaySettings.load().with("banyan.tree.fan-out", 1);
+        Overlay root = Overlay.start(chainSettings.withName("root").with("banyan.tree.root-preference", 1));
+        OverlaySettings joining = chainSettings.withSeeds(List.of(root.controlAddress()));
         Overlay relay = Overlay.start(joining.withName("relay"));
         Overlay leaf = Overlay.start(joining.withName("leaf"));
         Group atRoot = await(root.join("line"));
@@ -198,8 +198,8 @@ final class ClassArchiveWarmup {
     }
 
     /** Ignores the exit code: a failure only leaves classes out of the archive. */
-    private static void runCommand(Path config, String... words) {
-        Main.run(Console.silent(), append(words, "--node", config.toString()));
+    private static void runCommand(Path config, String... arguments) {
+        Main.run(Console.silent(), append(arguments, "--node", config.toString()));
     }
 
     private static <T> T await(CompletionStage<T> stage) {

@@ -249,8 +249,8 @@ public final class Main implements Runnable {
     private void applyLogging(ParseResult parsed) {
         if (logLevel != null) {
             logLevel.apply();
-        } else if (invokedCommand(parsed) instanceof CustomLogLevels own) {
-            own.applyLogging();
+        } else if (invokedCommand(parsed) instanceof CustomLogLevels command) {
+            command.applyLogging();
         } else {
             LogLevel.warn.apply();
         }

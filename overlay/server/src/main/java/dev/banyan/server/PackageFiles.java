@@ -41,11 +41,11 @@ public final class PackageFiles {
     /** Takes the output directory, the release time (ISO 8601) and the maintainer as {@code NAME <ADDRESS>}. */
     public static void main(String[] args) throws IOException {
         Path directory = Files.createDirectories(Path.of(args[0]));
-        Console discarded = new Console(
+        Console silentConsole = new Console(
                 OutputStream.nullOutputStream(),
                 OutputStream.nullOutputStream(),
                 new Console.TerminalFeatures(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
-        CommandLine commandLine = Main.commandLine(discarded, new Main());
+        CommandLine commandLine = Main.commandLine(silentConsole, new Main());
         // Strip the shebang line, because the script is sourced, not executed.
         Files.writeString(
                 directory.resolve("banyan"), CompletionScript.of(commandLine).replaceFirst("^#!.*\n", ""));

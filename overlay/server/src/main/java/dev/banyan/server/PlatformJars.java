@@ -19,7 +19,7 @@ public final class PlatformJars {
     private static final Pattern NATIVE_LIBRARY = Pattern.compile(".*\\.(so|dll|dylib|jnilib)");
 
     /** For each architecture, matches the paths of its Linux libraries. For others, jars are copied unchanged. */
-    private static final Map<String, Pattern> ARCHITECTURES = Map.of(
+    private static final Map<String, Pattern> LIBRARY_PATH_PATTERNS = Map.of(
             "amd64", Pattern.compile("linux.*(amd64|x86_64)"), "aarch64", Pattern.compile("linux.*(aarch_?64|arm64)"));
 
     private PlatformJars() {}
@@ -41,21 +41,21 @@ public final class PlatformJars {
      */
     static void copy(Path jar, Path directory, String architecture) throws IOException {
         Path target = directory.resolve(jar.getFileName());
-        Pattern platform = ARCHITECTURES.get(architecture);
+        Pattern platform = LIBRARY_PATH_PATTERNS.get(architecture);
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             List<String> names = zip.stream().map(ZipEntry::getName).toList();
             List<String> libraries =
                     names.stream().filter(NATIVE_LIBRARY.asMatchPredicate()).toList();
             // Netty states the operating system only in the name of the jar, not in that of the library.
-            List<String> foreign = libraries.stream()
+            List<String> otherPlatformLibraries = libraries.stream()
                     .filter(name -> platform != null
                             && !platform.matcher((jar.getFileName() + "/" + name).toLowerCase(Locale.ROOT))
                                     .find())
                     .toList();
-            if (foreign.isEmpty()) {
+            if (otherPlatformLibraries.isEmpty()) {
                 Files.copy(jar, target);
-            } else if (foreign.size() < libraries.size()) {
-                copyWithout(zip, foreign, target);
+            } else if (otherPlatformLibraries.size() < libraries.size()) {
+                copyWithout(zip, otherPlatformLibraries, target);
             } else if (names.stream()
                     .anyMatch(name -> name.endsWith(".class") && !name.endsWith("module-info.class"))) {
                 throw new IOException(

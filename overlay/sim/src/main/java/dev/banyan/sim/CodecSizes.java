@@ -24,9 +24,9 @@ public final class CodecSizes implements WireSizes {
 
     private record CachedSize(Object item, int bytes) {}
 
-    private final CborCodec<TransferMessage> directory = TransferSchema.codec(Integer.MAX_VALUE);
-    private final CborCodec<StateMessage> state = StateSchema.codec(Integer.MAX_VALUE);
-    private final int emptyChangesBytes = state.encode(changes(List.of())).length;
+    private final CborCodec<TransferMessage> transferCodec = TransferSchema.codec(Integer.MAX_VALUE);
+    private final CborCodec<StateMessage> stateCodec = StateSchema.codec(Integer.MAX_VALUE);
+    private final int emptyChangesBytes = stateCodec.encode(changes(List.of())).length;
     /**
      * A direct-mapped cache of the sizes of {@link Entry} and {@link Presence} objects, each of which is sent over
      * thousands of links at about the same time. It needs no lock, because a race only causes a miss.
@@ -35,12 +35,12 @@ public final class CodecSizes implements WireSizes {
 
     @Override
     public int transferMessage(TransferMessage message) {
-        return directory.encode(message).length;
+        return transferCodec.encode(message).length;
     }
 
     @Override
     public int state(StateMessage message) {
-        return message instanceof StateMessage.Changes changes ? bytesOf(changes) : state.encode(message).length;
+        return message instanceof StateMessage.Changes changes ? bytesOf(changes) : stateCodec.encode(message).length;
     }
 
     private int bytesOf(StateMessage.Changes changes) {
@@ -66,7 +66,7 @@ public final class CodecSizes implements WireSizes {
         int slot = hash & (sizeCache.length - 1);
         CachedSize cached = sizeCache[slot];
         if (cached == null || cached.item != item) {
-            cached = new CachedSize(item, state.encode(messageWithOnlyItem.get()).length - emptyChangesBytes);
+            cached = new CachedSize(item, stateCodec.encode(messageWithOnlyItem.get()).length - emptyChangesBytes);
             sizeCache[slot] = cached;
         }
         return cached.bytes;

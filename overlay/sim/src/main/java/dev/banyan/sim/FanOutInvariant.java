@@ -13,10 +13,10 @@ import java.util.Optional;
  */
 final class FanOutInvariant implements SimInvariant {
     private final SimGroup group;
-    private final int outboundSlots;
+    private final int outboundSlotsMax;
 
-    FanOutInvariant(SimGroup group, int outboundSlots) {
-        this.outboundSlots = outboundSlots;
+    FanOutInvariant(SimGroup group, int outboundSlotsMax) {
+        this.outboundSlotsMax = outboundSlotsMax;
         this.group = group;
     }
 
@@ -27,9 +27,9 @@ final class FanOutInvariant implements SimInvariant {
             return Optional.empty();
         }
         Attachment attachment = node.attachment();
-        if (attachment.usedOutboundSlots() > outboundSlots) {
-            return Optional.of(
-                    node.id() + " uses " + attachment.usedOutboundSlots() + " of " + outboundSlots + " outbound slots");
+        if (attachment.usedOutboundSlots() > outboundSlotsMax) {
+            return Optional.of(node.id() + " uses " + attachment.usedOutboundSlots() + " of " + outboundSlotsMax
+                    + " outbound slots");
         }
         return attachment.usedSlots() > attachment.slots()
                 ? Optional.of(node.id() + " uses " + attachment.usedSlots() + " of " + attachment.slots() + " slots: "

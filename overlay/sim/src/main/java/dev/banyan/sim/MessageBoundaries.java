@@ -11,21 +11,21 @@ final class MessageBoundaries {
     static final int HEADER_BYTES = 12;
 
     private static final class EndOffsets {
-        long[] ends = new long[64];
+        long[] offsets = new long[64];
         int count;
     }
 
     private final TreeMap<StreamId, EndOffsets> streams = new TreeMap<>();
 
     /** Appends a message, and returns the position of its end. */
-    StreamPosition add(StreamId stream, int bytes) {
+    StreamPosition add(StreamId stream, int bodyBytes) {
         EndOffsets ends = streams.computeIfAbsent(stream, _ -> new EndOffsets());
-        if (ends.count == ends.ends.length) {
-            ends.ends = Arrays.copyOf(ends.ends, 2 * ends.count);
+        if (ends.count == ends.offsets.length) {
+            ends.offsets = Arrays.copyOf(ends.offsets, 2 * ends.count);
         }
-        long before = ends.count == 0 ? 0 : ends.ends[ends.count - 1];
-        ends.ends[ends.count++] = before + HEADER_BYTES + bytes;
-        return new StreamPosition(ends.count, ends.ends[ends.count - 1]);
+        long before = ends.count == 0 ? 0 : ends.offsets[ends.count - 1];
+        ends.offsets[ends.count++] = before + HEADER_BYTES + bodyBytes;
+        return new StreamPosition(ends.count, ends.offsets[ends.count - 1]);
     }
 
     /** The number of messages in the stream. */
@@ -37,9 +37,9 @@ final class MessageBoundaries {
     /** Returns the last message boundary at or before the offset. */
     StreamPosition boundary(StreamId stream, long offset) {
         EndOffsets ends = streams.get(stream);
-        int found = ends == null ? -1 : Arrays.binarySearch(ends.ends, 0, ends.count, offset);
+        int found = ends == null ? -1 : Arrays.binarySearch(ends.offsets, 0, ends.count, offset);
         int count = found >= 0 ? found + 1 : -found - 1;
-        return ends == null || count == 0 ? StreamPosition.START : new StreamPosition(count, ends.ends[count - 1]);
+        return ends == null || count == 0 ? StreamPosition.START : new StreamPosition(count, ends.offsets[count - 1]);
     }
 
     /**
@@ -49,7 +49,7 @@ final class MessageBoundaries {
     long partialMessageEnd(StreamId stream, long offset) {
         StreamPosition last = boundary(stream, offset);
         EndOffsets ends = streams.get(stream);
-        boolean begun = ends != null && offset >= last.offset() + HEADER_BYTES && last.number() < ends.count;
-        return ends != null && begun ? ends.ends[(int) last.number()] : StreamPosition.UNKNOWN;
+        boolean hasHeader = ends != null && offset >= last.offset() + HEADER_BYTES && last.number() < ends.count;
+        return ends != null && hasHeader ? ends.offsets[(int) last.number()] : StreamPosition.UNKNOWN;
     }
 }

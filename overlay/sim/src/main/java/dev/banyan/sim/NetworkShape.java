@@ -113,8 +113,8 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
         return new Host(host.rates(), host.delay(), false);
     }
 
-    private static List<Host> fiveHosts(Host source, Host second, Host others) {
-        return List.of(notAwaited(source), others, second, others, others);
+    private static List<Host> fiveHosts(Host source, Host host2, Host otherRecipients) {
+        return List.of(notAwaited(source), otherRecipients, host2, otherRecipients, otherRecipients);
     }
 
     /**
@@ -189,16 +189,16 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
      * uplink capacity even before that host has data to send.
      */
     public double lowerBoundSeconds() {
-        double enough = 1;
-        while (deliverableBytes(enough) < fileBytes) {
-            enough *= 2;
+        double sufficientSeconds = 1;
+        while (deliverableBytes(sufficientSeconds) < fileBytes) {
+            sufficientSeconds *= 2;
         }
-        for (double step = enough / 2; step > BOUND_PRECISION_SECONDS; step /= 2) {
-            if (deliverableBytes(enough - step) >= fileBytes) {
-                enough -= step;
+        for (double step = sufficientSeconds / 2; step > BOUND_PRECISION_SECONDS; step /= 2) {
+            if (deliverableBytes(sufficientSeconds - step) >= fileBytes) {
+                sufficientSeconds -= step;
             }
         }
-        return enough;
+        return sufficientSeconds;
     }
 
     /** Returns the size of the largest file for which {@link #lowerBoundSeconds} is at most this time. */

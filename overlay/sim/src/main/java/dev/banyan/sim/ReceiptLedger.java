@@ -43,7 +43,7 @@ final class ReceiptLedger {
     private final TreeMap<Message, Expected> expected = new TreeMap<>();
 
     /** The topics and patterns ({@link TopicFilter} keys) to which each node index has ever subscribed, even before a restart. */
-    private final TreeMap<Integer, TreeSet<String>> subscribed = new TreeMap<>();
+    private final TreeMap<Integer, TreeSet<String>> subscriptionsByNode = new TreeMap<>();
 
     private Optional<String> violation = Optional.empty();
 
@@ -51,12 +51,12 @@ final class ReceiptLedger {
         this.group = group;
     }
 
-    void subscribed(int index, String key) {
-        subscribed.computeIfAbsent(index, _ -> new TreeSet<>()).add(key);
+    void subscribed(int nodeIndex, String key) {
+        subscriptionsByNode.computeIfAbsent(nodeIndex, _ -> new TreeSet<>()).add(key);
     }
 
     private long subscriberCount(String topic) {
-        return subscribed.values().stream()
+        return subscriptionsByNode.values().stream()
                 .filter(keys -> keys.stream().anyMatch(key -> TopicFilter.selects(key, topic)))
                 .count();
     }
@@ -66,7 +66,8 @@ final class ReceiptLedger {
         Map<NodeId, List<NodeId>> membersByRoot = new TreeMap<>();
         group.node(stream.publisher()).stream()
                 .map(publisher -> publisher.live().inspection())
-                .flatMap(inside -> Stream.concat(inside.watermarkRoot().stream(), inside.treeRoot().stream()))
+                .flatMap(inspection ->
+                        Stream.concat(inspection.watermarkRoot().stream(), inspection.treeRoot().stream()))
                 .forEach(root -> membersByRoot.computeIfAbsent(root, id -> membersAwaitedBy(id, stream)));
         expected.put(new Message(stream, number), new Expected(end, membersByRoot));
     }
@@ -75,8 +76,9 @@ final class ReceiptLedger {
         List<NodeId> members = new ArrayList<>();
         Optional<SimNode> root = group.node(rootId);
         for (SimNode node : group.alive()) {
-            boolean counts = root.isPresent() && root.get().live().inspection().isInSubtree(node.id());
-            if (counts && node.isReadyFor(stream.topic()) && isAwaitedAlongPath(root.get(), stream, node.id())) {
+            boolean isKnownToRoot =
+                    root.isPresent() && root.get().live().inspection().isInSubtree(node.id());
+            if (isKnownToRoot && node.isReadyFor(stream.topic()) && isAwaitedAlongPath(root.get(), stream, node.id())) {
                 members.add(node.id());
             }
         }
@@ -111,7 +113,7 @@ final class ReceiptLedger {
         return true;
     }
 
-    void received(LiveEffect.ReceiptReady receipt) {
+    void checkReceipt(LiveEffect.ReceiptReady receipt) {
         Expected expectation = expected.remove(new Message(receipt.stream(), receipt.number()));
         if (expectation == null) {
             violation = Optional.of("unrequested or duplicate acknowledgement: " + receipt);
@@ -136,12 +138,12 @@ final class ReceiptLedger {
         for (NodeId member : awaited.orElse(List.of())) {
             group.node(member).filter(_ -> !departed.contains(member)).ifPresent(node -> {
                 StreamStatus status = node.live().inspection().status(receipt.stream());
-                boolean wants = node.isReadyFor(receipt.stream().topic());
-                boolean has = status == null
+                boolean isSubscribed = node.isReadyFor(receipt.stream().topic());
+                boolean hasMessage = status == null
                         ? node.live().inspection().isArchived(receipt.stream())
                         : status.have() >= expectation.end();
                 // A member that has unsubscribed in the meantime need not have the message.
-                if (wants && !has && violation.isEmpty()) {
+                if (isSubscribed && !hasMessage && violation.isEmpty()) {
                     violation = Optional.of(receipt + " although " + member + " has " + status);
                 }
             });

@@ -75,14 +75,14 @@ final class RootHeartbeatWave {
             return;
         }
         root = rootOf(sender);
-        SenderStream source = streams.get(from);
-        if (source == null || !source.root().equals(root)) {
-            source = new SenderStream(new RootHeartbeatStream(), root);
-            streams.put(from, source);
+        SenderStream senderStream = streams.get(from);
+        if (senderStream == null || !senderStream.root().equals(root)) {
+            senderStream = new SenderStream(new RootHeartbeatStream(), root);
+            streams.put(from, senderStream);
         }
-        RootHeartbeatStream stream = source.stream();
+        RootHeartbeatStream stream = senderStream.stream();
         if (stream.recordIfNewer(beacon.number(), group.simulation().nowNanos())) {
-            endStreamIfSilent(from, source, sender.attachment().heartbeatSlackNanos());
+            endStreamIfSilent(from, senderStream, sender.attachment().heartbeatSlackNanos());
         }
         visited.clear();
 
@@ -92,12 +92,12 @@ final class RootHeartbeatWave {
     }
 
     /** Ends the stream if no further heartbeat is sent before the timeout, so that its followers detect the silence. */
-    private void endStreamIfSilent(NodeId from, SenderStream source, long slackNanos) {
-        RootHeartbeatStream stream = source.stream();
+    private void endStreamIfSilent(NodeId from, SenderStream senderStream, long slackNanos) {
+        RootHeartbeatStream stream = senderStream.stream();
         long sentNanos = stream.atNanos();
         group.simulation().at(sentNanos + timeoutNanos + slackNanos, "silence of " + from, () -> {
             if (stream.atNanos() == sentNanos) {
-                streams.remove(from, source);
+                streams.remove(from, senderStream);
                 group.alive().stream()
                         .filter(node -> node.attachment().heartbeatStream() == stream)
                         .forEach(this::detachSubtree);
@@ -153,10 +153,10 @@ final class RootHeartbeatWave {
         boolean stateChanged = node.followHeartbeats(stream, from);
         double perSecond =
                 SECOND_NANOS / Math.max(intervalNanos, node.attachment().heartbeatIntervalNanos());
-        double before = wasFollowing ? countedRates.getOrDefault(index, 0.0) : 0;
-        if (node.attachment().heartbeatStream() == stream && perSecond != before) {
+        double countedPerSecond = wasFollowing ? countedRates.getOrDefault(index, 0.0) : 0;
+        if (node.attachment().heartbeatStream() == stream && perSecond != countedPerSecond) {
             countedRates.put(index, perSecond);
-            addCountedRate(from, node, perSecond - before);
+            addCountedRate(from, node, perSecond - countedPerSecond);
             stateChanged = true;
         }
         if (stateChanged) {
@@ -180,11 +180,11 @@ final class RootHeartbeatWave {
 
     /** Detaches a node from its stream, together with all descendants that follow the stream through it. */
     private void detachSubtree(SimNode node) {
-        SimNode carrier = node.unfollowHeartbeats();
-        if (carrier == null) {
+        SimNode formerUpstream = node.unfollowHeartbeats();
+        if (formerUpstream == null) {
             return;
         }
-        addCountedRate(carrier, node, -countedRates.getOrDefault(node.index(), 0.0));
+        addCountedRate(formerUpstream, node, -countedRates.getOrDefault(node.index(), 0.0));
         group.simulation().rescheduleWake(node.index());
         node.forEachTreePeer((_, index) -> {
             SimNode child = group.nodeAt(index);
@@ -195,13 +195,13 @@ final class RootHeartbeatWave {
     }
 
     /** Changes the heartbeat rate in the metrics of both ends of a link, except for an end whose process has exited. */
-    private void addCountedRate(SimNode from, SimNode to, double perSecondMore) {
+    private void addCountedRate(SimNode from, SimNode to, double perSecondDelta) {
         Simulation simulation = group.simulation();
         if (group.nodeAt(from.index()) == from) {
-            simulation.addSendRate(from.index(), SAMPLE_BEACON, SAMPLE_BYTES, perSecondMore);
+            simulation.addSendRate(from.index(), SAMPLE_BEACON, SAMPLE_BYTES, perSecondDelta);
         }
         if (group.nodeAt(to.index()) == to) {
-            simulation.addReceiveRate(to.index(), SAMPLE_BEACON, SAMPLE_BYTES, perSecondMore);
+            simulation.addReceiveRate(to.index(), SAMPLE_BEACON, SAMPLE_BYTES, perSecondDelta);
         }
     }
 }

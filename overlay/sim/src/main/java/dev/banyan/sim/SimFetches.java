@@ -73,11 +73,11 @@ public final class SimFetches {
         return chunksByKey.computeIfAbsent(key, _ -> new BitSet());
     }
 
-    void lookUp(String key) {
+    void searchCache(String key) {
         shell.after(0, () -> apply(core.onCacheLookup(key, cached.contains(key))));
     }
 
-    void fetch(CoordinatorEffect.FetchOrigin effect) {
+    void onLease(CoordinatorEffect.FetchOrigin effect) {
         if (effect.probeBytes() == 0) {
             apply(core.onLeaseGranted(effect.key(), effect.grant()));
         } else if (core.mayDownload(effect.key()) && origin.testSpeed(shell.id, effect.probeBytes())) {
@@ -88,11 +88,11 @@ public final class SimFetches {
         }
     }
 
-    void started(TransferHeader header) {
+    void onTransferStarted(TransferHeader header) {
         apply(core.onTransferStarted(header, true));
     }
 
-    void refused(TransferId id, String reason) {
+    void onTransferRefused(TransferId id, String reason) {
         downloads.values().stream()
                 .filter(header ->
                         header.id().equals(id) && transfers.transfer(id).isEmpty())
@@ -101,7 +101,7 @@ public final class SimFetches {
     }
 
     /** Caches complete content. For a local preload that another member has supplied, sends it to all members. */
-    void completed(TransferHeader header) {
+    void onContentComplete(TransferHeader header) {
         String key = FetchCore.keyOf(header);
         cached.add(key);
         FetchRequest request = pendingRequests.remove(key);
@@ -115,7 +115,7 @@ public final class SimFetches {
     }
 
     private void sendCached(OriginFetch fetch) {
-        TransferHeader header = header(fetch);
+        TransferHeader header = newHeader(fetch);
         shell.after(0, () -> {
             announce(header);
             transfers.transfer(header.id()).ifPresent(transfer -> transfer.chunksAvailable(header.chunkCount()));
@@ -123,16 +123,16 @@ public final class SimFetches {
         });
     }
 
-    void ended(TransferHeader header, CoordinatorEffect.End end) {
+    void onTransferEnded(TransferHeader header, CoordinatorEffect.End end) {
         apply(core.onTransferEnded(shell.now(), header, end));
         apply(core.onTransferClosed(header));
     }
 
     private void apply(List<FetchEffect> effects) {
-        List<TransferCoordinator.Call> calls = new ArrayList<>();
+        List<TransferCoordinator.Call> coordinatorCalls = new ArrayList<>();
         for (FetchEffect effect : effects) {
             switch (effect) {
-                case FetchEffect.TellCoordinator tell -> calls.add(tell.call());
+                case FetchEffect.TellCoordinator tell -> coordinatorCalls.add(tell.call());
                 case FetchEffect.StartDownload start -> startDownload(start);
                 case FetchEffect.StopDownload stop -> downloads.remove(stop.key());
                 case FetchEffect.ServeCached serve -> serveCached(serve);
@@ -142,10 +142,10 @@ public final class SimFetches {
             }
         }
         // Defer the calls to the transfer coordinator, which is not reentrant and may have triggered this method.
-        calls.forEach(call -> shell.after(0, () -> transfers.callCoordinator(call)));
+        coordinatorCalls.forEach(call -> shell.after(0, () -> transfers.callCoordinator(call)));
     }
 
-    private TransferHeader header(OriginFetch fetch) {
+    private TransferHeader newHeader(OriginFetch fetch) {
         return new TransferHeader(
                 transfers.allocateId(),
                 shell.id,
@@ -163,7 +163,7 @@ public final class SimFetches {
     }
 
     /** Downloads the missing chunks one by one, until the content is complete or the download is stopped. */
-    private void downloadNext(TransferHeader header) {
+    private void downloadMissingChunks(TransferHeader header) {
         String key = FetchCore.keyOf(header);
         Optional<SimTransfer> transfer = transfers.transfer(header.id());
         if (!header.equals(downloads.get(key)) || transfer.isEmpty()) {
@@ -172,7 +172,7 @@ public final class SimFetches {
         int index = chunksOf(key).nextClearBit(0);
         transfer.get().chunksAvailable(index);
         if (index == header.chunkCount()) {
-            completed(header);
+            onContentComplete(header);
             return;
         }
         int bytes = header.chunkLength(index);
@@ -181,18 +181,18 @@ public final class SimFetches {
                 chunksOf(key).set(index);
                 apply(core.onDownloadHeartbeat(header, header.chunkOffset(index) + bytes));
             }
-            downloadNext(header);
+            downloadMissingChunks(header);
         });
     }
 
     private void startDownload(FetchEffect.StartDownload effect) {
-        TransferHeader header = header(new OriginFetch(effect.key(), effect.grant(), effect.preloads()));
+        TransferHeader header = newHeader(new OriginFetch(effect.key(), effect.grant(), effect.preloads()));
         downloads.put(effect.key(), header);
         origin.downloadStarted();
         shell.after(0, () -> {
             if (core.isOwnDownload(header)) {
                 announce(header);
-                downloadNext(header);
+                downloadMissingChunks(header);
             }
         });
     }

@@ -15,7 +15,7 @@ final class SimFirewall {
     static final String BLOCKED = "blocked by a firewall";
 
     /** The time for which a real node keeps an unused mail link open. */
-    private static final long IDLE_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long IDLE_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** The time at which the mail link to each node, by index, was last used. */
     private final TreeMap<Integer, Long> lastUsedNanos = new TreeMap<>();
@@ -52,7 +52,8 @@ final class SimFirewall {
     /** Whether a datagram from the given node arrives. If it needs a mail link that this node opened, it keeps that link alive. */
     boolean admitDatagram(long nowNanos, int from) {
         return acceptsDial(from)
-                || lastUsedNanos.computeIfPresent(from, (_, used) -> nowNanos - used < IDLE_NANOS ? nowNanos : null)
+                || lastUsedNanos.computeIfPresent(
+                                from, (_, used) -> nowNanos - used < IDLE_TIMEOUT_NANOS ? nowNanos : null)
                         != null;
     }
 }

@@ -64,11 +64,11 @@ public final class SimGroup {
     private final BuilderFactory builders;
     private final Simulation simulation;
     private final SimMembership membership;
-    private final CycleInvariant shape;
-    private final MessageBoundaries book = new MessageBoundaries();
+    private final CycleInvariant cycleInvariant;
+    private final MessageBoundaries messageBoundaries = new MessageBoundaries();
     private final ReceiptLedger receipts = new ReceiptLedger(this);
     private final SimOrigin origin;
-    private final SimNode.SharedContext surroundings;
+    private final SimNode.SharedContext sharedContext;
     private final List<@Nullable SimNode> nodes = new ArrayList<>();
     private final List<SimNode.Observer> observers = new ArrayList<>();
     /** The node indices by incarnation, which is unique within the group. Faster than parsing a node's ID. */
@@ -83,8 +83,8 @@ public final class SimGroup {
     private SimTraffic trafficWatcher = SimTraffic.IGNORED;
     private IntFunction<Site> siteByIndex = _ -> Site.NONE;
     private IntPredicate metered = _ -> false;
-    private SimReachability network = SimReachability.FULL;
-    private int incarnations;
+    private SimReachability networkReachability = SimReachability.FULL;
+    private int lastIncarnation;
     private long lastJoinOrder;
     private int unchangedRounds;
 
@@ -94,12 +94,12 @@ public final class SimGroup {
         this.builders = builders;
         this.simulation = new Simulation(seed, settings.network(), delay, SimWire.CATEGORIES);
         this.origin = new SimOrigin(simulation::nowNanos);
-        this.surroundings = new SimNode.SharedContext(
+        this.sharedContext = new SimNode.SharedContext(
                 this::onTreeEvent,
                 simulation::isCalm,
                 new RootHeartbeatWave(this, settings.attach()),
                 this::indexOf,
-                starting -> starting.newLive(book, receipts),
+                starting -> starting.newLive(messageBoundaries, receipts),
                 sizes,
                 origin,
                 () -> valueWatcher,
@@ -108,8 +108,8 @@ public final class SimGroup {
         simulation.addInvariant(new FanOutInvariant(this, settings.attach().outboundSlots()));
         simulation.addInvariant(new TransferBoundInvariant(this));
         simulation.addInvariant(new DeliveryInvariant());
-        this.shape = new CycleInvariant(this);
-        simulation.addInvariant(shape);
+        this.cycleInvariant = new CycleInvariant(this);
+        simulation.addInvariant(cycleInvariant);
         scheduleContactRefresh();
     }
 
@@ -132,7 +132,7 @@ public final class SimGroup {
      * @throws IllegalStateException if a node has already joined
      */
     public void useEdgeNodes(List<Integer> coreNodes) {
-        if (incarnations > 0 || coreNodes.isEmpty()) {
+        if (lastIncarnation > 0 || coreNodes.isEmpty()) {
             throw new IllegalStateException("name at least one core node, before the first node joins");
         }
         cores = List.copyOf(coreNodes);
@@ -140,20 +140,22 @@ public final class SimGroup {
 
     /** Starts a node, replacing any node at this index. {@code rootPreference} is part of the node's {@link Rank}. */
     public NodeId join(int index, int rootPreference) {
-        incarnations++;
+        lastIncarnation++;
         boolean edge = !cores.isEmpty() && !cores.contains(index);
         return start(
-                edge ? SimNames.edgeId(index, incarnations) : SimNames.id(index, incarnations), rootPreference, false);
+                edge ? SimNames.edgeId(index, lastIncarnation) : SimNames.id(index, lastIncarnation),
+                rootPreference,
+                false);
     }
 
     /** Starts an edge node that only dials out; the run fails if it is dialled. Requires {@link #useEdgeNodes}. */
     public NodeId joinOutbound(int index) {
-        return start(SimNames.outboundId(index, ++incarnations), 0, true);
+        return start(SimNames.outboundId(index, ++lastIncarnation), 0, true);
     }
 
     /** Starts an edge node that advertises an unreachable port. Requires {@link #useEdgeNodes}. */
     public NodeId joinUnreachable(int index, int rootPreference) {
-        return start(SimNames.edgeId(index, ++incarnations), rootPreference, true);
+        return start(SimNames.edgeId(index, ++lastIncarnation), rootPreference, true);
     }
 
     private NodeId start(NodeId id, int rootPreference, boolean firewalled) {
@@ -161,10 +163,10 @@ public final class SimGroup {
             throw new IllegalStateException("an edge node needs seeds; call useEdgeNodes first");
         }
         int index = SimNames.index(id);
-        if (incarnations == indexByIncarnation.length) {
-            indexByIncarnation = Arrays.copyOf(indexByIncarnation, 2 * incarnations);
+        if (lastIncarnation == indexByIncarnation.length) {
+            indexByIncarnation = Arrays.copyOf(indexByIncarnation, 2 * lastIncarnation);
         }
-        indexByIncarnation[incarnations] = index;
+        indexByIncarnation[lastIncarnation] = index;
         Member self = new Member(
                         id,
                         Rank.of(rootPreference, settings.fanOut(), ++lastJoinOrder, id),
@@ -172,7 +174,7 @@ public final class SimGroup {
                         Integer.toString(index))
                 .withSite(siteByIndex.apply(index))
                 .withConnectivity(new Connectivity("", metered.test(index)));
-        RandomGenerator random = new SplittableRandom(simulation.seed() * 31 + incarnations);
+        RandomGenerator random = new SplittableRandom(simulation.seed() * 31 + lastIncarnation);
         SimNode node = new SimNode(
                 self,
                 new BuilderCore(settings.builder().protocol(), builders.create(self, random)),
@@ -180,7 +182,7 @@ public final class SimGroup {
                 settings,
                 bootstrap(id, index, firewalled),
                 random,
-                surroundings);
+                sharedContext);
         while (nodes.size() <= index) {
             nodes.add(null);
         }
@@ -196,9 +198,9 @@ public final class SimGroup {
                         cores,
                         remembered.getOrDefault(index, RememberedNetwork.NONE),
                         saved -> remembered.put(index, saved),
-                        network,
+                        networkReachability,
                         metered.test(index)));
-        SimReachability reachability = network;
+        SimReachability reachability = networkReachability;
         Optional<SimFirewall> firewall = firewalled || !reachability.equals(SimReachability.FULL)
                 ? Optional.of(new SimFirewall(
                         index,
@@ -260,9 +262,9 @@ public final class SimGroup {
     }
 
     /** Makes a node send a query to all running members. */
-    public void ask(int index, long id, Duration atMost) {
+    public void ask(int index, long id, Duration timeout) {
         StateMessage.Asked question =
-                new StateMessage.Asked(id, "any", new Value(new byte[] {1}), atMost.toMillis(), List.of());
+                new StateMessage.Asked(id, "any", new Value(new byte[] {1}), timeout.toMillis(), List.of());
         List<String> members = alive().stream().map(node -> node.id().name()).toList();
         simulation.command(index, new SimNode.Ask(question, members));
     }
@@ -289,7 +291,7 @@ public final class SimGroup {
 
     /** Sets which connections are possible. Call it before the first node joins; core nodes must reach each other. */
     public void setReachability(SimReachability reachability) {
-        network = reachability;
+        networkReachability = reachability;
     }
 
     /** Returns the simulated server outside the group from which members download content. */
@@ -330,7 +332,7 @@ public final class SimGroup {
 
     /** The number of messages published on a stream so far, including those that flow control still holds back. */
     public long publishedCount(StreamId stream) {
-        return book.count(stream);
+        return messageBoundaries.count(stream);
     }
 
     /** Makes a node subscribe to a topic. {@code number} distinguishes the node's subscriptions. */
@@ -369,7 +371,7 @@ public final class SimGroup {
             });
         }
         if (event instanceof TreeEvent.ParentChanged) {
-            shape.parentChanged(SimNames.index(node));
+            cycleInvariant.parentChanged(SimNames.index(node));
         }
         observers.forEach(o -> o.changed(now, node, event));
     }

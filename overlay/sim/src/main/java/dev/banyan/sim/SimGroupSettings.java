@@ -39,7 +39,7 @@ public record SimGroupSettings(
 
     private static final Duration MEMBERSHIP_DELAY = Duration.ofSeconds(10);
     private static final Duration CONTACTS_EVERY = Duration.ofSeconds(2);
-    private static final SimDisk.Rates DISK = new SimDisk.Rates(1_500_000_000L, 800_000_000L, 5_000_000L);
+    private static final SimDisk.Rates DISK_RATES = new SimDisk.Rates(1_500_000_000L, 800_000_000L, 5_000_000L);
 
     /** Returns the settings of the NICE tree builder. */
     public NiceSettings nice() {
@@ -72,7 +72,7 @@ public record SimGroupSettings(
                 BuilderSettings.from(tree),
                 LivenessSettings.from(banyan.section("link").section("liveness")),
                 group,
-                new SimTransfers.Settings(DISK, network.linkBuffers().lowWaterBytes()),
+                new SimTransfers.Settings(DISK_RATES, network.linkBuffers().lowWaterBytes()),
                 network,
                 MEMBERSHIP_DELAY,
                 CONTACTS_EVERY);

@@ -51,7 +51,7 @@ final class SimLinks {
     private final SimShell shell;
     private final LivenessSettings settings;
     /** The open links in the order of their opening. There are few, so a linear search suffices. */
-    private final List<LinkState> open = new ArrayList<>(4);
+    private final List<LinkState> openLinks = new ArrayList<>(4);
 
     private final BooleanSupplier networkQuiescent;
     /** Whether the rate of skipped pings must be recomputed, because the resting links may have changed. */
@@ -71,7 +71,7 @@ final class SimLinks {
 
     void opened(long link, Owner owner) {
         wakeStale = true;
-        open.add(new LinkState(link, owner, new LinkLiveness(settings, shell.now())));
+        openLinks.add(new LinkState(link, owner, new LinkLiveness(settings, shell.now())));
     }
 
     /** Closes a link that is open or being dialled. */
@@ -86,7 +86,7 @@ final class SimLinks {
     }
 
     private void forget(long link) {
-        if (open.removeIf(state -> state.link == link)) {
+        if (openLinks.removeIf(state -> state.link == link)) {
             restingLinksChanged = true;
             wakeStale = true;
         }
@@ -148,7 +148,7 @@ final class SimLinks {
 
     /** Resumes pings when the network stops being quiescent, as if resting links had received data until now. */
     void resumePings(long nowNanos) {
-        for (LinkState state : open) {
+        for (LinkState state : openLinks) {
             if (state.resting) {
                 state.resting = false;
                 restingLinksChanged = true;
@@ -164,15 +164,16 @@ final class SimLinks {
         }
         if (restingLinksChanged) {
             restingLinksChanged = false;
-            countSkippedPings();
+            reportSkippedPingRate();
         }
     }
 
-    private void countSkippedPings() {
+    private void reportSkippedPingRate() {
         double perSecond = 0;
-        for (int i = 0; i < open.size(); i++) {
-            perSecond +=
-                    open.get(i).resting ? framesPerSecond(open.get(i).liveness.keepAliveNanos()) : 0;
+        for (int i = 0; i < openLinks.size(); i++) {
+            perSecond += openLinks.get(i).resting
+                    ? framesPerSecond(openLinks.get(i).liveness.keepAliveNanos())
+                    : 0;
         }
         if (perSecond != skippedPingsPerSecond) {
             skippedPingsPerSecond = perSecond;
@@ -197,16 +198,16 @@ final class SimLinks {
 
     private void checkLiveness() {
         wakeStale = true;
-        for (LinkState state : List.copyOf(open)) {
+        for (LinkState state : List.copyOf(openLinks)) {
             if (!state.resting && state.liveness.nextWakeNanos() <= shell.now()) {
                 for (LinkLiveness.Action action : state.liveness.takeDueActions(shell.now())) {
-                    run(state, action);
+                    applyAction(state, action);
                 }
             }
         }
     }
 
-    private void run(LinkState state, LinkLiveness.Action action) {
+    private void applyAction(LinkState state, LinkLiveness.Action action) {
         switch (action) {
             case PING -> restOrPing(state, false);
             case KEEP_ALIVE -> restOrPing(state, true);
@@ -245,8 +246,8 @@ final class SimLinks {
 
     private long earliestWakeNanos() {
         long next = Long.MAX_VALUE;
-        for (int i = 0; i < open.size(); i++) {
-            LinkState state = open.get(i);
+        for (int i = 0; i < openLinks.size(); i++) {
+            LinkState state = openLinks.get(i);
             if (!state.resting) {
                 next = Math.min(next, state.liveness.nextWakeNanos());
             }
@@ -255,8 +256,8 @@ final class SimLinks {
     }
 
     private @Nullable LinkState find(long link) {
-        for (int i = 0; i < open.size(); i++) {
-            LinkState state = open.get(i);
+        for (int i = 0; i < openLinks.size(); i++) {
+            LinkState state = openLinks.get(i);
             if (state.link == link) {
                 return state;
             }

@@ -40,7 +40,7 @@ public final class SimLive {
     private final GroupCore group;
     private final SimTree tree;
     private final SimLinks links;
-    private final MessageBoundaries book;
+    private final MessageBoundaries boundaries;
     private final ReceiptLedger receipts;
     private final SimLogs logs = new SimLogs();
     private final TreeMap<StreamId, SimPublisher> publishers = new TreeMap<>();
@@ -71,13 +71,13 @@ public final class SimLive {
             GroupCore group,
             SimTree tree,
             SimLinks links,
-            MessageBoundaries book,
+            MessageBoundaries boundaries,
             ReceiptLedger receipts) {
         this.shell = shell;
         this.group = group;
         this.tree = tree;
         this.links = links;
-        this.book = book;
+        this.boundaries = boundaries;
         this.receipts = receipts;
     }
 
@@ -142,15 +142,15 @@ public final class SimLive {
     }
 
     void drained(long link, long unsentBytes) {
-        int number = tree.linkNumber(link);
-        if (number != 0) {
-            tell((core, now) -> core.linkDrained(now, number, unsentBytes));
+        int linkNumber = tree.linkNumber(link);
+        if (linkNumber != 0) {
+            runInput((core, now) -> core.linkDrained(now, linkNumber, unsentBytes));
         }
     }
 
     void received(int link, SimWire message) {
         if (message instanceof SimWire.Live live) {
-            tell((core, now) -> core.frameReceived(now, link, live.frame()));
+            runInput((core, now) -> core.frameReceived(now, link, live.frame()));
         } else if (message instanceof SimWire.LiveData data) {
             receivedBytes += data.bytes();
             long handle = ++lastHandle;
@@ -181,14 +181,14 @@ public final class SimLive {
     private void closePublishersIfDrained() {
         if (leaving && publishers.values().stream().noneMatch(SimPublisher::isWaiting)) {
             leaving = false;
-            publishers.values().forEach(publisher -> publisher.failed("the node is leaving"));
+            publishers.values().forEach(publisher -> publisher.recordFailure("the node is leaving"));
             shell.after(0, () -> group.publishersClosed(shell.now()));
         }
     }
 
     /** Fails all publishers, because the node's graceful leave has timed out. */
     void failPublishers() {
-        publishers.values().forEach(publisher -> publisher.failed("the node is leaving"));
+        publishers.values().forEach(publisher -> publisher.recordFailure("the node is leaving"));
     }
 
     void command(Command command) {
@@ -196,7 +196,7 @@ public final class SimLive {
             case Command.Open open -> {
                 publishers.put(open.stream(), new SimPublisher(open.stream()));
                 logs.begin(open.stream(), 0);
-                tell((core, now) -> core.publisherOpened(now, open.stream()));
+                runInput((core, now) -> core.publisherOpened(now, open.stream()));
             }
             case Command.Publish publish -> publish(publish);
             case Command.Close close -> {
@@ -209,14 +209,14 @@ public final class SimLive {
             case Command.Subscribe subscribe -> {
                 apps.put(
                         subscribe.number(),
-                        new SubscribingApp(new SimSubscriber(subscribe.number(), subscribe.topic(), book)));
-                tell((core, now) -> core.subscribed(
+                        new SubscribingApp(new SimSubscriber(subscribe.number(), subscribe.topic(), boundaries)));
+                runInput((core, now) -> core.subscribed(
                         now, subscribe.number(), subscribe.topic(), subscribe.start(), subscribe.policy()));
-                tell((core, now) -> core.creditGranted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
+                runInput((core, now) -> core.creditGranted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
             }
             case Command.Unsubscribe unsubscribe -> {
                 apps.remove(unsubscribe.number());
-                tell((core, now) -> core.unsubscribed(now, unsubscribe.number()));
+                runInput((core, now) -> core.unsubscribed(now, unsubscribe.number()));
             }
             case Command.Pace pace -> {
                 SubscribingApp app = apps.get(pace.number());
@@ -234,12 +234,12 @@ public final class SimLive {
             return;
         }
         for (int i = 0; i < publish.messages(); i++) {
-            var end = book.add(publish.stream(), publish.bytes());
+            var end = boundaries.add(publish.stream(), publish.bytes());
             publisher.enqueue(end);
             if (publish.receipts()) {
-                publisher.receiptRequested();
+                publisher.countReceiptRequest();
                 receipts.published(publish.stream(), end.number(), end.offset());
-                tell((core, now) -> core.receiptRequested(now, publish.stream(), end.number(), end.offset()));
+                runInput((core, now) -> core.receiptRequested(now, publish.stream(), end.number(), end.offset()));
             }
         }
         writeToLog(publisher);
@@ -249,15 +249,15 @@ public final class SimLive {
         long bytes = publisher.takeWritable();
         if (bytes > 0) {
             logs.append(publisher.stream, bytes);
-            long have = logs.endOffset(publisher.stream);
-            StreamPosition last = book.boundary(publisher.stream, have);
-            long nextEnd = book.partialMessageEnd(publisher.stream, have);
+            long endOffset = logs.endOffset(publisher.stream);
+            StreamPosition last = boundaries.boundary(publisher.stream, endOffset);
+            long nextEnd = boundaries.partialMessageEnd(publisher.stream, endOffset);
             liveFeed().addAppendInput((core, now) -> core.published(now, publisher.stream, bytes, last, nextEnd));
             liveFeed().run(shell.now());
         }
         if (publisher.closing && publisher.waitingBytes() == 0) {
             publisher.closing = false;
-            tell((core, now) -> core.publisherClosed(now, publisher.stream));
+            runInput((core, now) -> core.publisherClosed(now, publisher.stream));
         }
         closePublishersIfDrained();
     }
@@ -268,26 +268,26 @@ public final class SimLive {
             return;
         }
         if (app.bytesPerSecond == Long.MAX_VALUE) {
-            consumed(app, app.unconsumedBytes);
+            recordConsumedAndGrantCredit(app, app.unconsumedBytes);
             return;
         }
         long bytes = Math.min(app.unconsumedBytes, Math.max(1, app.bytesPerSecond / 10));
         app.consuming = true;
         shell.after(bytes * SECOND_NANOS / app.bytesPerSecond, () -> {
             app.consuming = false;
-            consumed(app, bytes);
+            recordConsumedAndGrantCredit(app, bytes);
             consume(app);
         });
     }
 
-    private void consumed(SubscribingApp app, long bytes) {
+    private void recordConsumedAndGrantCredit(SubscribingApp app, long bytes) {
         app.unconsumedBytes -= bytes;
         app.consumedBytes += bytes;
-        long grant = app.consumedBytes + SimSubscriber.AHEAD_BYTES;
-        shell.after(0, () -> tell((core, now) -> core.creditGranted(now, app.subscriber.number, grant)));
+        long creditLimit = app.consumedBytes + SimSubscriber.AHEAD_BYTES;
+        shell.after(0, () -> runInput((core, now) -> core.creditGranted(now, app.subscriber.number, creditLimit)));
     }
 
-    private void tell(LiveFeed.Call input) {
+    private void runInput(LiveFeed.Call input) {
         liveFeed().addAndRun(shell.now(), input);
     }
 
@@ -321,34 +321,35 @@ public final class SimLive {
                 case LiveEffect.RaisePublishLimit limit -> raisePublishLimit(limit);
                 case LiveEffect.ReceiptReady receipt -> {
                     publisher(receipt.stream()).ifPresent(publisher -> publisher.receiptArrived(receipt));
-                    receipts.received(receipt);
+                    receipts.checkReceipt(receipt);
                 }
                 case LiveEffect.Drop drop -> dataByHandle.remove(drop.handle());
                 case LiveEffect.RestartLog restart ->
                     logs.begin(restart.stream(), restart.at().offset());
                 case LiveEffect.DiscardLog discard -> logs.discard(discard.stream());
                 case LiveEffect.PublisherFailed failed ->
-                    publisher(failed.stream()).ifPresent(publisher -> publisher.failed(failed.reason()));
+                    publisher(failed.stream()).ifPresent(publisher -> publisher.recordFailure(failed.reason()));
                 case LiveEffect.SubscriberCountChanged count ->
                     publisher(count.stream()).ifPresent(publisher -> publisher.subscriberCount(count.members()));
                 case LiveEffect.SubscriptionReady ready ->
-                    subscriber(ready.subscription()).ifPresent(subscriber -> subscriber.ready(shell.now()));
+                    subscriber(ready.subscription()).ifPresent(subscriber -> subscriber.onReady(shell.now()));
                 case LiveEffect.SubscriptionInterrupted interrupted ->
-                    subscriber(interrupted.subscription()).ifPresent(subscriber -> subscriber.interrupted(shell.now()));
+                    subscriber(interrupted.subscription())
+                            .ifPresent(subscriber -> subscriber.onInterrupted(shell.now()));
                 case LiveEffect.SubscriptionFailed failed -> {
-                    subscriber(failed.subscription()).ifPresent(SimSubscriber::terminated);
+                    subscriber(failed.subscription()).ifPresent(SimSubscriber::onTerminated);
                     events.add(failed);
                 }
                 case LiveEffect.StreamStarted started ->
-                    subscriber(started.subscription()).ifPresent(subscriber -> subscriber.started(started));
+                    subscriber(started.subscription()).ifPresent(subscriber -> subscriber.onStarted(started));
                 case LiveEffect.GapFound gap ->
-                    subscriber(gap.subscription()).ifPresent(subscriber -> subscriber.gapFound(gap));
+                    subscriber(gap.subscription()).ifPresent(subscriber -> subscriber.onGapFound(gap));
                 case LiveEffect.StreamEnded ended ->
                     subscriber(ended.subscription()).ifPresent(subscriber -> subscriber.ended(ended.stream()));
                 case LiveEffect.DisconnectSubscription disconnect -> disconnectSubscription(disconnect);
                 case LiveEffect.SubscriberDemoted demoted -> {
                     events.add(demoted);
-                    subscriber(demoted.subscription()).ifPresent(SimSubscriber::demoted);
+                    subscriber(demoted.subscription()).ifPresent(SimSubscriber::onDemoted);
                 }
                 case LiveEffect.RetireLog _, LiveEffect.StreamResumed _ -> {}
                 case LiveEffect.NeighbourDemoted _,
@@ -366,8 +367,8 @@ public final class SimLive {
             send(effect.link(), data, data.wireBytes());
         }
 
-        private void send(int number, Object message, int bytes) {
-            long link = tree.link(number);
+        private void send(int linkNumber, Object message, int bytes) {
+            long link = tree.linkId(linkNumber);
             if (link != 0) {
                 links.send(link, message, bytes);
             }
@@ -379,9 +380,9 @@ public final class SimLive {
                 throw new IllegalStateException("appends data that was not received: " + effect);
             }
             logs.appendAt(effect.stream(), data.from() + effect.skip(), effect.bytes());
-            long have = logs.endOffset(effect.stream());
-            StreamPosition last = book.boundary(effect.stream(), have);
-            long nextEnd = book.partialMessageEnd(effect.stream(), have);
+            long endOffset = logs.endOffset(effect.stream());
+            StreamPosition last = boundaries.boundary(effect.stream(), endOffset);
+            long nextEnd = boundaries.partialMessageEnd(effect.stream(), endOffset);
             liveFeed().addAppendInput((core, now) -> core.appended(now, effect.stream(), last, nextEnd));
         }
 
@@ -397,7 +398,7 @@ public final class SimLive {
             logs.checkRead(effect.stream(), effect.from(), effect.bytes());
             SubscribingApp app = apps.get(effect.subscription());
             if (app != null) {
-                app.subscriber.delivered(effect);
+                app.subscriber.onDelivered(effect);
                 app.unconsumedBytes += effect.bytes();
                 consume(app);
             }
@@ -405,8 +406,8 @@ public final class SimLive {
 
         private void disconnectSubscription(LiveEffect.DisconnectSubscription effect) {
             events.add(effect);
-            subscriber(effect.subscription()).ifPresent(SimSubscriber::terminated);
-            shell.after(0, () -> tell((core, now) -> core.unsubscribed(now, effect.subscription())));
+            subscriber(effect.subscription()).ifPresent(SimSubscriber::onTerminated);
+            shell.after(0, () -> runInput((core, now) -> core.unsubscribed(now, effect.subscription())));
         }
     }
 }

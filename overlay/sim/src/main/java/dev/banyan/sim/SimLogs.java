@@ -12,8 +12,8 @@ final class SimLogs {
 
     private Optional<String> violation = Optional.empty();
 
-    void begin(StreamId stream, long at) {
-        logs.put(stream, new long[] {at, at});
+    void begin(StreamId stream, long startOffset) {
+        logs.put(stream, new long[] {startOffset, startOffset});
     }
 
     void append(StreamId stream, long bytes) {
@@ -59,9 +59,9 @@ final class SimLogs {
     /** Describes an overuse of the streams' shared memory, or else the latest invalid read or append; empty if there is neither. */
     Optional<String> violation(LiveInspection streams) {
         long used = streams.sharedBytesUsed();
-        long shared = streams.sharedBytes();
-        if (used > shared) {
-            return Optional.of("live streams have " + used + " bytes of memory, of " + shared + " to share");
+        long limit = streams.sharedBytes();
+        if (used > limit) {
+            return Optional.of("live streams have " + used + " bytes of memory, of " + limit + " to share");
         }
         return violation;
     }

@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.NodeId;
 /** Creates and parses the IDs of simulated nodes. A node's name and address contain its index. */
 public final class SimNames {
     private static final String PREFIX = "n";
-    private static final String LINK_PORT = ":1";
+    private static final String LINK_PORT_SUFFIX = ":1";
 
     private SimNames() {}
 
@@ -28,7 +28,7 @@ public final class SimNames {
     }
 
     static String linkAddress(int index) {
-        return index + LINK_PORT;
+        return index + LINK_PORT_SUFFIX;
     }
 
     /** Returns the index of a node in the simulation. */
@@ -43,6 +43,6 @@ public final class SimNames {
 
     /** The index of the node at a {@link #linkAddress}. */
     static int indexAt(String linkAddress) {
-        return Integer.parseInt(linkAddress, 0, linkAddress.length() - LINK_PORT.length(), 10);
+        return Integer.parseInt(linkAddress, 0, linkAddress.length() - LINK_PORT_SUFFIX.length(), 10);
     }
 }

@@ -65,7 +65,7 @@ public final class SimNode implements SimProcess {
     record SharedContext(
             Observer observer,
             BooleanSupplier calm,
-            RootHeartbeatWave beacons,
+            RootHeartbeatWave rootHeartbeats,
             ToIntFunction<NodeId> indexOf,
             Function<SimNode, SimLive> liveFactory,
             WireSizes sizes,
@@ -78,7 +78,7 @@ public final class SimNode implements SimProcess {
     private final SimLinks links;
     private final SimTransfers transfers;
     private final GroupCore group;
-    private final List<NodeId> contacts;
+    private final List<NodeId> initialContacts;
     /** Null in a group without edge nodes. */
     private final @Nullable SimSeeds seeds;
 
@@ -90,7 +90,7 @@ public final class SimNode implements SimProcess {
     private @Nullable SimNode heartbeatParent;
 
     private long lastPositionVersion;
-    private boolean mayHaveMoved;
+    private boolean mayHaveChangedTree;
     /** Created on first use, so that large groups without live streams have no overhead. */
     private @Nullable SimLive live;
 
@@ -113,7 +113,7 @@ public final class SimNode implements SimProcess {
             Bootstrap bootstrap,
             RandomGenerator random,
             SharedContext shared) {
-        this.contacts = List.copyOf(bootstrap.cluster());
+        this.initialContacts = List.copyOf(bootstrap.cluster());
         this.firewall = bootstrap.firewall().orElse(null);
         this.shared = shared;
         this.shell = new SimShell(self.id(), shared.sizes());
@@ -124,7 +124,7 @@ public final class SimNode implements SimProcess {
                 this,
                 builder,
                 links,
-                shared.beacons(),
+                shared.rootHeartbeats(),
                 shared.indexOf(),
                 settings.network().linkBuffers().lowWaterBytes());
         this.group = new GroupCore(
@@ -253,10 +253,10 @@ public final class SimNode implements SimProcess {
             // A task may schedule further tasks that are already due.
         }
         long version = attachment().positionVersion();
-        mayHaveMoved = version != lastPositionVersion;
+        mayHaveChangedTree = version != lastPositionVersion;
         lastPositionVersion = version;
-        if (mayHaveMoved && heartbeatParent != null && attachment().heartbeatStream() == null) {
-            shared.beacons().stoppedFollowing(this);
+        if (mayHaveChangedTree && heartbeatParent != null && attachment().heartbeatStream() == null) {
+            shared.rootHeartbeats().stoppedFollowing(this);
         }
         List<SimEffect> effects = shell.takeEffects();
         if (firewall != null) {
@@ -267,7 +267,7 @@ public final class SimNode implements SimProcess {
 
     /** Whether the last event may have changed this node's parent, children or root. */
     boolean mayHaveChangedTree() {
-        return mayHaveMoved;
+        return mayHaveChangedTree;
     }
 
     /** The most frequent kinds of event come first. */
@@ -326,7 +326,7 @@ public final class SimNode implements SimProcess {
     @Override
     public void beforeDisturbance(long nowNanos) {
         links.resumePings(nowNanos);
-        shared.beacons().stoppedFollowing(this);
+        shared.rootHeartbeats().stoppedFollowing(this);
     }
 
     private void start() {
@@ -334,8 +334,8 @@ public final class SimNode implements SimProcess {
             group.register(shell.now());
             seeds.start();
         }
-        if (!contacts.isEmpty()) {
-            group.contacts(shell.now(), contacts);
+        if (!initialContacts.isEmpty()) {
+            group.contacts(shell.now(), initialContacts);
         }
     }
 
@@ -345,16 +345,16 @@ public final class SimNode implements SimProcess {
             throw new IllegalStateException(hello.from() + " has dialled " + hello.to() + ", which only dials out");
         } else if (firewall != null && !firewall.acceptsDial(SimNames.index(hello.from()))) {
             if (firewall.failsDialsFast()) {
-                shell.refuse(event.link(), SimFirewall.BLOCKED);
+                shell.refuseLink(event.link(), SimFirewall.BLOCKED);
             }
         } else if (!hello.to().equals(shell.id)) {
-            shell.refuse(event.link(), "this is " + shell.id + ", not " + hello.to());
+            shell.refuseLink(event.link(), "this is " + shell.id + ", not " + hello.to());
         } else if (hello.kind() instanceof LinkKind.Tree kind) {
             tree.linkRequested(event.link(), hello, kind);
         } else if (hello.kind() instanceof LinkKind.Bulk kind) {
             transfers.linkRequested(event.link(), hello.from(), kind);
         } else {
-            shell.refuse(event.link(), "unsupported link kind");
+            shell.refuseLink(event.link(), "unsupported link kind");
         }
     }
 
@@ -372,20 +372,20 @@ public final class SimNode implements SimProcess {
 
     private void linkMessage(SimEvent.LinkMessage event) {
         links.received(event.link());
-        int number = tree.linkNumber(event.link());
+        int treeLinkNumber = tree.linkNumber(event.link());
         if (event.message() instanceof SimWire.Ping ping) {
             links.pingReceived(event.link(), ping);
-        } else if (number == 0) {
+        } else if (treeLinkNumber == 0) {
             transfers.received(event.link(), event.message());
         } else if (event.message() instanceof TreeMessage message) {
-            group.received(shell.now(), number, message);
+            group.received(shell.now(), treeLinkNumber, message);
         } else if (event.message() instanceof SimWire.Directory directory) {
-            shared.traffic().get().message(shell.id, directory.message());
-            group.received(shell.now(), number, directory.message());
+            shared.traffic().get().messageArrived(shell.id, directory.message());
+            group.received(shell.now(), treeLinkNumber, directory.message());
         } else if (event.message() instanceof SimWire.State state) {
-            group.received(shell.now(), number, state.message());
+            group.received(shell.now(), treeLinkNumber, state.message());
         } else {
-            live().received(number, (SimWire) event.message());
+            live().received(treeLinkNumber, (SimWire) event.message());
         }
     }
 

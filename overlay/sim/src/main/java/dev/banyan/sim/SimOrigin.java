@@ -13,7 +13,7 @@ public final class SimOrigin {
     private long bytesPerSecond = 10_000_000;
     private @Nullable NodeId silenced;
     private long sentBytes;
-    private int fetchCount;
+    private int downloadCount;
     /** The member that last received data of each item, and when, by cache key. */
     private final TreeMap<String, Served> served = new TreeMap<>();
 
@@ -51,8 +51,8 @@ public final class SimOrigin {
     }
 
     /** The number of downloads started. */
-    public int fetchCount() {
-        return fetchCount;
+    public int downloadCount() {
+        return downloadCount;
     }
 
     /**
@@ -72,7 +72,7 @@ public final class SimOrigin {
     }
 
     void downloadStarted() {
-        fetchCount++;
+        downloadCount++;
     }
 
     /** Returns the time that sending this many bytes takes at the member's download rate. */

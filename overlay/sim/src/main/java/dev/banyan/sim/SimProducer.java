@@ -6,13 +6,12 @@ import java.util.Optional;
  * Simulates piped input: data that a node sends while it is still being produced.
  *
  * @param fileBytes the total length of the input
- * @param mostBytes the upper bound on the length that is announced to the recipients; at least {@code fileBytes}
+ * @param bytesMax the upper bound on the length that is announced to the recipients; at least {@code fileBytes}
  * @param bytesPerSecond the rate at which the input is produced
  * @param stall an optional pause in the input
- * @param breaksOff whether the producer fails after the last byte instead of ending the input
+ * @param aborts whether the producer fails after the last byte instead of ending the input
  */
-public record SimProducer(
-        long fileBytes, long mostBytes, long bytesPerSecond, Optional<Stall> stall, boolean breaksOff) {
+public record SimProducer(long fileBytes, long bytesMax, long bytesPerSecond, Optional<Stall> stall, boolean aborts) {
     /** The failure reason that recipients get when the producer aborts. */
     public static final String ABORT_REASON = "the producer aborted";
 
@@ -41,7 +40,7 @@ public record SimProducer(
                 }
                 feed(transfer, shell, next);
             });
-        } else if (breaksOff) {
+        } else if (aborts) {
             transfer.inputFailed(ABORT_REASON);
         } else {
             transfer.inputEnded(fileBytes);

@@ -14,6 +14,7 @@ public final class SimPublisher {
     private final List<LiveEffect.ReceiptReady> receipts = new ArrayList<>();
     /** The end position of each message that is not yet wholly in the log, by message number. */
     private final TreeMap<Long, StreamPosition> unwritten = new TreeMap<>();
+
     private Optional<String> failure = Optional.empty();
     private int subscriberCount;
     private int receiptsRequested;
@@ -60,7 +61,7 @@ public final class SimPublisher {
         return failure.isEmpty() && waitingBytes() > 0;
     }
 
-    void receiptRequested() {
+    void countReceiptRequest() {
         receiptsRequested++;
     }
 
@@ -86,7 +87,7 @@ public final class SimPublisher {
         receipts.add(receipt);
     }
 
-    void failed(String reason) {
+    void recordFailure(String reason) {
         failure = Optional.of(reason);
     }
 

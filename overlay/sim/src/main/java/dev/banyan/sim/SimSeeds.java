@@ -56,7 +56,7 @@ final class SimSeeds implements SeedCore.Actions {
     private final SimShell shell;
     private final Setup setup;
     private final GroupCore group;
-    private final SeedCore core;
+    private final SeedCore seedCore;
 
     /** Cached, because the simulator reads the wake-up time after every event. */
     private long wakeNanos = Long.MAX_VALUE;
@@ -69,7 +69,7 @@ final class SimSeeds implements SeedCore.Actions {
                 .map(index -> new CoreCluster.Core(SimNames.name(index), index.toString(), SimNames.linkAddress(index)))
                 .toList();
         boolean edge = shell.id.isEdge();
-        this.core = new SeedCore(
+        this.seedCore = new SeedCore(
                 new SeedCore.Start(
                         shell.id.isDialable() ? SimNames.linkAddress(shell.index) : NodeId.OUTBOUND,
                         edge ? cores.stream().map(CoreCluster.Core::linkAddress).toList() : List.of(),
@@ -81,41 +81,41 @@ final class SimSeeds implements SeedCore.Actions {
     }
 
     void start() {
-        if (!core.publicAddress().isEmpty()) {
-            publicAddressChanged(core.publicAddress());
+        if (!seedCore.publicAddress().isEmpty()) {
+            publicAddressChanged(seedCore.publicAddress());
         }
-        callCore(() -> core.joined(shell.now(), GROUP, shell.id));
+        callCore(() -> seedCore.joined(shell.now(), GROUP, shell.id));
     }
 
     void treeChanged(TreeEvent event) {
-        callCore(() -> core.treeChanged(shell.now(), GROUP, event));
+        callCore(() -> seedCore.treeChanged(shell.now(), GROUP, event));
     }
 
     void contactsChanged(List<NodeId> contacts) {
-        callCore(() -> core.contactsChanged(shell.now(), GROUP, contacts));
+        callCore(() -> seedCore.contactsChanged(shell.now(), GROUP, contacts));
     }
 
-    void received(SimWire.Seed mail) {
-        int from = SimNames.index(mail.from());
+    void received(SimWire.Seed envelope) {
+        int from = SimNames.index(envelope.from());
         SeedCore.Endpoints endpoints = new SeedCore.Endpoints(
                 Integer.toString(shell.index),
                 setup.network().natAddress(from, shell.index).orElse(Integer.toString(from)));
-        callCore(() -> core.received(shell.now(), mail.from(), endpoints, mail.message()));
+        callCore(() -> seedCore.received(shell.now(), envelope.from(), endpoints, envelope.message()));
     }
 
-    void received(SimWire.DialBack test) {
-        callCore(() -> core.dialledBack(shell.now(), test.from()));
+    void received(SimWire.DialBack dialBack) {
+        callCore(() -> seedCore.dialledBack(shell.now(), dialBack.from()));
     }
 
     void tick() {
         if (wakeNanos <= shell.now()) {
-            callCore(() -> core.tick(shell.now()));
+            callCore(() -> seedCore.tick(shell.now()));
         }
     }
 
     private void callCore(Runnable input) {
         input.run();
-        wakeNanos = core.nextWakeNanos();
+        wakeNanos = seedCore.nextWakeNanos();
     }
 
     long nextWakeNanos() {
@@ -133,12 +133,12 @@ final class SimSeeds implements SeedCore.Actions {
     }
 
     private void send(int index, SeedMessage message) {
-        SimWire.Seed mail = new SimWire.Seed(shell.id, message);
-        shell.addEffect(new SimEffect.SendDatagram(index, mail, mail.bytes()));
+        SimWire.Seed envelope = new SimWire.Seed(shell.id, message);
+        shell.addEffect(new SimEffect.SendDatagram(index, envelope, envelope.bytes()));
     }
 
     @Override
-    public void introduced(String name, List<NodeId> members) {
+    public void introduced(String groupName, List<NodeId> members) {
         shell.after(0, () -> group.introduced(shell.now(), members));
     }
 

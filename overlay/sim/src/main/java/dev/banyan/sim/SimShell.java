@@ -8,10 +8,12 @@ import java.util.PriorityQueue;
 
 /** The context that the components of one simulated node share: its identity, clock, tasks and pending effects. */
 final class SimShell {
-    private record Task(long atNanos, long order, Runnable action) implements Comparable<Task> {
+    private record Task(long atNanos, long sequence, Runnable action) implements Comparable<Task> {
         @Override
         public int compareTo(Task other) {
-            return atNanos != other.atNanos ? Long.compare(atNanos, other.atNanos) : Long.compare(order, other.order);
+            return atNanos != other.atNanos
+                    ? Long.compare(atNanos, other.atNanos)
+                    : Long.compare(sequence, other.sequence);
         }
     }
 
@@ -24,7 +26,7 @@ final class SimShell {
     private final Effects<SimEffect> effects = new Effects<>();
     private long nextTaskNanos = Long.MAX_VALUE;
     private long nowNanos;
-    private long lastLink;
+    private long lastLinkId;
     private long taskCount;
 
     SimShell(NodeId id, WireSizes sizes) {
@@ -55,7 +57,7 @@ final class SimShell {
         addEffect(new SimEffect.AcceptLink(link, "welcome", SimWire.FRAME_BYTES + sizes.welcome(id)));
     }
 
-    void refuse(long link, String reason) {
+    void refuseLink(long link, String reason) {
         addEffect(new SimEffect.RefuseLink(link, reason, SimWire.FRAME_BYTES + sizes.refusal(id, reason)));
     }
 
@@ -65,7 +67,7 @@ final class SimShell {
 
     /** Allocates an id for an outgoing connection. */
     long newLinkId() {
-        return ++lastLink;
+        return ++lastLinkId;
     }
 
     /** Schedules a task. With a delay of 0, it runs as soon as the node has handled the current event. */

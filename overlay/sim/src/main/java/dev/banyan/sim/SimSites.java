@@ -25,7 +25,7 @@ public final class SimSites implements SimTraffic {
     private static final int[] WEIGHTS = {3, 1, 4, 2};
 
     private final List<Site> sites = new ArrayList<>();
-    private final int zones;
+    private final int zonesPerRegion;
     private final int[] siteOfMember;
 
     /** The bytes of file data that have entered each site or region. */
@@ -34,19 +34,19 @@ public final class SimSites implements SimTraffic {
     /**
      * Assigns the members to sites randomly, with at least one member in each site.
      *
-     * @param zones the number of zones in each region; with 1, a region is a single site
+     * @param zonesPerRegion the number of zones in each region; with 1, a region is a single site
      * @throws IllegalArgumentException if there are fewer members than sites
      */
-    public SimSites(int regions, int zones, int members, long seed) {
-        if (regions < 1 || zones < 1 || members < regions * zones) {
+    public SimSites(int regions, int zonesPerRegion, int members, long seed) {
+        if (regions < 1 || zonesPerRegion < 1 || members < regions * zonesPerRegion) {
             throw new IllegalArgumentException(
-                    regions * zones + " sites need at least as many members, was " + members);
+                    regions * zonesPerRegion + " sites need at least as many members, was " + members);
         }
-        this.zones = zones;
+        this.zonesPerRegion = zonesPerRegion;
         List<Integer> weightedSites = new ArrayList<>();
-        for (int site = 0; site < regions * zones; site++) {
-            String region = (zones == 1 ? "site-" : "region-") + (site / zones + 1);
-            sites.add(Site.labelled(zones == 1 ? region : region + "/zone-" + (site % zones + 1)));
+        for (int site = 0; site < regions * zonesPerRegion; site++) {
+            String region = (zonesPerRegion == 1 ? "site-" : "region-") + (site / zonesPerRegion + 1);
+            sites.add(Site.labelled(zonesPerRegion == 1 ? region : region + "/zone-" + (site % zonesPerRegion + 1)));
             weightedSites.addAll(Collections.nCopies(WEIGHTS[site % WEIGHTS.length], site));
         }
         SplittableRandom random = new SplittableRandom(seed);
@@ -63,17 +63,19 @@ public final class SimSites implements SimTraffic {
     private long oneWayNanos(int from, int to) {
         int one = siteOfMember[from];
         int other = siteOfMember[to];
-        return one == other ? INSIDE_NANOS : one / zones == other / zones ? BETWEEN_ZONES_NANOS : BETWEEN_REGIONS_NANOS;
+        return one == other
+                ? INSIDE_NANOS
+                : one / zonesPerRegion == other / zonesPerRegion ? BETWEEN_ZONES_NANOS : BETWEEN_REGIONS_NANOS;
     }
 
     /** The names of all regions and sites, each region before its zones. */
     public SortedSet<String> names() {
         SortedSet<String> names = new TreeSet<>();
-        sites.forEach(site -> names.addAll(scopeNames(site)));
+        sites.forEach(site -> names.addAll(regionAndSiteNames(site)));
         return names;
     }
 
-    private static List<String> scopeNames(Site site) {
+    private static List<String> regionAndSiteNames(Site site) {
         List<String> scopes = site.scopes();
         return scopes.subList(1, scopes.size());
     }
@@ -81,7 +83,7 @@ public final class SimSites implements SimTraffic {
     /** The indices of the members in a region or site. */
     public List<Integer> membersOf(String name) {
         return IntStream.range(0, siteOfMember.length)
-                .filter(member -> scopeNames(siteOf(member)).contains(name))
+                .filter(member -> regionAndSiteNames(siteOf(member)).contains(name))
                 .boxed()
                 .toList();
     }
@@ -92,7 +94,7 @@ public final class SimSites implements SimTraffic {
         Site recipient = siteOf(SimNames.index(to));
         return sender.equals(recipient)
                 ? List.of()
-                : scopeNames(recipient).subList(0, recipient.distanceTo(sender) - 1);
+                : regionAndSiteNames(recipient).subList(0, recipient.distanceTo(sender) - 1);
     }
 
     @Override
@@ -111,15 +113,15 @@ public final class SimSites implements SimTraffic {
 
     /** Returns, for each region and site, the number of members inside it whose parent is outside it. */
     public SortedMap<String, Integer> enteringEdgeCounts(SimGroup group) {
-        SortedMap<String, Integer> entries = new TreeMap<>();
-        names().forEach(name -> entries.put(name, 0));
+        SortedMap<String, Integer> edgeCounts = new TreeMap<>();
+        names().forEach(name -> edgeCounts.put(name, 0));
         for (SimNode node : group.alive()) {
             node.attachment()
                     .parent()
                     .ifPresent(parent ->
-                            scopesEntered(parent, node.id()).forEach(name -> entries.merge(name, 1, Integer::sum)));
+                            scopesEntered(parent, node.id()).forEach(name -> edgeCounts.merge(name, 1, Integer::sum)));
         }
-        return entries;
+        return edgeCounts;
     }
 
     /**
@@ -132,7 +134,7 @@ public final class SimSites implements SimTraffic {
                         .getFirst()
                         .attachment()
                         .root()
-                        .map(root -> scopeNames(siteOf(SimNames.index(root.id()))))
+                        .map(root -> regionAndSiteNames(siteOf(SimNames.index(root.id()))))
                         .filter(rootScopes -> enteringEdgeCounts(group).entrySet().stream()
                                 .allMatch(entry -> entry.getValue() <= (rootScopes.contains(entry.getKey()) ? 0 : 1)))
                         .isPresent();

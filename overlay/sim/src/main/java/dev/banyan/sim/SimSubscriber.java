@@ -109,7 +109,7 @@ public final class SimSubscriber {
         return violation;
     }
 
-    void ready(long nowNanos) {
+    void onReady(long nowNanos) {
         readySinceNanos = nowNanos;
     }
 
@@ -118,85 +118,85 @@ public final class SimSubscriber {
         return interruptedNanos;
     }
 
-    void interrupted(long nowNanos) {
+    void onInterrupted(long nowNanos) {
         interruptedNanos = nowNanos;
     }
 
-    void demoted() {
+    void onDemoted() {
         demoted = true;
     }
 
-    void terminated() {
+    void onTerminated() {
         terminated = true;
     }
 
-    void started(LiveEffect.StreamStarted start) {
+    void onStarted(LiveEffect.StreamStarted start) {
         if (!covers(start.stream().topic())) {
-            fail(start.stream(), "was not subscribed to");
+            recordViolation(start.stream(), "was not subscribed to");
         }
         StreamProgress known = progressByStream.get(start.stream());
         boolean resumes = start.fromNumber() == LiveEffect.StreamStarted.AFTER_LAST_DELIVERED;
         if (known != null && !resumes) {
-            fail(start.stream(), "restarts from " + start.fromNumber() + " after " + known.lastNumber);
+            recordViolation(start.stream(), "restarts from " + start.fromNumber() + " after " + known.lastNumber);
         }
-        StreamProgress reading = known == null ? new StreamProgress() : known;
-        progressByStream.put(start.stream(), reading);
-        long at = start.at().number();
+        StreamProgress progress = known == null ? new StreamProgress() : known;
+        progressByStream.put(start.stream(), progress);
+        long numberBeforeStart = start.at().number();
         long from = start.fromNumber();
         if (resumes) {
-            from = known == null ? at + 1 : known.lastNumber + 1;
+            from = known == null ? numberBeforeStart + 1 : known.lastNumber + 1;
         }
         if (known == null) {
-            reading.firstNumber = from;
+            progress.firstNumber = from;
         }
-        reading.offset = start.at().offset();
-        reading.ended = false;
-        reading.lastNumber = Math.max(at, from - 1);
-        if (at >= from) {
-            reading.gaps.add(new Gap(from, at, Optional.empty()));
+        progress.offset = start.at().offset();
+        progress.ended = false;
+        progress.lastNumber = Math.max(numberBeforeStart, from - 1);
+        if (numberBeforeStart >= from) {
+            progress.gaps.add(new Gap(from, numberBeforeStart, Optional.empty()));
         }
     }
 
-    void delivered(LiveEffect.Deliver delivery) {
-        StreamProgress reading = progressByStream.get(delivery.stream());
+    void onDelivered(LiveEffect.Deliver delivery) {
+        StreamProgress progress = progressByStream.get(delivery.stream());
         deliveredBytes += delivery.bytes();
-        if (reading == null || reading.ended || reading.offset != delivery.from()) {
-            fail(
+        if (progress == null || progress.ended || progress.offset != delivery.from()) {
+            recordViolation(
                     delivery.stream(),
                     "bytes from " + delivery.from() + " where "
-                            + (reading == null ? "no stream has started" : reading.offset + " is next"));
+                            + (progress == null ? "no stream has started" : progress.offset + " is next"));
             return;
         }
-        reading.offset += delivery.bytes();
-        reading.lastNumber = Math.max(
-                reading.lastNumber,
-                boundaries.boundary(delivery.stream(), reading.offset).number());
+        progress.offset += delivery.bytes();
+        progress.lastNumber = Math.max(
+                progress.lastNumber,
+                boundaries.boundary(delivery.stream(), progress.offset).number());
     }
 
-    void gapFound(LiveEffect.GapFound gap) {
-        StreamProgress reading = progressByStream.get(gap.stream());
+    void onGapFound(LiveEffect.GapFound gap) {
+        StreamProgress progress = progressByStream.get(gap.stream());
         StreamPosition resume = gap.resume();
-        if (reading == null || resume.offset() < reading.offset) {
-            fail(gap.stream(), "a gap up to " + resume + ", before data that was already delivered");
+        if (progress == null || resume.offset() < progress.offset) {
+            recordViolation(gap.stream(), "a gap up to " + resume + ", before data that was already delivered");
             return;
         }
-        if (resume.number() > reading.lastNumber) {
-            reading.gaps.add(new Gap(reading.lastNumber + 1, resume.number(), Optional.of(gap.reason())));
+        if (resume.number() > progress.lastNumber) {
+            progress.gaps.add(new Gap(progress.lastNumber + 1, resume.number(), Optional.of(gap.reason())));
         }
-        reading.offset = resume.offset();
-        reading.lastNumber = Math.max(reading.lastNumber, resume.number());
+        progress.offset = resume.offset();
+        progress.lastNumber = Math.max(progress.lastNumber, resume.number());
     }
 
     void ended(StreamId stream) {
-        StreamProgress reading = progressByStream.get(stream);
-        if (reading == null || reading.ended) {
-            fail(stream, "ended twice, or before it started");
+        StreamProgress progress = progressByStream.get(stream);
+        if (progress == null || progress.ended) {
+            recordViolation(stream, "ended twice, or before it started");
         } else {
-            reading.ended = true;
+            progress.ended = true;
         }
     }
 
-    private void fail(StreamId stream, String what) {
+    private void recordViolation(StreamId stream, String what) {
         if (violation.isEmpty()) {
             violation = Optional.of("subscription " + number + ", " + stream + ": " + what);
         }

@@ -12,5 +12,5 @@ public interface SimTraffic {
     void chunkArrived(NodeId from, NodeId to, int bytes);
 
     /** A control message about transfers has arrived from the member's parent or child in the distribution tree. */
-    default void message(NodeId to, TransferMessage message) {}
+    default void messageArrived(NodeId to, TransferMessage message) {}
 }

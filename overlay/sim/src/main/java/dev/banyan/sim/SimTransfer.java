@@ -26,6 +26,7 @@ public final class SimTransfer implements SimLinks.Owner {
         final long link;
         /** The core's id for the link; {@link #link} is the simulated network's. */
         final int number;
+
         final NodeId peer;
         long bufferedBytes;
         final List<Integer> unsentChunks = new ArrayList<>();
@@ -56,7 +57,7 @@ public final class SimTransfer implements SimLinks.Owner {
      * The data of this file that was on disk before the transfer. If the file is downloaded from an origin,
      * this is the node's cached copy, and chunks are added to it as they are stored.
      */
-    private final SimDisk.Leftover leftover;
+    private final SimDisk.Leftover existingData;
 
     private final RandomGenerator random;
     private final TransferCore core;
@@ -73,7 +74,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private final BitSet inMemory = new BitSet();
     private final BitSet inFile = new BitSet();
     private long lastHandle;
-    private int lastNumber;
+    private int lastLinkNumber;
     private long finishedNanos = -1;
     /** At the source, the number of leading chunks that are available; it grows for a download or a pipe. */
     private int availableChunks;
@@ -92,7 +93,7 @@ public final class SimTransfer implements SimLinks.Owner {
             SimShell shell,
             SimLinks simLinks,
             SimDisk disk,
-            SimDisk.Leftover leftover,
+            SimDisk.Leftover existingData,
             RandomGenerator random,
             TransferCore core,
             boolean isSource,
@@ -101,7 +102,7 @@ public final class SimTransfer implements SimLinks.Owner {
         this.shell = shell;
         this.simLinks = simLinks;
         this.disk = disk;
-        this.leftover = leftover;
+        this.existingData = existingData;
         this.availableChunks =
                 core.header().kind().isCompleteAtStart() ? core.header().chunkCount() : 0;
         this.random = random;
@@ -141,10 +142,12 @@ public final class SimTransfer implements SimLinks.Owner {
             execute(core.requestPagesEarly(shell.now(), header.pageCount()));
             execute(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
         } else {
-            comparing = leftover.finished();
+            comparing = existingData.finished();
             execute(core.holdBackChunks(
                     shell.now(),
-                    comparing ? Bitmap.all(header.chunkCount()) : Bitmap.of(header.chunkCount(), leftover.chunks())));
+                    comparing
+                            ? Bitmap.all(header.chunkCount())
+                            : Bitmap.of(header.chunkCount(), existingData.chunks())));
             execute(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
         }
     }
@@ -232,7 +235,7 @@ public final class SimTransfer implements SimLinks.Owner {
         return wakeNanos;
     }
 
-    void planned(List<Optional<NodeId>> parents) {
+    void setPlannedParents(List<Optional<NodeId>> parents) {
         execute(core.setPlannedParents(shell.now(), parents));
     }
 
@@ -257,7 +260,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
     void opened(long link, NodeId peer, LinkRole role) {
         closeLinksTo(peer, "replaced");
-        BulkLink bulk = new BulkLink(link, ++lastNumber, peer);
+        BulkLink bulk = new BulkLink(link, ++lastLinkNumber, peer);
         byLink.put(link, bulk);
         byNumber.put(bulk.number, bulk);
         simLinks.opened(link, this);
@@ -275,11 +278,11 @@ public final class SimTransfer implements SimLinks.Owner {
             simLinks.closed(link);
             byNumber.remove(bulk.number);
             execute(core.linkClosed(shell.now(), bulk.number));
-            transfers.linkClosed(core.header(), bulk.peer, closing(lost));
+            transfers.linkClosed(core.header(), bulk.peer, closeReason(lost));
         }
     }
 
-    static TransferCoordinator.BulkLinkCloseReason closing(boolean lost) {
+    static TransferCoordinator.BulkLinkCloseReason closeReason(boolean lost) {
         return lost ? TransferCoordinator.BulkLinkCloseReason.LOST : TransferCoordinator.BulkLinkCloseReason.ORDERLY;
     }
 
@@ -383,7 +386,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 case TransferEffect.SendFrame send -> sendFrame(send);
                 case TransferEffect.Forget forget -> inMemory.clear(forget.index());
                 case TransferEffect.Progressed progressed ->
-                    shell.after(0, () -> transfers.progressed(core.header(), progressed.state()));
+                    shell.after(0, () -> transfers.localStateChanged(core.header(), progressed.state()));
                 case TransferEffect.Drop drop -> chunkByHandle.remove(drop.handle());
                 case TransferEffect.SendPage send -> sendPage(send);
                 case TransferEffect.KeepPage keep -> keepPage(keep);
@@ -427,8 +430,11 @@ public final class SimTransfer implements SimLinks.Owner {
 
         private void sendPage(TransferEffect.SendPage effect) {
             int bytes = core.header().pageBytes(effect.page());
-            int all = bytes + core.header().pageChecksumBytes(effect.page());
-            send(effect.link(), new SimWire.Page(effect.page(), bytes), SimWire.FRAME_BYTES + shell.sizes.page(all));
+            int bytesWithChecksums = bytes + core.header().pageChecksumBytes(effect.page());
+            send(
+                    effect.link(),
+                    new SimWire.Page(effect.page(), bytes),
+                    SimWire.FRAME_BYTES + shell.sizes.page(bytesWithChecksums));
         }
 
         private void sendChunk(TransferEffect.SendChunk effect) {
@@ -490,7 +496,7 @@ public final class SimTransfer implements SimLinks.Owner {
         /** Adds a chunk of content from the origin to the node's cached copy, which outlives the transfer. */
         private void addToCachedCopy(int index) {
             if (core.header().kind().cacheKey().isPresent()) {
-                leftover.chunks().set(index);
+                existingData.chunks().set(index);
             }
         }
 
@@ -502,27 +508,27 @@ public final class SimTransfer implements SimLinks.Owner {
             }
             int first = core.header().firstChunkOfPage(effect.page());
             int chunks = core.header().chunkCountOfPage(effect.page());
-            BitSet found = (BitSet) leftover.chunks().clone();
+            BitSet found = (BitSet) existingData.chunks().clone();
             found.clear(0, first);
             found.clear(first + chunks, Math.max(first + chunks, found.length()));
             if (!isSource && (comparing || !found.isEmpty())) {
                 long bytes = (long) chunks * core.header().chunkBytes();
-                shell.after(disk.queueCompare(shell.now(), bytes), () -> found(found, chunks));
+                shell.after(disk.queueCompare(shell.now(), bytes), () -> reportFoundChunks(found, chunks));
             }
         }
 
         private void earlierVersionSearched() {
-            found(disk.earlierVersion().orElseThrow(), core.header().chunkCount());
+            reportFoundChunks(disk.earlierVersion().orElseThrow(), core.header().chunkCount());
             execute(core.holdBackChunks(shell.now(), Bitmap.none(core.header().chunkCount())));
         }
 
         /** Reports chunks found on disk to the core, even those received since. Stops comparing if too few match. */
-        private void found(BitSet chunks, int expected) {
+        private void reportFoundChunks(BitSet chunks, int comparedCount) {
             if (!(core.memberState() instanceof MemberState.Failed)) {
                 chunks.stream().filter(core::lacks).forEach(inFile::set);
             }
             execute(core.chunksFound(shell.now(), Bitmap.of(core.header().chunkCount(), chunks)));
-            if (comparing && chunks.cardinality() < expected) {
+            if (comparing && chunks.cardinality() < comparedCount) {
                 comparing = false;
                 execute(core.holdBackChunks(
                         shell.now(), Bitmap.none(core.header().chunkCount())));
@@ -545,10 +551,11 @@ public final class SimTransfer implements SimLinks.Owner {
             if (bulk != null) {
                 byLink.remove(bulk.link);
                 simLinks.close(bulk.link, effect.reason());
-                TransferCoordinator.BulkLinkCloseReason closing = effect.cause().isPeersFault()
-                        ? TransferCoordinator.BulkLinkCloseReason.PEER_AT_FAULT
-                        : TransferCoordinator.BulkLinkCloseReason.ORDERLY;
-                shell.after(0, () -> transfers.linkClosed(core.header(), bulk.peer, closing));
+                TransferCoordinator.BulkLinkCloseReason closeReason =
+                        effect.cause().isPeersFault()
+                                ? TransferCoordinator.BulkLinkCloseReason.PEER_AT_FAULT
+                                : TransferCoordinator.BulkLinkCloseReason.ORDERLY;
+                shell.after(0, () -> transfers.linkClosed(core.header(), bulk.peer, closeReason));
             }
         }
 

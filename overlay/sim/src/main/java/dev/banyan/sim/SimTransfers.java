@@ -48,12 +48,12 @@ public final class SimTransfers {
     private final TreeMap<Long, Dial> dials = new TreeMap<>();
     private final SimFetches fetches;
     private final Supplier<SimTraffic> traffic;
-    private final int inlineMax;
+    private final int inlineBytesMax;
     private int sendCount;
     private @Nullable Hook hook;
 
     /** A simulated hook (a command that runs after a file has arrived), with its duration and result. */
-    private record Hook(long nanos, HookRun end) {}
+    private record Hook(long nanos, HookRun result) {}
 
     SimTransfers(
             SimShell shell,
@@ -70,7 +70,7 @@ public final class SimTransfers {
         this.settings = settings.transfers();
         this.random = random;
         this.disk = new SimDisk(this.settings.disk());
-        this.inlineMax = settings.group().directory().inlineMax();
+        this.inlineBytesMax = settings.group().coordinator().inlineMax();
         this.fetches = new SimFetches(shell, origin, this);
     }
 
@@ -80,8 +80,8 @@ public final class SimTransfers {
     }
 
     /** Makes the node run a hook, with this duration and result, for each file that it completes from now on. */
-    public void runHooks(long nanos, HookRun end) {
-        hook = new Hook(nanos, end);
+    public void setHook(long nanos, HookRun result) {
+        hook = new Hook(nanos, result);
     }
 
     /** Returns the node's cache, and its downloads from the origin server. */
@@ -137,7 +137,7 @@ public final class SimTransfers {
                 stripes,
                 recipients,
                 TransferKind.File.UNORDERED);
-        Optional<InlineContent> content = fileBytes > 0 && fileBytes <= inlineMax
+        Optional<InlineContent> content = fileBytes > 0 && fileBytes <= inlineBytesMax
                 ? Optional.of(new InlineContent(new byte[(int) fileBytes]))
                 : Optional.empty();
         callCoordinator((coordinator, now) -> coordinator.send(now, header, 0, content));
@@ -150,12 +150,12 @@ public final class SimTransfers {
                 id,
                 shell.id,
                 "file-" + sendCount,
-                producer.mostBytes(),
+                producer.bytesMax(),
                 FileMetadata.UNKNOWN,
                 chunkBytes,
                 stripes,
                 RecipientSet.ALL,
-                new TransferKind.Piped(producer.mostBytes(), 0));
+                new TransferKind.Piped(producer.bytesMax(), 0));
         callCoordinator((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
         // Deferred, because the transfer exists only once the effects of the call above have been executed.
         shell.after(0, () -> transfer(id).ifPresent(transfer -> producer.feed(transfer, shell)));
@@ -189,7 +189,7 @@ public final class SimTransfers {
                 ? Optional.empty()
                 : group.roleOnBulkLink(transfer.core().header(), from);
         if (transfer == null || role.isEmpty()) {
-            shell.refuse(link, "not a transfer with a neighbour");
+            shell.refuseLink(link, "not a transfer with a neighbour");
             return;
         }
         shell.acceptLink(link);
@@ -214,10 +214,10 @@ public final class SimTransfers {
     void closed(long link, boolean processGone, boolean refused) {
         Dial dial = dials.remove(link);
         if (dial != null) {
-            TransferCoordinator.BulkLinkCloseReason closing = refused
+            TransferCoordinator.BulkLinkCloseReason reason = refused
                     ? TransferCoordinator.BulkLinkCloseReason.ORDERLY
                     : TransferCoordinator.BulkLinkCloseReason.UNREACHABLE;
-            callCoordinator((coordinator, now) -> coordinator.bulkLinkClosed(now, dial.id(), dial.peer(), closing));
+            callCoordinator((coordinator, now) -> coordinator.bulkLinkClosed(now, dial.id(), dial.peer(), reason));
         } else {
             transferUsing(link).ifPresent(t -> t.closed(link, processGone));
         }
@@ -254,20 +254,20 @@ public final class SimTransfers {
         callCoordinator((coordinator, now) -> coordinator.bulkLinkOpened(now, header.id(), peer));
     }
 
-    void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.BulkLinkCloseReason closing) {
-        callCoordinator((coordinator, now) -> coordinator.bulkLinkClosed(now, header.id(), peer, closing));
+    void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.BulkLinkCloseReason reason) {
+        callCoordinator((coordinator, now) -> coordinator.bulkLinkClosed(now, header.id(), peer, reason));
     }
 
-    void progressed(TransferHeader header, MemberState state) {
-        Hook run = hook;
-        if (run != null && state instanceof MemberState.Verified) {
+    void localStateChanged(TransferHeader header, MemberState state) {
+        Hook currentHook = hook;
+        if (currentHook != null && state instanceof MemberState.Verified) {
             reportHook(header.id(), HookRun.IN_PROGRESS);
-            shell.after(run.nanos(), () -> reportHook(header.id(), run.end()));
+            shell.after(currentHook.nanos(), () -> reportHook(header.id(), currentHook.result()));
             return;
         }
         callCoordinator((coordinator, now) -> coordinator.localStateChanged(now, header.id(), state));
         if (state instanceof MemberState.Verified && !header.source().equals(shell.id)) {
-            header.kind().cacheKey().ifPresent(_ -> fetches.completed(header));
+            header.kind().cacheKey().ifPresent(_ -> fetches.onContentComplete(header));
         }
     }
 
@@ -279,7 +279,7 @@ public final class SimTransfers {
     // ---- actions that the GroupCore requests
 
     void start(CoordinatorEffect.Start effect) {
-        effect.header().kind().cacheKey().ifPresent(_ -> fetches.started(effect.header()));
+        effect.header().kind().cacheKey().ifPresent(_ -> fetches.onTransferStarted(effect.header()));
         SimTransfer transfer = new SimTransfer(
                 shell,
                 links,
@@ -331,11 +331,11 @@ public final class SimTransfers {
                 () -> callCoordinator((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job())));
     }
 
-    void planned(CoordinatorEffect.SetPlannedParents effect) {
-        defer(effect.id(), transfer -> transfer.planned(effect.parents()));
+    void setPlannedParents(CoordinatorEffect.SetPlannedParents effect) {
+        defer(effect.id(), transfer -> transfer.setPlannedParents(effect.parents()));
     }
 
-    void crossSiteLimited(CoordinatorEffect.SetCrossSiteLimit effect) {
+    void setCrossSiteLimit(CoordinatorEffect.SetCrossSiteLimit effect) {
         defer(
                 effect.id(),
                 transfer -> transfer.callCore((core, now) -> core.setCrossSiteLimit(now, effect.bitsPerSecond())));
@@ -351,7 +351,7 @@ public final class SimTransfers {
         transfer(effect.id())
                 .map(transfer -> transfer.core().header())
                 .filter(TransferHeader::isOpen)
-                .ifPresent(header -> fetches.ended(header, effect));
+                .ifPresent(header -> fetches.onTransferEnded(header, effect));
         defer(effect.id(), transfer -> transfer.cancel(effect.reason()));
     }
 

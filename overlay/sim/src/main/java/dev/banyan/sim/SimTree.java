@@ -32,15 +32,15 @@ import org.jspecify.annotations.Nullable;
 final class SimTree implements GroupActions, TransferActions, StateActions, SimLinks.Owner {
     /** A visitor of the peers of tree links, with their indices. */
     interface PeerVisitor {
-        void visit(NodeId peer, int index);
+        void visit(NodeId peer, int peerIndex);
     }
 
     /** A tree link. The {@code GroupCore} identifies it by {@code linkNumber}, and the simulator by {@code linkId}. */
     private final class TreeLink implements TreeBacklog.Wire {
         final int linkNumber;
-        final long link;
+        final long linkId;
         final NodeId peer;
-        final int index;
+        final int peerIndex;
 
         final TreeBacklog backlog = new TreeBacklog(this);
 
@@ -50,11 +50,11 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
          */
         long unsentBytes;
 
-        TreeLink(int linkNumber, long link, NodeId peer) {
+        TreeLink(int linkNumber, long linkId, NodeId peer) {
             this.linkNumber = linkNumber;
-            this.link = link;
+            this.linkId = linkId;
             this.peer = peer;
-            this.index = SimNames.index(peer);
+            this.peerIndex = SimNames.index(peer);
         }
 
         @Override
@@ -74,7 +74,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
         private void write(SimWire message, int payloadBytes) {
             unsentBytes += SimWire.FRAME_BYTES + payloadBytes;
-            simLinks.send(link, message, SimWire.FRAME_BYTES + payloadBytes);
+            simLinks.send(linkId, message, SimWire.FRAME_BYTES + payloadBytes);
         }
     }
 
@@ -126,7 +126,8 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private void execute(Effect effect) {
         switch (effect) {
             case Effect.Send send -> sendMail(send.to(), send.message());
-            case Effect.OfferCandidates offer -> node.group().setCandidates(shell.now(), offer.nearestFirst());
+            case Effect.OfferCandidates pendingLink ->
+                node.group().setCandidates(shell.now(), pendingLink.nearestFirst());
             case Effect.Emit emit -> treeChanged(emit.event());
             case Effect.SendOnLink _, Effect.OpenLink _, Effect.AcceptLink _, Effect.RefuseLink _, Effect.CloseLink _ ->
                 throw new IllegalStateException("a tree builder has no links, but requested " + effect);
@@ -153,9 +154,9 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     // ---- links
 
-    private @Nullable TreeLink find(long link) {
+    private @Nullable TreeLink find(long linkId) {
         for (int i = 0; i < links.size(); i++) {
-            if (links.get(i).link == link) {
+            if (links.get(i).linkId == linkId) {
                 return links.get(i);
             }
         }
@@ -172,38 +173,38 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     /** Returns the {@code GroupCore}'s number of an open tree link; 0 for any other link. */
-    int linkNumber(long link) {
-        TreeLink treeLink = find(link);
+    int linkNumber(long linkId) {
+        TreeLink treeLink = find(linkId);
         return treeLink == null || !treeLink.open ? 0 : treeLink.linkNumber;
     }
 
     /** Returns the simulator's id of an open tree link; 0 if there is no such link. */
-    long link(int linkNumber) {
+    long linkId(int linkNumber) {
         TreeLink treeLink = find(linkNumber);
-        return treeLink == null || !treeLink.open ? 0 : treeLink.link;
+        return treeLink == null || !treeLink.open ? 0 : treeLink.linkId;
     }
 
     /** Visits the peer of every open tree link, in the order in which the links were created. */
     void forEachPeer(PeerVisitor visitor) {
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).open) {
-                visitor.visit(links.get(i).peer, links.get(i).index);
+                visitor.visit(links.get(i).peer, links.get(i).peerIndex);
             }
         }
     }
 
-    void linkRequested(long link, SimWire.Hello hello, LinkKind.Tree kind) {
+    void linkRequested(long linkId, SimWire.Hello hello, LinkKind.Tree kind) {
         NodeId from = hello.from();
-        Long older = pendingLinkByPeer.put(from, link);
-        if (older != null) {
-            shell.refuse(older, "replaced by a new connection");
+        Long replacedLink = pendingLinkByPeer.put(from, linkId);
+        if (replacedLink != null) {
+            shell.refuseLink(replacedLink, "replaced by a new connection");
         }
         node.group().linkOffered(shell.now(), from, kind.reservation(), hello.request());
     }
 
     /** Handles a successful dial, and returns whether the connection is a tree link. */
-    boolean opened(long link) {
-        TreeLink treeLink = find(link);
+    boolean opened(long linkId) {
+        TreeLink treeLink = find(linkId);
         if (treeLink != null) {
             open(treeLink);
             node.group().linkOpened(shell.now(), treeLink.linkNumber);
@@ -211,8 +212,8 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         return treeLink != null;
     }
 
-    void drained(long link, long unsentBytes) {
-        TreeLink treeLink = find(link);
+    void drained(long linkId, long unsentBytes) {
+        TreeLink treeLink = find(linkId);
         if (treeLink != null) {
             treeLink.unsentBytes = unsentBytes;
             treeLink.backlog.resume();
@@ -221,18 +222,18 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     private void open(TreeLink treeLink) {
         treeLink.open = true;
-        simLinks.opened(treeLink.link, this);
-        spreadHeartbeats();
+        simLinks.opened(treeLink.linkId, this);
+        revisitChildrenOnNextBeacon();
     }
 
     /** Handles a closed link, and returns whether it was a tree link. */
-    boolean closed(long link, String cause, boolean processGone) {
-        TreeLink treeLink = find(link);
+    boolean closed(long linkId, String cause, boolean processGone) {
+        TreeLink treeLink = find(linkId);
         if (treeLink == null) {
-            return pendingLinkByPeer.values().removeIf(offer -> offer == link);
+            return pendingLinkByPeer.values().removeIf(pendingLink -> pendingLink == linkId);
         }
         links.remove(treeLink);
-        simLinks.closed(link);
+        simLinks.closed(linkId);
         node.group().linkClosed(shell.now(), treeLink.linkNumber, cause, processGone);
         return true;
     }
@@ -247,31 +248,31 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         TreeLink treeLink = new TreeLink(linkNumber, shell.newLinkId(), to);
         links.add(treeLink);
         shell.dial(
-                treeLink.link,
-                treeLink.index,
+                treeLink.linkId,
+                treeLink.peerIndex,
                 new SimWire.Hello(shell.id, to, new LinkKind.Tree(reservation), request));
     }
 
     @Override
     public void accept(int linkNumber, NodeId peer) {
-        Long link = pendingLinkByPeer.remove(peer);
-        if (link == null) {
+        Long linkId = pendingLinkByPeer.remove(peer);
+        if (linkId == null) {
             shell.after(
                     0, () -> node.group().linkClosed(shell.now(), linkNumber, "the peer is no longer waiting", false));
             return;
         }
-        TreeLink treeLink = new TreeLink(linkNumber, link, peer);
+        TreeLink treeLink = new TreeLink(linkNumber, linkId, peer);
         links.add(treeLink);
-        shell.acceptLink(link);
+        shell.acceptLink(linkId);
         open(treeLink);
         shell.after(0, () -> node.group().linkOpened(shell.now(), linkNumber));
     }
 
     @Override
     public void refuse(NodeId peer, String reason) {
-        Long link = pendingLinkByPeer.remove(peer);
-        if (link != null) {
-            shell.refuse(link, reason);
+        Long linkId = pendingLinkByPeer.remove(peer);
+        if (linkId != null) {
+            shell.refuseLink(linkId, reason);
         }
     }
 
@@ -279,8 +280,8 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     public void setKeepAliveInterval(int linkNumber, long keepAliveNanos) {
         TreeLink treeLink = find(linkNumber);
         if (treeLink != null) {
-            simLinks.setKeepAlive(treeLink.link, keepAliveNanos);
-            spreadHeartbeats();
+            simLinks.setKeepAlive(treeLink.linkId, keepAliveNanos);
+            revisitChildrenOnNextBeacon();
         }
     }
 
@@ -290,36 +291,36 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         if (treeLink != null) {
             treeLink.backlog.flush();
             links.remove(treeLink);
-            simLinks.close(treeLink.link, reason);
+            simLinks.close(treeLink.linkId, reason);
         }
     }
 
     @Override
-    public void rttChanged(long link, long nanos) {
-        TreeLink treeLink = find(link);
+    public void rttChanged(long linkId, long nanos) {
+        TreeLink treeLink = find(linkId);
         if (treeLink != null) {
             node.group().rttMeasured(shell.now(), treeLink.linkNumber, nanos);
         }
-        spreadHeartbeats();
+        revisitChildrenOnNextBeacon();
     }
 
-    private void spreadHeartbeats() {
+    private void revisitChildrenOnNextBeacon() {
         if (node.attachment().heartbeatStream() != null) {
             beacons.revisitChildren(shell.index);
         }
     }
 
     @Override
-    public void suspected(long link, boolean suspected) {
-        TreeLink treeLink = find(link);
+    public void suspected(long linkId, boolean suspected) {
+        TreeLink treeLink = find(linkId);
         if (treeLink != null) {
             node.group().linkSuspected(shell.now(), treeLink.linkNumber, suspected);
         }
     }
 
     @Override
-    public void timedOut(long link) {
-        closed(link, "silent", false);
+    public void timedOut(long linkId) {
+        closed(linkId, "silent", false);
     }
 
     // ---- messages
@@ -336,10 +337,10 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         if (treeLink == null) {
             return;
         }
-        if (message instanceof AttachMessage.RootHeartbeat beacon && simLinks.isResting(treeLink.link)) {
+        if (message instanceof AttachMessage.RootHeartbeat beacon && simLinks.isResting(treeLink.linkId)) {
             beacons.sendToSubtree(shell.id, treeLink.peer, beacon);
         } else {
-            simLinks.send(treeLink.link, message, SimWire.FRAME_BYTES + message.wireBytes());
+            simLinks.send(treeLink.linkId, message, SimWire.FRAME_BYTES + message.wireBytes());
         }
     }
 
@@ -418,22 +419,22 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
             case CoordinatorEffect.End end -> node.transfers().end(end);
             case CoordinatorEffect.CloseBulkLinks close -> node.transfers().closeBulkLinks(close);
             case CoordinatorEffect.MakePlan plan -> node.transfers().makePlan(plan);
-            case CoordinatorEffect.SetPlannedParents planned -> node.transfers().planned(planned);
+            case CoordinatorEffect.SetPlannedParents planned -> node.transfers().setPlannedParents(planned);
             case CoordinatorEffect.SetSendLimit _ -> {
                 // Ignored, because simulated links do not enforce the rate limit of a transfer.
             }
-            case CoordinatorEffect.SetCrossSiteLimit limit -> node.transfers().crossSiteLimited(limit);
+            case CoordinatorEffect.SetCrossSiteLimit limit -> node.transfers().setCrossSiteLimit(limit);
             case CoordinatorEffect.SlotGranted granted -> node.transfers().slotGranted(granted);
             case CoordinatorEffect.VerifySignature _ -> {}
             case CoordinatorEffect.FetchOrigin fetch ->
-                node.transfers().fetches().fetch(fetch);
+                node.transfers().fetches().onLease(fetch);
             case CoordinatorEffect.SearchCache search ->
-                node.transfers().fetches().lookUp(search.key());
+                node.transfers().fetches().searchCache(search.key());
         }
     }
 
     private void refused(CoordinatorEffect.Refused effect) {
-        node.transfers().fetches().refused(effect.id(), effect.reason());
+        node.transfers().fetches().onTransferRefused(effect.id(), effect.reason());
         // Only downloads need to handle a refusal. A test that starts a transfer inspects its outcome.
     }
 

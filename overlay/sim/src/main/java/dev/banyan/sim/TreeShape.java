@@ -49,15 +49,18 @@ final class TreeShape {
      */
     static Optional<String> rosterDefect(SimGroup group) {
         TreeMap<NodeId, NodeId> parents = new TreeMap<>();
-        TreeMap<NodeId, NodeId> known = new TreeMap<>();
+        TreeMap<NodeId, NodeId> recordedParents = new TreeMap<>();
         for (SimNode node : group.alive()) {
             Optional<NodeId> parent = node.attachment().parent();
             parent.ifPresent(p -> parents.put(node.id(), p));
             if (parent.isEmpty()) {
-                node.attachment().forEachInSubtree((member, under) -> known.put(member.id(), under));
+                node.attachment()
+                        .forEachInSubtree((member, recordedParent) -> recordedParents.put(member.id(), recordedParent));
             }
         }
-        return known.equals(parents) ? Optional.empty() : Optional.of("the root knows " + known + " of " + parents);
+        return recordedParents.equals(parents)
+                ? Optional.empty()
+                : Optional.of("the root knows " + recordedParents + " of " + parents);
     }
 
     /** Returns the nodes of a cycle of parent pointers, if there is one. */
@@ -69,16 +72,16 @@ final class TreeShape {
      * Returns the nodes of a cycle of parent pointers that is reachable from one of the start nodes, if there is one.
      */
     static Optional<List<NodeId>> findCycle(SimGroup group, Collection<Integer> starts) {
-        Map<NodeId, Integer> visitedIn = new TreeMap<>();
+        Map<NodeId, Integer> walkByVisitedNode = new TreeMap<>();
         int walk = 0;
         for (int start : starts) {
             walk++;
-            @Nullable SimNode at = group.node(start).orElse(null);
-            while (at != null && visitedIn.putIfAbsent(at.id(), walk) == null) {
-                at = at.attachment().parent().flatMap(group::node).orElse(null);
+            @Nullable SimNode current = group.node(start).orElse(null);
+            while (current != null && walkByVisitedNode.putIfAbsent(current.id(), walk) == null) {
+                current = current.attachment().parent().flatMap(group::node).orElse(null);
             }
-            if (at != null && visitedIn.getOrDefault(at.id(), 0) == walk) {
-                return Optional.of(cycleFrom(group, at));
+            if (current != null && walkByVisitedNode.getOrDefault(current.id(), 0) == walk) {
+                return Optional.of(cycleFrom(group, current));
             }
         }
         return Optional.empty();
@@ -86,9 +89,9 @@ final class TreeShape {
 
     private static List<NodeId> cycleFrom(SimGroup group, SimNode start) {
         TreeSet<NodeId> members = new TreeSet<>();
-        Optional<SimNode> at = Optional.of(start);
-        while (at.isPresent() && members.add(at.get().id())) {
-            at = at.get().attachment().parent().flatMap(group::node);
+        Optional<SimNode> current = Optional.of(start);
+        while (current.isPresent() && members.add(current.get().id())) {
+            current = current.get().attachment().parent().flatMap(group::node);
         }
         return List.copyOf(members);
     }

@@ -158,7 +158,7 @@ class FetchSimulationTest {
         group.simulation().healAll();
 
         getIt(group, all(), Duration.ofSeconds(60));
-        assertThat(group.origin().fetchCount())
+        assertThat(group.origin().downloadCount())
                 .as(SimGroups.rerun(group.simulation()))
                 .isOne();
     }
@@ -336,7 +336,7 @@ class FetchSimulationTest {
     }
 
     private static void assertFetchCount(SimGroup group, int count) {
-        assertThat(group.origin().fetchCount())
+        assertThat(group.origin().downloadCount())
                 .as(SimGroups.rerun(group.simulation()))
                 .isEqualTo(count);
     }

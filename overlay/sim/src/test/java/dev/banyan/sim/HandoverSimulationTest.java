@@ -64,7 +64,7 @@ class HandoverSimulationTest {
 
     private void assertOrigin(int downloads, double copiesMax) {
         String rerun = SimGroups.rerun(group.simulation());
-        assertThat(group.origin().fetchCount()).as(rerun).isEqualTo(downloads);
+        assertThat(group.origin().downloadCount()).as(rerun).isEqualTo(downloads);
         assertThat(group.origin().sentBytes() / (double) BYTES).as(rerun).isLessThanOrEqualTo(copiesMax);
     }
 
@@ -120,7 +120,7 @@ class HandoverSimulationTest {
         request();
 
         assertServed(others, 200);
-        assertThat(group.origin().fetchCount())
+        assertThat(group.origin().downloadCount())
                 .as(SimGroups.rerun(group.simulation()))
                 .isLessThanOrEqualTo(2);
     }

@@ -30,7 +30,7 @@ class HookSimulationTest {
     /** Each member has an end of its own. */
     private static void runHooks(SimNode node, long nanos) {
         int index = SimNames.index(node.id());
-        node.transfers().runHooks(nanos, HookRun.ended(index % 3, List.of("said by " + node.id())));
+        node.transfers().setHook(nanos, HookRun.ended(index % 3, List.of("said by " + node.id())));
     }
 
     private static TransferOutcome outcome(SimGroup group, TransferId id) {

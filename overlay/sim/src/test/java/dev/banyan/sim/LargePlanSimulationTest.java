@@ -45,7 +45,7 @@ class LargePlanSimulationTest {
             }
 
             @Override
-            public void message(NodeId to, TransferMessage message) {
+            public void messageArrived(NodeId to, TransferMessage message) {
                 if (message instanceof PlanPiece) {
                     planBytes.merge(to, sizes.transferMessage(message), Integer::sum);
                 } else if (message instanceof TransferMessage.Progress && SimNames.index(to) == 5) {

@@ -14,7 +14,7 @@ import org.springframework.core.env.Environment;
 
 /** Joins a group during start-up, with a timeout. */
 final class AutoJoin {
-    static final String TIMEOUT = "banyan.auto-join-timeout";
+    static final String TIMEOUT_KEY = "banyan.auto-join-timeout";
 
     /** Twice the default of {@code banyan.membership.found-after}, so that any seed has time to start a new cluster. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
@@ -22,34 +22,36 @@ final class AutoJoin {
     private AutoJoin() {}
 
     static Duration timeout(Environment environment) {
-        Duration timeout = Binder.get(environment).bind(TIMEOUT, Duration.class).orElse(DEFAULT_TIMEOUT);
+        Duration timeout =
+                Binder.get(environment).bind(TIMEOUT_KEY, Duration.class).orElse(DEFAULT_TIMEOUT);
         if (!timeout.isPositive()) {
-            throw NodeStartException.invalidSetting(TIMEOUT + ": must be a positive duration, was " + timeout, null);
+            throw NodeStartException.invalidSetting(
+                    TIMEOUT_KEY + ": must be a positive duration, was " + timeout, null);
         }
         return timeout;
     }
 
     /** Blocks until the node has joined; throws {@link NodeStartException} on timeout or if the node stops. */
     static Group join(Overlay node, String group, Duration timeout) {
-        String failed = "node " + node.name() + " did not join group '" + group + "'";
+        String messagePrefix = "node " + node.name() + " did not join group '" + group + "'";
         try {
             CompletableFuture<Group> joined = node.join(group).toCompletableFuture();
             CompletableFuture.anyOf(node.ended().toCompletableFuture(), joined)
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (!joined.isDone()) {
-                throw failure(failed + ": the node has stopped", null);
+                throw failure(messagePrefix + ": the node has stopped", null);
             }
             return joined.get();
         } catch (OverlayException e) {
             throw NodeStartException.invalidSetting("banyan.group: " + e.getMessage(), e);
         } catch (ExecutionException e) {
-            throw failure(failed + ": " + NodeHealth.reason(e), e);
+            throw failure(messagePrefix + ": " + NodeHealth.reason(e), e);
         } catch (TimeoutException e) {
             Object reason = NodeHealth.of(node).details().getOrDefault(NodeHealth.REASON, "no reason is known");
-            throw failure(failed + " within " + timeout.toMillis() + " ms: " + reason, e);
+            throw failure(messagePrefix + " within " + timeout.toMillis() + " ms: " + reason, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw failure(failed + ": start-up was interrupted", e);
+            throw failure(messagePrefix + ": start-up was interrupted", e);
         }
     }
 
@@ -57,7 +59,7 @@ final class AutoJoin {
         return new NodeStartException(
                 message,
                 "Check that the seeds are running and reachable, and that banyan.name is unique. To wait longer, raise "
-                        + TIMEOUT + ". To start without a Group bean, set " + Switches.AUTO_JOIN + "=false.",
+                        + TIMEOUT_KEY + ". To start without a Group bean, set " + Switches.AUTO_JOIN + "=false.",
                 cause);
     }
 }

@@ -38,7 +38,7 @@ public final class BanyanMonitoringAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = {"banyanHealthIndicator", "banyanHealthContributor"})
         org.springframework.boot.actuate.health.HealthIndicator banyanHealthIndicator(Overlay node) {
-            Supplier<NodeHealth> probe = NodeHealth.probe(node);
+            Supplier<NodeHealth> probe = NodeHealth.healthCheck(node);
             return () -> {
                 NodeHealth health = probe.get();
                 return org.springframework.boot.actuate.health.Health.status(health.status())
@@ -55,7 +55,7 @@ public final class BanyanMonitoringAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = {"banyanHealthIndicator", "banyanHealthContributor"})
         org.springframework.boot.health.contributor.HealthIndicator banyanHealthIndicator(Overlay node) {
-            Supplier<NodeHealth> probe = NodeHealth.probe(node);
+            Supplier<NodeHealth> probe = NodeHealth.healthCheck(node);
             return () -> {
                 NodeHealth health = probe.get();
                 return org.springframework.boot.health.contributor.Health.status(health.status())

@@ -31,11 +31,11 @@ record NodeHealth(String status, Map<String, Object> details) {
 
     /** Queries the node. Blocks for at most two seconds. */
     static NodeHealth of(Overlay node) {
-        return probe(node).get();
+        return healthCheck(node).get();
     }
 
     /** Returns a reusable health check. It makes only one future from {@link Overlay#ended}, because the node retains each one. */
-    static Supplier<NodeHealth> probe(Overlay node) {
+    static Supplier<NodeHealth> healthCheck(Overlay node) {
         CompletableFuture<?> ended = node.ended().toCompletableFuture();
         return () -> of(node, ended);
     }
@@ -47,7 +47,7 @@ record NodeHealth(String status, Map<String, Object> details) {
                 return down(node, "the node has stopped");
             }
             return node.cluster()
-                    .thenCombine(node.metrics(), (view, metrics) -> running(node, view, groups(metrics)))
+                    .thenCombine(node.metrics(), (view, metrics) -> running(node, view, attachmentByGroup(metrics)))
                     .toCompletableFuture()
                     .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | OverlayException e) {
@@ -67,33 +67,33 @@ record NodeHealth(String status, Map<String, Object> details) {
         return Objects.requireNonNullElse(actual.getMessage(), actual.toString());
     }
 
-    private static NodeHealth running(Overlay node, ClusterView view, Map<String, String> groups) {
+    private static NodeHealth running(Overlay node, ClusterView view, Map<String, String> attachmentByGroup) {
         String state = view.state().name().toLowerCase(Locale.ROOT);
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("node", node.name());
         details.put("cluster", state);
-        details.put("groups", groups);
+        details.put("groups", attachmentByGroup);
         if (view.state() != ClusterView.State.MEMBER) {
             details.put(
                     REASON, view.obstacle().orElse(view.detail().isEmpty() ? "the node is " + state : view.detail()));
-        } else if (groups.isEmpty()) {
+        } else if (attachmentByGroup.isEmpty()) {
             details.put(REASON, "the node is in no group");
             return new NodeHealth("UNKNOWN", details);
-        } else if (groups.containsValue(DETACHED)) {
+        } else if (attachmentByGroup.containsValue(DETACHED)) {
             details.put(REASON, "the node is not attached to the tree of every group");
         }
         return new NodeHealth(details.containsKey(REASON) ? "OUT_OF_SERVICE" : "UP", details);
     }
 
     /** Returns each group's attachment state. It is read from the metrics, which also cover the groups that are not beans. */
-    private static Map<String, String> groups(List<Metric> metrics) {
-        Map<String, String> groups = new TreeMap<>();
+    private static Map<String, String> attachmentByGroup(List<Metric> metrics) {
+        Map<String, String> attachmentByGroup = new TreeMap<>();
         metrics.stream()
                 .filter(metric -> metric.name().equals("banyan_tree_attached"))
                 .flatMap(metric -> metric.values().stream())
-                .forEach(sample -> groups.put(
+                .forEach(sample -> attachmentByGroup.put(
                         sample.labels().getOrDefault("group", ""), sample.value() > 0 ? "attached" : DETACHED));
-        return groups;
+        return attachmentByGroup;
     }
 
     private static NodeHealth down(Overlay node, String reason) {

@@ -55,8 +55,8 @@ final class SettingKeys {
     private final Map<String, SettingKey> byFlattenedName = new LinkedHashMap<>();
 
     SettingKeys() {
-        Stream.of(Switches.ENABLED, Switches.AUTO_JOIN, AutoJoin.TIMEOUT)
-                .forEach(name -> add(new SettingKey(ConfigUtil.splitPath(name), Kind.STARTER)));
+        Stream.of(Switches.ENABLED, Switches.AUTO_JOIN, AutoJoin.TIMEOUT_KEY)
+                .forEach(name -> addIfAbsent(new SettingKey(ConfigUtil.splitPath(name), Kind.STARTER)));
         // The first definition of a key wins. NodeConfig.allKeys() adds the advanced settings. It is read last,
         // because it includes system properties, which can misspell a key or change its type.
         Config defaults = ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.ofLibrary())
@@ -72,7 +72,7 @@ final class SettingKeys {
         if (!withSystemProperties && value.origin().description().equals("system properties")) {
             return;
         }
-        Kind kind = add(new SettingKey(path, kindOf(path, value))).kind();
+        Kind kind = addIfAbsent(new SettingKey(path, kindOf(path, value))).kind();
         if (kind == Kind.SECTION && value instanceof ConfigObject section) {
             section.forEach((name, inner) -> collect(append(path, List.of(name)), inner, withSystemProperties));
         }
@@ -89,7 +89,7 @@ final class SettingKeys {
         };
     }
 
-    private SettingKey add(SettingKey key) {
+    private SettingKey addIfAbsent(SettingKey key) {
         List<String> normalized = normalized(key.path());
         byFlattenedName.putIfAbsent(String.join("", normalized), key);
         return byPath.computeIfAbsent(normalized, _ -> key);
@@ -108,7 +108,7 @@ final class SettingKeys {
         for (int i = 1; i < elements.size(); i++) {
             List<String> rest = elements.subList(i, elements.size());
             if (key.kind() == Kind.MAP) {
-                return entry(key, rest);
+                return mapEntryKey(key, rest);
             }
             SettingKey child = byPath.get(normalized(elements.subList(0, i + 1)));
             if (child == null && key.isPekko()) {
@@ -132,13 +132,13 @@ final class SettingKeys {
                 return Optional.of(key).filter(found -> found.kind() == Kind.VALUE || found.kind() == Kind.LIST);
             }
             if (key != null && key.kind() == Kind.MAP) {
-                return Optional.of(entry(key, words.subList(end, words.size())));
+                return Optional.of(mapEntryKey(key, words.subList(end, words.size())));
             }
         }
         return Optional.empty();
     }
 
-    private static SettingKey entry(SettingKey map, List<String> name) {
+    private static SettingKey mapEntryKey(SettingKey map, List<String> name) {
         // In the maps under banyan.topic, each key is a topic pattern and each value is a list of nodes.
         Kind kind = map.path().get(1).equals("topic") ? Kind.LIST : Kind.ENTRY;
         return new SettingKey(append(map.path(), List.of(String.join(".", name))), kind);

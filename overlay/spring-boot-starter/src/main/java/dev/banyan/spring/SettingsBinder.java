@@ -37,7 +37,7 @@ final class SettingsBinder {
     /** An element of a property name: text in brackets, or text between dots. */
     private static final Pattern ELEMENT = Pattern.compile("\\[([^]]*)]|([^.\\[]+)");
 
-    private static final Pattern VARIABLE_WORD = Pattern.compile("[^_.\\[\\]]+");
+    private static final Pattern ENV_VARIABLE_WORD = Pattern.compile("[^_.\\[\\]]+");
     private static final Pattern INDEX = Pattern.compile("\\d{1,9}");
 
     /** Kubernetes sets BANYAN_LINK_PORT to such a value if a service is named banyan-link. */
@@ -81,32 +81,32 @@ final class SettingsBinder {
 
     private void read(PropertySource<?> source, String name) {
         Object value = source.getProperty(name);
-        boolean isVariable = source instanceof SystemEnvironmentPropertySource;
-        List<String> elements = isVariable ? words(name) : elements(name);
+        boolean isEnvVariable = source instanceof SystemEnvironmentPropertySource;
+        List<String> elements = isEnvVariable ? words(name) : elements(name);
         if (value == null
                 || elements.size() < 2
                 || !elements.getFirst().equalsIgnoreCase(SettingKeys.ROOT)
-                || (isVariable && isForeignVariable(source, name, value))) {
+                || (isEnvVariable && isUnrelatedEnvVariable(source, name, value))) {
             return;
         }
-        Optional<SettingKey> whole = key(elements, isVariable);
+        Optional<SettingKey> whole = key(elements, isEnvVariable);
         String last = elements.getLast();
         // A final number is a list index, unless it is a map's key, as in banyan.mirror.ports.
         if (INDEX.matcher(last).matches()
                 && whole.filter(key -> key.kind() == Kind.ENTRY).isEmpty()) {
-            key(elements.subList(0, elements.size() - 1), isVariable)
+            key(elements.subList(0, elements.size() - 1), isEnvVariable)
                     .ifPresent(key -> put(key, source, name, Integer.parseInt(last), value));
         } else {
             whole.ifPresent(key -> put(key, source, name, NO_INDEX, value));
         }
     }
 
-    private Optional<SettingKey> key(List<String> elements, boolean isVariable) {
-        return isVariable ? keys.ofVariable(elements) : Optional.of(keys.ofProperty(elements));
+    private Optional<SettingKey> key(List<String> elements, boolean isEnvVariable) {
+        return isEnvVariable ? keys.ofVariable(elements) : Optional.of(keys.ofProperty(elements));
     }
 
     /** Whether the variable only looks like a setting: a Kubernetes service link, or the file name that a hook gets in BANYAN_NAME. */
-    private static boolean isForeignVariable(PropertySource<?> source, String name, Object value) {
+    private static boolean isUnrelatedEnvVariable(PropertySource<?> source, String name, Object value) {
         return (name.endsWith("_PORT") && SERVICE_LINK.matcher(value.toString()).matches())
                 || (name.equals("BANYAN_NAME") && source.containsProperty("BANYAN_DIGEST"));
     }
@@ -209,7 +209,7 @@ final class SettingsBinder {
     }
 
     private static List<String> words(String variable) {
-        return VARIABLE_WORD
+        return ENV_VARIABLE_WORD
                 .matcher(variable.toLowerCase(Locale.ROOT))
                 .results()
                 .map(match -> match.group())

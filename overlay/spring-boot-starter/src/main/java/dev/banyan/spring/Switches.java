@@ -12,10 +12,10 @@ final class Switches {
 
     private Switches() {}
 
-    private static boolean isOn(ConditionContext context, String property, boolean otherwise) {
+    private static boolean isOn(ConditionContext context, String property, boolean defaultValue) {
         return Binder.get(context.getEnvironment())
                 .bind(property, Boolean.class)
-                .orElse(otherwise);
+                .orElse(defaultValue);
     }
 
     static final class Enabled implements Condition {

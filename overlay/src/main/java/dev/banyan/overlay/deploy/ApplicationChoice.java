@@ -127,12 +127,13 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         if (chosen.equals(Application.NONE)) {
             return chosen;
         }
-        List<String> forbiddingHooks =
+        List<String> membersForbiddingHooks =
                 survey.membersWhere(report -> report.state().isTarget() && !report.is(Report.Flag.APPLICATION_HOOKS));
-        if (!forbiddingHooks.isEmpty() && Stream.of(Follower.Program.values()).anyMatch(chosen::definesHook)) {
+        if (!membersForbiddingHooks.isEmpty()
+                && Stream.of(Follower.Program.values()).anyMatch(chosen::definesHook)) {
             throw new OverlayException(
                     "cannot deploy " + key + " with its hooks: " + DeploySettings.APPLICATION_HOOKS
-                            + " does not match its name on " + Commands.abbreviatedList(forbiddingHooks)
+                            + " does not match its name on " + Commands.abbreviatedList(membersForbiddingHooks)
                             + "; add the name there and restart the node, select other members with --where, or rely on the members' own hooks with --no-hooks");
         }
         requireImagesPushed(chosen);
@@ -145,13 +146,14 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
             if (pushes.isEmpty()) {
                 throw unknownImage(image);
             }
-            List<String> missed = survey.selectedMembers()
+            List<String> lackingMembers = survey.selectedMembers()
                     .filter(member ->
                             pushes.stream().noneMatch(push -> survey.matches().test(member, push.selector())))
                     .toList();
-            if (!missed.isEmpty()) {
+            if (!lackingMembers.isEmpty()) {
                 throw new OverlayException("cannot deploy " + key + ": the image "
-                        + pushes.getFirst().name() + " has not been pushed to " + Commands.abbreviatedList(missed)
+                        + pushes.getFirst().name() + " has not been pushed to "
+                        + Commands.abbreviatedList(lackingMembers)
                         + "; push it " + (selector.isEmpty() ? "without --where" : "with --where " + selector));
             }
         }

@@ -82,14 +82,14 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
         if (!isRemote) {
             return result;
         }
-        Generation completed = before.find(result.id()).isPresent()
+        Generation restricted = before.find(result.id()).isPresent()
                 ? result
                 : new Generation(
                         intent.withSelectors(
                                         restrictToLimit(intent.selector()), restrictToLimit(intent.stableSelector()))
                                 .with(attribution),
                         result.progress());
-        requireWithinLimit(completed);
-        return completed;
+        requireWithinLimit(restricted);
+        return restricted;
     }
 }

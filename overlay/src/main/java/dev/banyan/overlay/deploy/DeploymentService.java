@@ -41,13 +41,13 @@ public final class DeploymentService {
     public static final String REGISTRY_UPLOADS = "registry-uploads";
 
     private final DeployContext context;
-    private final PatchBases bases;
+    private final PatchBases patchBases;
     private final Followers followers;
     private final Rollouts rollouts;
     private final StatusQueries queries;
     private final OperatorCommands commands;
     private final SavingsSurvey savings;
-    private final ImageFollowers images;
+    private final ImageFollowers imageFollowers;
     private final ImageCommands imageCommands;
 
     /** A separate thread, because copying and verifying images is slow and must not delay rollouts. */
@@ -73,36 +73,39 @@ public final class DeploymentService {
                         .map(directory ->
                                 directory.resolve(DEPLOYER_VERSIONS_DIRECTORY).resolve(host.group())),
                 new DeployThread(host.self().name()));
-        ContentSupply supply = new ContentSupply(context, wiring.queries(), this::demand);
+        ContentSupply supply = new ContentSupply(context, wiring.queries(), this::demandFor);
         this.savings = new SavingsSurvey(host, wiring.queries());
-        RootRequests root = new RootRequests(host, wiring.queries(), supply::planTransfers);
-        this.bases = new PatchBases(context, root, supply, wiring.transfers(), wiring.makesPatches());
+        RootRequests rootRequests = new RootRequests(host, wiring.queries(), supply::planTransfers);
+        this.patchBases = new PatchBases(context, rootRequests, supply, wiring.transfers(), wiring.makesPatches());
         this.imageThread = new DeployThread(host.self().name() + "-image");
         DeployContext imageContext = context.withThread(imageThread);
-        this.images = new ImageFollowers(imageContext, root, new TagChecks(context, wiring.queries()));
-        this.followers = new Followers(context, root, new NeededImages(context, images));
-        MemberSurveys surveys = new MemberSurveys(context, wiring.queries(), this::report);
+        this.imageFollowers = new ImageFollowers(imageContext, rootRequests, new TagChecks(context, wiring.queries()));
+        this.followers = new Followers(context, rootRequests, new NeededImages(context, imageFollowers));
+        MemberSurveys surveys = new MemberSurveys(context, wiring.queries(), this::answerProbe);
         this.rollouts = new Rollouts(context, surveys);
         this.queries = new StatusQueries(context, surveys);
-        this.commands = new OperatorCommands(context, surveys, rollouts, supply, bases);
+        this.commands = new OperatorCommands(context, surveys, rollouts, supply, patchBases);
 
         this.imageCommands = new ImageCommands(
                 imageContext,
-                new ImageSurveys(imageContext, wiring.queries(), images::state),
+                new ImageSurveys(imageContext, wiring.queries(), imageFollowers::state),
                 savings,
-                bases,
-                images::copyOf);
+                patchBases,
+                imageFollowers::copyOf);
         wiring.transfers()
-                .setDeploymentAcceptor(header -> followers.accept(header).or(() -> images.acceptTransfer(header)));
+                .setDeploymentAcceptor(
+                        header -> followers.accept(header).or(() -> imageFollowers.acceptTransfer(header)));
     }
 
-    private SupplyPlan.Demand demand(DeployMessages.Want want) {
-        return bases.demand(want)
-                .orElseGet(() ->
-                        want.purpose() == DeployMessages.Purpose.IMAGE ? images.demand(want) : followers.demand(want));
+    private SupplyPlan.Demand demandFor(DeployMessages.Want want) {
+        return patchBases
+                .demand(want)
+                .orElseGet(() -> want.purpose() == DeployMessages.Purpose.IMAGE
+                        ? imageFollowers.demand(want)
+                        : followers.demand(want));
     }
 
-    private Report report(DeployMessages.Probe probe) {
+    private Report answerProbe(DeployMessages.Probe probe) {
         Report report = followers.report(probe);
         return probe.position()
                 .map(position -> position.addComparisonTo(report, context.trusted(probe.key())))
@@ -121,14 +124,14 @@ public final class DeploymentService {
     /** Reevaluates the deployments and images after this member's labels or receive directory have changed. */
     public void memberChanged() {
         followers.updateAll();
-        images.scheduleUpdate();
+        imageFollowers.scheduleUpdate();
     }
 
     /** Stops all deployment work without blocking. An activation in progress continues at the next start. */
     public void stop() {
         followers.stop();
         rollouts.stop();
-        images.stop();
+        imageFollowers.stop();
         imageThread.stop();
         context.thread().stop();
     }
@@ -161,7 +164,7 @@ public final class DeploymentService {
      * @param mirrorPort the port on which this member serves the images; with 0, the member stores only the images that it pushes
      */
     public ImageCommands startImages(int mirrorPort) {
-        images.start(mirrorPort);
+        imageFollowers.start(mirrorPort);
         return imageCommands;
     }
 
@@ -170,6 +173,6 @@ public final class DeploymentService {
     }
 
     public MemberImages memberImages() {
-        return images;
+        return imageFollowers;
     }
 }

@@ -69,7 +69,7 @@ record DeploymentsView(
         return new DeploymentsView(context, commands, queries, savingsSurvey, chosenEnvironment, Optional.of(client));
     }
 
-    private CommandCall call(DeploymentKey key, String verb) {
+    private CommandCall commandCall(DeploymentKey key, String verb) {
         return CommandCall.of(key, verb, requester);
     }
 
@@ -95,14 +95,15 @@ record DeploymentsView(
     @Override
     public CompletionStage<Savings> savings(DeploymentStatus status) {
         return toApiStage(() -> {
-            String files = context.records().displayedLedgers(context.group(), status.plainName()).values().stream()
-                    .flatMap(ledger -> ledger.find(status.generation().id()).stream())
-                    .map(generation -> generation.intent().desired())
-                    .filter(Content::hasApplication)
-                    .map(Content::digest)
-                    .findFirst()
-                    .orElse(status.generation().version());
-            return savingsSurvey.ask(status, files).toCompletableFuture();
+            String filesVersionId =
+                    context.records().displayedLedgers(context.group(), status.plainName()).values().stream()
+                            .flatMap(ledger -> ledger.find(status.generation().id()).stream())
+                            .map(generation -> generation.intent().desired())
+                            .filter(Content::hasApplication)
+                            .map(Content::digest)
+                            .findFirst()
+                            .orElse(status.generation().version());
+            return savingsSurvey.ask(status, filesVersionId).toCompletableFuture();
         });
     }
 
@@ -169,21 +170,25 @@ record DeploymentsView(
     @Override
     public CompletionStage<DeploymentStatus> deploy(Path source, String name, DeployOptions options) {
         return command(
-                () -> keyToDeploy(name), key -> commands.deploy(commands.path(source), call(key, "deploy"), options));
+                () -> keyToDeploy(name),
+                key -> commands.deploy(commands.pathOrigin(source), commandCall(key, "deploy"), options));
     }
 
     @Override
     public CompletionStage<DeploymentPlan> plan(Path source, String name, DeployOptions options) {
-        return toApiStage(() -> commands.plan(commands.path(source), call(keyToDeploy(name), "deploy"), options));
+        return toApiStage(
+                () -> commands.plan(commands.pathOrigin(source), commandCall(keyToDeploy(name), "deploy"), options));
     }
 
     CompletionStage<DeploymentStatus> deploy(UploadedVersion upload, String name, DeployOptions options) {
         return command(
-                () -> keyToDeploy(name), key -> commands.deploy(commands.upload(upload), call(key, "deploy"), options));
+                () -> keyToDeploy(name),
+                key -> commands.deploy(commands.uploadOrigin(upload), commandCall(key, "deploy"), options));
     }
 
     CompletionStage<DeploymentPlan> plan(UploadedVersion upload, String name, DeployOptions options) {
-        return toApiStage(() -> commands.plan(commands.upload(upload), call(keyToDeploy(name), "deploy"), options));
+        return toApiStage(
+                () -> commands.plan(commands.uploadOrigin(upload), commandCall(keyToDeploy(name), "deploy"), options));
     }
 
     @Override
@@ -191,7 +196,7 @@ record DeploymentsView(
             String name, String from, Optional<String> version, DeployOptions options) {
         return command(
                 () -> keyToDeploy(name),
-                key -> commands.deploy(origin(key, from, version), call(key, "promote"), options));
+                key -> commands.deploy(promotionOrigin(key, from, version), commandCall(key, "promote"), options));
     }
 
     @Override
@@ -199,11 +204,11 @@ record DeploymentsView(
             String name, String from, Optional<String> version, DeployOptions options) {
         return toApiStage(() -> {
             DeploymentKey key = keyToDeploy(name);
-            return commands.plan(origin(key, from, version), call(key, "promote"), options);
+            return commands.plan(promotionOrigin(key, from, version), commandCall(key, "promote"), options);
         });
     }
 
-    private OperatorCommands.Origin origin(DeploymentKey to, String from, Optional<String> version) {
+    private OperatorCommands.Origin promotionOrigin(DeploymentKey to, String from, Optional<String> version) {
         DeploymentKey source = new DeploymentKey(to.name(), DeploymentKey.normalized(from));
         if (source.equals(to)) {
             throw new OverlayException("cannot promote " + to + " to itself; name two different environments");
@@ -216,7 +221,7 @@ record DeploymentsView(
         DeploymentKey key = DeploymentKey.decode(started.name());
         return query(() -> queries.poll(
                         () -> queries.status(key, started.generation().id()), DeploymentStatus::finished)
-                .thenApply(status -> copy(status, status.notes(), started.verification())));
+                .thenApply(status -> withNotesAndVerification(status, status.notes(), started.verification())));
     }
 
     @Override
@@ -304,7 +309,7 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> rollback(String name, RollbackOptions options) {
-        return command(() -> keyToChange(name), key -> commands.rollback(call(key, "rollback"), options));
+        return command(() -> keyToChange(name), key -> commands.rollback(commandCall(key, "rollback"), options));
     }
 
     @Override
@@ -318,20 +323,20 @@ record DeploymentsView(
     }
 
     private static DeploymentStatus asVerification(DeploymentStatus status) {
-        return copy(status, status.notes(), true);
+        return withNotesAndVerification(status, status.notes(), true);
     }
 
     @Override
     public CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles) {
         return command(() -> keyToChange(name), key -> {
-            CommandCall call = call(key, deleteFiles ? "purge" : "remove");
+            CommandCall call = commandCall(key, deleteFiles ? "purge" : "remove");
             return commands.execute(call, rules -> rules.remove(call.stamp(""), deleteFiles));
         });
     }
 
     private CompletionStage<DeploymentStatus> execute(
             String name, String verb, Function<Commands, Generation> command) {
-        return command(() -> keyToChange(name), key -> commands.execute(call(key, verb), command));
+        return command(() -> keyToChange(name), key -> commands.execute(commandCall(key, verb), command));
     }
 
     private CompletionStage<DeploymentStatus> command(
@@ -353,13 +358,14 @@ record DeploymentsView(
     private DeploymentStatus withNotes(DeploymentStatus status, List<String> notes) {
         List<String> listed =
                 status.members().stream().map(DeploymentStatus.Member::name).toList();
-        return copy(
+        return withNotesAndVerification(
                 status,
                 UnreachableNote.CATCH_UP.appendTo(notes, context.host().unreachableMembers(), listed),
                 status.verification());
     }
 
-    private static DeploymentStatus copy(DeploymentStatus status, List<String> notes, boolean isVerification) {
+    private static DeploymentStatus withNotesAndVerification(
+            DeploymentStatus status, List<String> notes, boolean isVerification) {
         return new DeploymentStatus(
                 status.name(),
                 status.generation(),

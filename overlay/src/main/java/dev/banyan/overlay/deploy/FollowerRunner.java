@@ -54,7 +54,7 @@ final class FollowerRunner implements Follower.Actions {
     private static final Duration IMAGE_POLL = Duration.ofMillis(500);
 
     private final DeployContext context;
-    private final RootRequests root;
+    private final RootRequests rootRequests;
     private final NeededImages images;
     private final String name;
     private final DeployedVersions versions;
@@ -64,9 +64,9 @@ final class FollowerRunner implements Follower.Actions {
     private final AtomicBoolean verifyRequested = new AtomicBoolean();
 
     /** The error message, if the name is deployed in another group that shares the receive directory. */
-    private final Optional<String> conflict;
+    private final Optional<String> groupConflict;
 
-    private DeploymentFile stored;
+    private DeploymentFile stateFile;
 
     /** Whether the last write of {@link #stored} has failed. */
     private boolean writeFailed;
@@ -74,33 +74,34 @@ final class FollowerRunner implements Follower.Actions {
     private List<Content> retainedVersions = List.of();
 
     private long wakeNanos = TreeProtocol.NEVER;
-    private volatile FollowerSnapshot published;
+    private volatile FollowerSnapshot publishedSnapshot;
 
     FollowerRunner(
             DeployContext context,
-            RootRequests root,
+            RootRequests rootRequests,
             NeededImages images,
             DeployedVersions versions,
             Environments followed)
             throws IOException {
         this.context = context;
-        this.root = root;
+        this.rootRequests = rootRequests;
         this.images = images;
         this.name = String.valueOf(versions.path().getFileName());
         this.versions = versions;
         String group = context.group();
         Optional<DeploymentFile> file = versions.state();
-        this.conflict = file.filter(other -> other.isInUse() && !other.group().equals(group))
+        this.groupConflict = file.filter(
+                        other -> other.isInUse() && !other.group().equals(group))
                 .map(other -> name + " is deployed in group " + other.group()
                         + " too; remove that deployment, or use another receive directory");
-        this.stored = file.filter(own -> own.group().equals(group))
+        this.stateFile = file.filter(own -> own.group().equals(group))
                 .orElseGet(() -> DeploymentFile.of(group, List.of(), Follower.Stored.NONE));
-        Follower.Stored state = file.isPresent() ? stored.state() : versions.inferredState(context.self(), followed);
+        Follower.Stored state = file.isPresent() ? stateFile.state() : versions.inferredState(context.self(), followed);
         this.follower = new Follower(
                 context.nowNanos(), context.self(), context.settings().programs(name), state, this);
         this.programs = new MemberPrograms(
                 context, versions, images, () -> follower.stored().environment());
-        this.published = follower.snapshot(context.nowNanos());
+        this.publishedSnapshot = follower.snapshot(context.nowNanos());
     }
 
     Path path() {
@@ -117,9 +118,10 @@ final class FollowerRunner implements Follower.Actions {
                 followed,
                 environment -> context.records()
                         .lastGenerationsOfAuthors(context.group(), new DeploymentKey(name, environment)));
-        boolean wasOnlyStored = stored.isInUse() && stored.installed().isEmpty();
+        boolean hadOnlyInactiveCopies =
+                stateFile.isInUse() && stateFile.installed().isEmpty();
         reconcile();
-        if (wasOnlyStored) {
+        if (hadOnlyInactiveCopies) {
             deleteIfRemoved();
         }
     }
@@ -164,7 +166,7 @@ final class FollowerRunner implements Follower.Actions {
     /** Returns the state that was last published. May be called on any thread. */
     FollowerSnapshot snapshot() {
         boolean isRequested = verifyRequested.get();
-        FollowerSnapshot last = published;
+        FollowerSnapshot last = publishedSnapshot;
         return new FollowerSnapshot(
                 last.environments(),
                 last.environment(),
@@ -203,9 +205,9 @@ final class FollowerRunner implements Follower.Actions {
         deleteIfRemoved();
     }
 
-    private void applyInput(Runnable applyInput) {
+    private void submitInput(Runnable input) {
         context.thread().execute(() -> {
-            applyInput.run();
+            input.run();
             reconcile();
         });
     }
@@ -215,8 +217,8 @@ final class FollowerRunner implements Follower.Actions {
         long nextNanos = follower.reconcile(nowNanos);
         storeIfChanged();
         FollowerSnapshot snapshot = follower.snapshot(nowNanos);
-        logHealth(published.report(), snapshot.report());
-        published = snapshot;
+        logHealth(publishedSnapshot.report(), snapshot.report());
+        publishedSnapshot = snapshot;
         if (nextNanos < wakeNanos) {
             wakeNanos = nextNanos;
             context.thread().schedule(nextNanos - nowNanos, () -> {
@@ -238,21 +240,21 @@ final class FollowerRunner implements Follower.Actions {
 
     private void storeIfChanged() {
         DeploymentFile next = DeploymentFile.of(
-                stored.group(),
+                stateFile.group(),
                 Stream.concat(retainedVersions.stream(), follower.pinnedVersions().stream())
                         .distinct()
                         .toList(),
                 follower.stored());
-        if (!next.equals(stored)) {
-            stored = next;
+        if (!next.equals(stateFile)) {
+            stateFile = next;
             writeStateFile();
         }
     }
 
     private void writeStateFile() {
         try {
-            if (conflict.isEmpty()) {
-                versions.storeState(stored);
+            if (groupConflict.isEmpty()) {
+                versions.storeState(stateFile);
             }
             writeFailed = false;
         } catch (IOException e) {
@@ -266,11 +268,11 @@ final class FollowerRunner implements Follower.Actions {
 
     @Override
     public void inspect(long number, Content content, boolean verify) {
-        Consumer<Boolean> inspection = isFallback -> {
-            Inspection result = inspection(content, verify, isFallback);
-            applyInput(() -> {
+        Consumer<Boolean> inspectAndReport = isFallback -> {
+            Inspection result = runInspection(content, verify, isFallback);
+            submitInput(() -> {
                 // Store the pins now: the state file, which holds them, cannot be written before a version is on disk.
-                if (stored.installed().isEmpty() && result.presence() == Inspection.Presence.INTACT) {
+                if (stateFile.installed().isEmpty() && result.presence() == Inspection.Presence.INTACT) {
                     writeStateFile();
                 }
                 follower.inspectionEnded(number, result);
@@ -283,7 +285,7 @@ final class FollowerRunner implements Follower.Actions {
         // after the inspection.
         context.thread().execute(() -> {
             boolean isFallback = isFallback(content);
-            Callbacks.POOL.execute(() -> inspection.accept(isFallback));
+            Callbacks.POOL.execute(() -> inspectAndReport.accept(isFallback));
         });
     }
 
@@ -299,10 +301,10 @@ final class FollowerRunner implements Follower.Actions {
                 .isPresent();
     }
 
-    private Inspection inspection(Content content, boolean verify, boolean isFallback) {
+    private Inspection runInspection(Content content, boolean verify, boolean isFallback) {
         try {
-            Optional<String> obstacle = conflict.or(() ->
-                            FileLinks.system().whyUnsupported(versions.path().resolveSibling("")))
+            Optional<String> obstacle = groupConflict
+                    .or(() -> FileLinks.system().whyUnsupported(versions.path().resolveSibling("")))
                     .or(() -> SafeName.refusal(NameRules.current(), content.file()))
                     .or(() -> programs.refusal(content, isFallback));
             if (obstacle.isPresent()) {
@@ -331,14 +333,14 @@ final class FollowerRunner implements Follower.Actions {
     @Override
     public void request(Content content, String generation) {
         if (!content.digest().isEmpty()) {
-            root.requestContent(DeployMessages.Want.ofDeployment(name, content, generation));
+            rootRequests.requestContent(DeployMessages.Want.ofDeployment(name, content, generation));
         }
     }
 
     @Override
     public void requestPermit(Permits.Request request) {
-        root.requestPermit(
-                request, reply -> applyInput(() -> follower.permitReplied(context.nowNanos(), request, reply)));
+        rootRequests.requestPermit(
+                request, reply -> submitInput(() -> follower.permitReplied(context.nowNanos(), request, reply)));
     }
 
     @Override
@@ -356,16 +358,16 @@ final class FollowerRunner implements Follower.Actions {
 
     @Override
     public void activate(Installed installed, Intent intent) {
-        programs.activate(installed, intent, this::activated);
+        programs.activate(installed, intent, this::onActivationStepEnded);
     }
 
     @Override
     public void run(Follower.Program hook, Installed installed, Intent intent) {
-        programs.run(hook, installed, intent, this::activated);
+        programs.run(hook, installed, intent, this::onActivationStepEnded);
     }
 
-    private void activated(Follower.Result result) {
-        applyInput(() -> follower.activationStepEnded(context.nowNanos(), result));
+    private void onActivationStepEnded(Follower.Result result) {
+        submitInput(() -> follower.activationStepEnded(context.nowNanos(), result));
     }
 
     @Override
@@ -377,7 +379,7 @@ final class FollowerRunner implements Follower.Actions {
     public void migrate(Intent intent, String previousVersion) {
         storeIfChanged();
         if (writeFailed) {
-            applyInput(() -> follower.migrationEnded(
+            submitInput(() -> follower.migrationEnded(
                     new Follower.Result(
                             "the migration did not run, because its start cannot be recorded in " + versions.path()
                                     + ".versions",
@@ -387,18 +389,18 @@ final class FollowerRunner implements Follower.Actions {
             programs.migrate(
                     intent,
                     previousVersion,
-                    (result, isKnown) -> applyInput(() -> follower.migrationEnded(result, isKnown)));
+                    (result, isOutcomeKnown) -> submitInput(() -> follower.migrationEnded(result, isOutcomeKnown)));
         }
     }
 
     @Override
     public void checkHealth(long number, Installed installed, Intent intent) {
         Consumer<Follower.Result> report =
-                result -> applyInput(() -> follower.healthCheckEnded(context.nowNanos(), number, result));
-        programs.check(
+                result -> submitInput(() -> follower.healthCheckEnded(context.nowNanos(), number, result));
+        programs.checkHealth(
                 installed,
                 intent,
-                result -> applyInput(() -> {
+                result -> submitInput(() -> {
                     long nowNanos = context.nowNanos();
                     // Checks often fail while a service starts, and only the last failure is reported.
                     if (!result.failure().isEmpty() && follower.wouldReportCheckFailure(nowNanos)) {
@@ -421,7 +423,7 @@ final class FollowerRunner implements Follower.Actions {
     /** @param evenIfCurrent false to delete only copies that were stored but never activated, such as a deployer's */
     private void delete(boolean evenIfCurrent) {
         try {
-            if (conflict.isEmpty()) {
+            if (groupConflict.isEmpty()) {
                 versions.delete(evenIfCurrent);
             }
         } catch (IOException e) {

@@ -46,21 +46,21 @@ final class Followers {
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private final DeployContext context;
-    private final RootRequests root;
+    private final RootRequests rootRequests;
     private final NeededImages images;
     private final Map<String, FollowerRunner> runners = new ConcurrentHashMap<>();
-    private final Set<String> changed = ConcurrentHashMap.newKeySet();
-    private final Consumer<String> recordListener = this::changed;
+    private final Set<String> namesToUpdate = ConcurrentHashMap.newKeySet();
+    private final Consumer<String> recordListener = this::scheduleUpdate;
     private final Reservations.Source reservedNames = this::follows;
     private volatile boolean started;
 
     /** Confined to the {@code DeployThread}. */
     private final WarningBackoff warningBackoff = new WarningBackoff();
 
-    Followers(DeployContext context, RootRequests root, NeededImages images) {
+    Followers(DeployContext context, RootRequests rootRequests, NeededImages images) {
         this.images = images;
         this.context = context;
-        this.root = root;
+        this.rootRequests = rootRequests;
         context.storage().directories().reservations().add(reservedNames);
     }
 
@@ -70,7 +70,7 @@ final class Followers {
         if (deployedNames().isEmpty()) {
             started = true;
         }
-        attached.runAfterBoth(context.records().restored(), () -> {
+        attached.runAfterBoth(context.records().damageRepaired(), () -> {
             if (!started) {
                 context.thread().schedule(STARTUP_DELAY.toNanos(), () -> {
                     started = true;
@@ -91,13 +91,13 @@ final class Followers {
 
     /** Reevaluates all names, after the labels or the receive directory have changed. */
     void updateAll() {
-        deployedNames().forEach(this::changed);
+        deployedNames().forEach(this::scheduleUpdate);
     }
 
-    private void changed(String name) {
-        if (changed.add(name)) {
+    private void scheduleUpdate(String name) {
+        if (namesToUpdate.add(name)) {
             context.thread().execute(() -> {
-                changed.remove(name);
+                namesToUpdate.remove(name);
                 update(name);
             });
         }
@@ -114,9 +114,9 @@ final class Followers {
                 if (runner != null) {
                     runner.update(Environments.NONE);
                 }
-                runner = new FollowerRunner(context, root, images, versions, followed(name));
+                runner = new FollowerRunner(context, rootRequests, images, versions, followedEnvironments(name));
             }
-            runner.update(followed(name));
+            runner.update(followedEnvironments(name));
             if (runner.isFinished()) {
                 runners.remove(name);
             } else {
@@ -143,7 +143,7 @@ final class Followers {
         keys.forEach(key -> context.records().renewSignatures(context.group(), key));
     }
 
-    private Environments followed(String name) {
+    private Environments followedEnvironments(String name) {
         return new Environments(context.records().followedLedgers(context.group(), name), this::isSelectedBy);
     }
 
@@ -177,7 +177,7 @@ final class Followers {
     }
 
     private boolean follows(String name) {
-        Environments followed = followed(name);
+        Environments followed = followedEnvironments(name);
         FollowerSnapshot snapshot = snapshot(name);
         return !followed.selecting().isEmpty()
                 || (snapshot.isTarget()
@@ -188,32 +188,32 @@ final class Followers {
     /** Responds to a survey. Also verifies this member's files, if a followed author asks for that. */
     Report report(DeployMessages.Probe probe) {
         DeploymentKey key = probe.key();
-        boolean isForAll = probe.selector().isEmpty();
+        boolean selectsAllMembers = probe.selector().isEmpty();
         if (context.storage().directory().isEmpty()) {
-            return isForAll
+            return selectsAllMembers
                             || !DeployContext.matches(
                                     probe.selector(), context.host().labels())
                     ? Report.of(Report.State.OTHER, "")
                     : Report.of(Report.State.REFUSED, "banyan.bulk.receive-directory is not set there; set it");
         }
-        boolean isAuthorised = context.settings().follows(probe.author());
+        boolean followsAuthor = context.settings().follows(probe.author());
         // Use one snapshot for both steps, so that a member never responds as a target without verifying.
         FollowerSnapshot snapshot = snapshot(key.name());
         FollowerRunner runner = runners.get(key.name());
         if (probe.verify()
-                && isAuthorised
+                && followsAuthor
                 && runner != null
                 && snapshot.reportIfTargetIn(key.environment()).isPresent()) {
             runner.verify();
         }
         Report report = snapshot.respond(key.environment(), probe.selector(), probe.scope());
-        if (isAuthorised || report.state() == Report.State.OTHER) {
+        if (followsAuthor || report.state() == Report.State.OTHER) {
             return report;
         }
         boolean isDeployer = probe.author().equals(context.self())
                 || context.trusted(key).generations().stream()
                         .anyMatch(one -> one.intent().author().equals(context.self()));
-        return isForAll && isDeployer && !follows(key.name())
+        return selectsAllMembers && isDeployer && !follows(key.name())
                 ? Report.of(Report.State.OTHER, "")
                 : new Report(
                         Report.State.REFUSED,
@@ -233,8 +233,8 @@ final class Followers {
         boolean isUndecided = demand.need() == SupplyPlan.Need.NONE
                 && !context.settings().from().isEmpty()
                 && (runner == null
-                        || changed.contains(want.name())
-                        || followed(want.name()).ledgers().values().stream()
+                        || namesToUpdate.contains(want.name())
+                        || followedEnvironments(want.name()).ledgers().values().stream()
                                 .allMatch(
                                         ledger -> ledger.find(want.generation()).isEmpty()));
         return isUndecided ? new SupplyPlan.Demand(SupplyPlan.Need.UNDECIDED, List.of()) : demand;

@@ -70,13 +70,13 @@ final class MemberPrograms {
         this.environment = environment;
     }
 
-    private Map<String, String> variables(Content version, String previous, boolean isRollback) {
+    private Map<String, String> variables(Content version, String previousVersion, boolean isRollback) {
         Map<String, String> variables = new HashMap<>(images.variables(version.application()));
         variables.put("BANYAN_ENVIRONMENT", Environments.displayName(environment.get()));
         // The hook gets the full version ID, which also covers hooks and images. The Invocation has only the ID of the
         // files, under which the hook's success is recorded.
         variables.put("BANYAN_DIGEST", version.version());
-        variables.put("BANYAN_PREVIOUS_DIGEST", previous);
+        variables.put("BANYAN_PREVIOUS_DIGEST", previousVersion);
         variables.put("BANYAN_ROLLBACK", String.valueOf(isRollback));
         return variables;
     }
@@ -95,9 +95,9 @@ final class MemberPrograms {
 
     /** Returns the version's program if it has one that may run, and otherwise the one in the member's settings. Blocking. */
     private Invocation.Program program(Follower.Program program, Content version) throws IOException {
-        Optional<List<String>> own = permittedVersionHook(Application.hookKey(program), version);
-        return own.isPresent()
-                ? new Invocation.Program(own.get(), Optional.of(versions.directoryOf(version)))
+        Optional<List<String>> versionCommand = permittedVersionHook(Application.hookKey(program), version);
+        return versionCommand.isPresent()
+                ? new Invocation.Program(versionCommand.get(), Optional.of(versions.directoryOf(version)))
                 : new Invocation.Program(
                         Objects.requireNonNull(context.settings().commands().get(program)), Optional.empty());
     }
@@ -109,9 +109,9 @@ final class MemberPrograms {
      */
     Optional<String> refusal(Content version, boolean isFallback) {
         return Optional.of(programs.skippedHooks(version, isFallback))
-                .filter(unmet -> !unmet.isEmpty())
-                .map(unmet -> "the version has hooks ("
-                        + unmet.stream().map(Application::hookKey).collect(Collectors.joining(", ")) + "), but "
+                .filter(skipped -> !skipped.isEmpty())
+                .map(skipped -> "the version has hooks ("
+                        + skipped.stream().map(Application::hookKey).collect(Collectors.joining(", ")) + "), but "
                         + DeploySettings.APPLICATION_HOOKS + " does not match "
                         + versions.path().getFileName()
                         + " there; add the name and restart the node")
@@ -214,7 +214,7 @@ final class MemberPrograms {
         Objects.requireNonNull(cancellableHook).cancel();
     }
 
-    void check(Installed installed, Intent intent, Consumer<Follower.Result> done) {
+    void checkHealth(Installed installed, Intent intent, Consumer<Follower.Result> done) {
         Invocation invocation = invocation(installed, intent);
         inBackground(
                 "check the health of",
@@ -243,7 +243,7 @@ final class MemberPrograms {
         inBackground("explain the failure of", _ -> done.accept(result), () -> {
             Invocation invocation =
                     failed.withProgram(new Invocation.Program(command, Optional.of(versions.directoryOf(version))));
-            context.storage().hooks().deploymentPrograms().runFailureOutput(invocation, run -> {
+            context.storage().hooks().deploymentPrograms().collectFailureOutput(invocation, run -> {
                 // Without an exit code, the last line says why the program did not start or finish.
                 List<String> log = run.exitCode() < 0 ? run.output() : invocation.output();
                 done.accept(new Follower.Result(result.failure(), FailureOutput.appendLogTail(result.output(), log)));
@@ -252,9 +252,9 @@ final class MemberPrograms {
     }
 
     /** @param done receives the result, and false if the outcome is unknown (a signal, or no exit code) */
-    void migrate(Intent intent, String previous, BiConsumer<Follower.Result, Boolean> done) {
+    void migrate(Intent intent, String previousVersion, BiConsumer<Follower.Result, Boolean> done) {
         Content version = intent.desired();
-        Map<String, String> variables = variables(version, previous, false);
+        Map<String, String> variables = variables(version, previousVersion, false);
         inBackground("prepare the migration of", failure -> done.accept(failure, true), () -> {
             variables.put("BANYAN_PATH", versions.prepare(version, intent).toString());
             Invocation invocation = new Invocation(

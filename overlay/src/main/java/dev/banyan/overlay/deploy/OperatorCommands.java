@@ -106,21 +106,21 @@ final class OperatorCommands {
 
     CompletableFuture<Started> deploy(Origin origin, CommandCall call, DeployOptions options) {
         DeploymentKey key = call.key();
-        Runnable requireTurn = () -> {
+        Runnable requireNotBusy = () -> {
             if (call.isRemote() && !options.supersede()) {
                 remote.requireTurn(call);
             }
         };
         return remote.executeOnce(
                 call,
-                () -> request(call, options, requireTurn)
+                () -> checkedRequest(call, options, requireNotBusy)
                         .thenCompose(request -> origin.get(request, false).thenCompose(build -> {
                             List<String> notes = notes(request, build);
                             return survey(key, request.selector())
                                     .thenCompose(survey -> execute(call, survey, commands -> {
                                         // A local command can have started a rollout while the content was read.
-                                        requireTurn.run();
-                                        return generation(commands, request, build);
+                                        requireNotBusy.run();
+                                        return checkAndPlanGeneration(commands, request, build);
                                     }))
                                     .thenApply(generation -> new Started(generation.id(), notes));
                         })));
@@ -128,13 +128,18 @@ final class OperatorCommands {
 
     CompletableFuture<DeploymentPlan> plan(Origin origin, CommandCall call, DeployOptions options) {
         DeploymentKey key = call.key();
-        return request(call, options, () -> {})
+        return checkedRequest(call, options, () -> {})
                 .thenCompose(request -> origin.get(request, true).thenCompose(build -> {
                     Survey survey = request.survey();
-                    Commands commands = commands(key, survey);
+                    Commands commands = upToDateCommands(key, survey);
                     Set<String> targets = survey.targets().keySet();
                     List<String> offline =
-                            generation(commands, request, build).progress().targets().missed().keySet().stream()
+                            checkAndPlanGeneration(commands, request, build)
+                                    .progress()
+                                    .targets()
+                                    .missed()
+                                    .keySet()
+                                    .stream()
                                     .filter(member -> !targets.contains(member))
                                     .toList();
                     return holders(key, build.content())
@@ -155,7 +160,7 @@ final class OperatorCommands {
                 }));
     }
 
-    private Generation generation(Commands commands, Request request, Build build) {
+    private Generation checkAndPlanGeneration(Commands commands, Request request, Build build) {
         requireNoOverlap(commands, request.key(), request.selector());
         // While the build was read, the push of another image may have expired one that this version needs.
         applicationChoice(request).requireImagesPushed(build.content().application());
@@ -181,16 +186,16 @@ final class OperatorCommands {
     private void requireNoOverlap(Commands commands, DeploymentKey key, String selector) {
         SortedMap<String, Ledger> others = context.trusted(key.name());
         others.remove(key.environment());
-        commands.selection(selector).requireNoOverlap(others);
+        commands.selectorCheck(selector).requireNoOverlap(others);
     }
 
     private List<String> notes(Request request, Build build) {
-        Commands commands = commands(request.key(), request.survey());
+        Commands commands = upToDateCommands(request.key(), request.survey());
         List<String> notes = new ArrayList<>(build.notes());
-        commands.selection(request.selector()).describeChange().ifPresent(notes::add);
+        commands.selectorCheck(request.selector()).describeChange().ifPresent(notes::add);
         request.inheritance().note(request.selector()).ifPresent(notes::add);
-        List<String> before = commands.sharing(List.of(), List.of()).shared();
-        Sharing.minus(request.options().unshared(), before)
+        List<String> alreadyShared = commands.sharing(List.of(), List.of()).shared();
+        Sharing.minus(request.options().unshared(), alreadyShared)
                 .forEach(path -> notes.add("--unshare names " + path + ", which this deployment does not share"));
         List<String> named = build.content().shared();
         List<String> inherited = Sharing.minus(
@@ -199,7 +204,7 @@ final class OperatorCommands {
             notes.add("still shared, until --unshare names them: " + String.join(", ", inherited));
         }
         List<String> added = named.stream()
-                .filter(path -> before.stream().noneMatch(outer -> Sharing.isSameOrAncestor(outer, path)))
+                .filter(path -> alreadyShared.stream().noneMatch(outer -> Sharing.isSameOrAncestor(outer, path)))
                 .toList();
         if (!added.isEmpty()) {
             notes.add("newly shared: " + String.join(", ", added)
@@ -211,7 +216,8 @@ final class OperatorCommands {
     }
 
     /** Checks a deployment before its content is read, which may take long. */
-    private CompletableFuture<Request> request(CommandCall call, DeployOptions options, Runnable requireTurn) {
+    private CompletableFuture<Request> checkedRequest(
+            CommandCall call, DeployOptions options, Runnable requireNotBusy) {
         DeploymentKey key = call.key();
         LedgerCodec.requireName(key.name());
         SafeName.refusal(NameRules.current(), key.name()).ifPresent(reason -> {
@@ -228,21 +234,21 @@ final class OperatorCommands {
         Ledger ledger = context.trusted(key);
         ledger.liveHead().ifPresent(call::requireWithinLimit);
         Optional<String> named = options.selector().map(selector -> call.restrictToLimit(selector.toString()));
-        requireTurn.run();
+        requireNotBusy.run();
         OptionInheritance inheritance = new OptionInheritance(key, ledger, options);
         String selector = named.orElseGet(() -> call.restrictToLimit(
                 inheritance.selector(call.limit(), !context.trusted(key.name()).isEmpty())));
         return survey(key, selector).thenApply(survey -> {
-            requireTurn.run();
+            requireNotBusy.run();
             context.records().requireRoomFor(context.group(), key);
-            Commands commands = commands(key, survey);
+            Commands commands = upToDateCommands(key, survey);
             requireNoOverlap(commands, key, selector);
             commands.requireDeployable(selector, inheritance.strategy(), options.supersede());
             return new Request(call, selector, inheritance, survey);
         });
     }
 
-    Origin path(Path path) {
+    Origin pathOrigin(Path path) {
         return originThatReads(
                 path,
                 (name, options) -> DeploySource.open(
@@ -252,7 +258,7 @@ final class OperatorCommands {
                         context.host().temporaryFile(name)));
     }
 
-    Origin upload(UploadedVersion upload) {
+    Origin uploadOrigin(UploadedVersion upload) {
         return originThatReads(
                 upload.stream().path(),
                 (_, options) -> DeploySource.ofUpload(upload, options.directory(), options.shared()));
@@ -290,7 +296,7 @@ final class OperatorCommands {
                 throw new OverlayException(
                         "cannot deploy " + path + ": it is empty; check the build and the exclude patterns");
             }
-            source.requireSharedPathParents(commands(request.key(), request.survey())
+            source.requireSharedPathParents(upToDateCommands(request.key(), request.survey())
                     .sharing(options.shared(), options.unshared())
                     .shared());
             source.startFingerprint();
@@ -298,7 +304,7 @@ final class OperatorCommands {
                     ? source.computeContent()
                     : source.store(
                             context.storage().directories(),
-                            directory(name),
+                            storageDirectory(name),
                             name,
                             context.host().self());
             String fingerprint = isDryRun ? "" : source.fingerprint();
@@ -311,7 +317,7 @@ final class OperatorCommands {
         }
     }
 
-    private Path directory(String name) {
+    private Path storageDirectory(String name) {
         return context.directory()
                 .orElseThrow(
                         () -> new OverlayException(
@@ -322,7 +328,7 @@ final class OperatorCommands {
     /** Returns the origin of a promotion: a stable version of another environment, which members supply. */
     Origin promotionOrigin(DeploymentKey from, Optional<String> version) {
         return (request, _) -> surveyHead(from).thenCompose(survey -> {
-            Assignment tested = commands(from, survey).versionToPromote(version);
+            Assignment tested = upToDateCommands(from, survey).versionToPromote(version);
             DeployOptions options = request.options();
             Content content = tested.content();
             if (!content.file().isEmpty() && !options.shared().isEmpty()) {
@@ -382,7 +388,7 @@ final class OperatorCommands {
             CommandCall call, Survey survey, Function<Commands, Generation> command) {
         DeploymentKey key = call.key();
         return context.thread().call(Duration.ZERO, () -> {
-            Commands commands = commands(key, survey);
+            Commands commands = upToDateCommands(key, survey);
             Generation generation = call.applyRequester(commands.ledger(), command.apply(commands));
             if (commands.ledger().head().filter(generation::equals).isEmpty()) {
                 rollouts.start(key, generation);
@@ -411,7 +417,7 @@ final class OperatorCommands {
         return remote.executeOnce(
                 call,
                 () -> surveyHead(key, request.scope()).thenCompose(survey -> {
-                    Commands commands = commands(key, survey);
+                    Commands commands = upToDateCommands(key, survey);
                     Generation planned = command.apply(commands);
                     Generation head = commands.ledger().head().orElseThrow();
                     Content target = planned.intent().desired();
@@ -474,7 +480,7 @@ final class OperatorCommands {
                         new OverlayException(key + " is not deployed; 'banyan deployment list' lists the deployments"));
     }
 
-    private Commands commands(DeploymentKey key, Survey survey) {
+    private Commands upToDateCommands(DeploymentKey key, Survey survey) {
         Commands commands = new Commands(key.toString(), context.self(), context.trusted(key), survey);
         commands.requireUpToDate();
         return commands;

@@ -22,26 +22,26 @@ record OptionInheritance(DeploymentKey key, Ledger ledger, DeployOptions given) 
     /**
      * Returns the given selector, or else the last deployment's selector.
      *
-     * @param limit the selector of the members that the client may affect; empty for all
+     * @param allowedSelector the selector of the members that the client may affect; empty for all
      * @param hasOtherEnvironments whether the name is or was deployed in another environment
      * @throws OverlayException if the selector is omitted and the history makes its value ambiguous
      */
-    String selector(String limit, boolean hasOtherEnvironments) {
+    String selector(String allowedSelector, boolean hasOtherEnvironments) {
         if (given.isSet(Option.SELECTOR)) {
             return given.selector().map(Selector::toString).orElse("");
         }
         Generation head = ledger.head().orElse(null);
-        boolean isNew = key.environment().isEmpty()
+        boolean isNewEnvironment = key.environment().isEmpty()
                 ? head == null && hasOtherEnvironments
                 : ledger.liveHead().isEmpty();
-        if (isNew && limit.isEmpty()) {
+        if (isNewEnvironment && allowedSelector.isEmpty()) {
             throw new OverlayException(key.name() + " has no environment " + Environments.displayName(key.environment())
                     + " yet; select its members with --where");
         }
         if (head == null) {
             return "";
         }
-        List<String> deployed = ledger.generations().stream()
+        List<String> recentSelectors = ledger.generations().stream()
                 .map(Generation::intent)
                 .dropWhile(Intent::removes)
                 .takeWhile(intent -> !intent.removes())
@@ -49,16 +49,17 @@ record OptionInheritance(DeploymentKey key, Ledger ledger, DeployOptions given) 
                 .map(Intent::selector)
                 .toList();
         // A rollback restores the selector of an earlier deployment, which may include more members.
-        if (!deployed.isEmpty() && !Selectors.implies(head.selector(), deployed.get(0))) {
-            throw ambiguous("the last deployment of " + key + " went to " + Selectors.displayText(deployed.get(0))
-                    + ", and its rollback has restored the selector of " + Selectors.displayText(head.selector()));
+        if (!recentSelectors.isEmpty() && !Selectors.implies(head.selector(), recentSelectors.get(0))) {
+            throw ambiguous("the last deployment of " + key + " went to "
+                    + Selectors.displayText(recentSelectors.get(0)) + ", and its rollback has restored the selector of "
+                    + Selectors.displayText(head.selector()));
         }
         // If the name is deployed alternately to test and production members, the last selector may be the wrong one.
-        if (deployed.size() > 1
-                && Selectors.areDisjoint(deployed.get(0), deployed.get(1))
-                && Selectors.implies(deployed.get(1), limit)) {
-            throw ambiguous("the last two deployments of " + key + " went to different members (" + deployed.get(1)
-                    + ", then " + deployed.get(0) + ")");
+        if (recentSelectors.size() > 1
+                && Selectors.areDisjoint(recentSelectors.get(0), recentSelectors.get(1))
+                && Selectors.implies(recentSelectors.get(1), allowedSelector)) {
+            throw ambiguous("the last two deployments of " + key + " went to different members ("
+                    + recentSelectors.get(1) + ", then " + recentSelectors.get(0) + ")");
         }
         return head.selector();
     }
@@ -80,12 +81,13 @@ record OptionInheritance(DeploymentKey key, Ledger ledger, DeployOptions given) 
         Optional<Strategy> last = lastStrategy();
         Map<String, Long> values = new TreeMap<>();
         for (RolloutOption option : RolloutOption.values()) {
-            long own = option.valueIn(given);
+            long givenOrDefault = option.valueIn(given);
             values.put(
                     option.field,
                     last.isEmpty() || option.isSetIn(given)
-                            ? own
-                            : option.inheritedValue(last.get().values().getOrDefault(option.field, 0L), own));
+                            ? givenOrDefault
+                            : option.inheritedValue(
+                                    last.get().values().getOrDefault(option.field, 0L), givenOrDefault));
         }
         if (values.getOrDefault(RolloutOption.CANARY.field, 0L) == 0) {
             values.put(RolloutOption.PROMOTION.field, 0L);

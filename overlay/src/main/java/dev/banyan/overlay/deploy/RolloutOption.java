@@ -140,11 +140,11 @@ public enum RolloutOption {
      * Returns the value of an omitted option, normally that of the previous deployment. Relaxed failure limits are not
      * inherited, so that an emergency deployment does not weaken later ones.
      */
-    long inheritedValue(long last, long byDefault) {
+    long inheritedValue(long previousValue, long defaultValue) {
         return switch (this) {
-            case MAX_FAILURES -> byDefault;
-            case MIN_REACHABLE -> Math.max(last, byDefault);
-            default -> last;
+            case MAX_FAILURES -> defaultValue;
+            case MIN_REACHABLE -> Math.max(previousValue, defaultValue);
+            default -> previousValue;
         };
     }
 

@@ -36,16 +36,16 @@ final class Rollouts {
     private static final Logger LOG = LoggerFactory.getLogger(Rollouts.class);
 
     /** Multiplies the survey interval while a rollout awaits manual promotion, which can last for days. */
-    private static final int HELD_SLOWDOWN = 5;
+    private static final int AWAITING_PROMOTION_SLOWDOWN = 5;
 
     /** The number of takeovers that are kept for the event log. */
     private static final int TAKEOVERS_MAX = 64;
 
-    private record DrivenRollout(DeploymentKey key, Generation started, Driver driver) {}
+    private record DrivenRollout(DeploymentKey key, Generation initialGeneration, Driver driver) {}
 
     private final DeployContext context;
     private final MemberSurveys surveys;
-    private final Map<DeploymentKey, DrivenRollout> runs = new ConcurrentHashMap<>();
+    private final Map<DeploymentKey, DrivenRollout> drivenRollouts = new ConcurrentHashMap<>();
     private final Map<DeploymentKey, Standby> standbys = new HashMap<>();
 
     private final Consumer<String> recordsListener = this::recordsChanged;
@@ -63,7 +63,7 @@ final class Rollouts {
      */
     void watch(CompletionStage<?> attached) {
         context.records().listen(context.group(), recordsListener);
-        attached.runAfterBoth(context.records().restored(), () -> {
+        attached.runAfterBoth(context.records().damageRepaired(), () -> {
             started = true;
             context.records().trustedNames(context.group()).forEach(this::recordsChanged);
         });
@@ -76,7 +76,7 @@ final class Rollouts {
 
     /** May be called on any thread. */
     boolean drives(DeploymentKey key) {
-        return runs.containsKey(key);
+        return drivenRollouts.containsKey(key);
     }
 
     /** The last takeovers in which this node took part, oldest first. May be called on any thread. */
@@ -86,25 +86,25 @@ final class Rollouts {
 
     /** Writes a generation to this node's record, and starts to drive its rollout if the rollout needs a driver. */
     void start(DeploymentKey key, Generation generation) {
-        DrivenRollout previous = runs.get(key);
+        DrivenRollout previous = drivenRollouts.get(key);
         // Start driving before the record is written, so that no survey finds the rollout without a driver.
-        Optional<DrivenRollout> run =
+        Optional<DrivenRollout> rollout =
                 generation.phase().needsDriver() ? Optional.of(startDriving(key, generation)) : Optional.empty();
         try {
             writeGeneration(key, generation);
         } catch (RuntimeException e) {
             // The command has failed, so the rollout that it would have superseded continues.
-            run.ifPresent(_ -> runs.compute(key, (_, _) -> previous));
+            rollout.ifPresent(_ -> drivenRollouts.compute(key, (_, _) -> previous));
             throw e;
         }
     }
 
     private DrivenRollout startDriving(DeploymentKey key, Generation generation) {
-        DrivenRollout run = new DrivenRollout(key, generation, new Driver(deployers()));
-        runs.put(key, run);
+        DrivenRollout rollout = new DrivenRollout(key, generation, new Driver(deployers()));
+        drivenRollouts.put(key, rollout);
         standbys.remove(key);
-        context.thread().execute(() -> poll(run));
-        return run;
+        context.thread().execute(() -> poll(rollout));
+        return rollout;
     }
 
     private Set<String> deployers() {
@@ -123,29 +123,30 @@ final class Rollouts {
                 progress.failures().size());
     }
 
-    private Optional<Generation> headIfStillDriven(DrivenRollout run) {
-        return context.trusted(run.key())
+    private Optional<Generation> headIfStillDriven(DrivenRollout rollout) {
+        return context.trusted(rollout.key())
                 .head()
-                .filter(head -> run.equals(runs.get(run.key())) && head.hasSameDriverAs(run.started()));
+                .filter(head -> rollout.equals(drivenRollouts.get(rollout.key()))
+                        && head.hasSameDriverAs(rollout.initialGeneration()));
     }
 
-    private void poll(DrivenRollout run) {
-        Generation head = headIfStillDriven(run).orElse(null);
+    private void poll(DrivenRollout rollout) {
+        Generation head = headIfStillDriven(rollout).orElse(null);
         if (head == null) {
-            if (runs.remove(run.key(), run)) {
-                reportIfTakenOver(run);
+            if (drivenRollouts.remove(rollout.key(), rollout)) {
+                reportIfTakenOver(rollout);
             }
-            startStandbyIfNeeded(run.key(), false);
+            startStandbyIfNeeded(rollout.key(), false);
             return;
         }
         long askedNanos = System.nanoTime();
-        var _ = surveys.ask(MemberSurveys.probe(run.key(), head, false))
+        var _ = surveys.ask(MemberSurveys.probe(rollout.key(), head, false))
                 .thenAcceptAsync(
-                        survey -> headIfStillDriven(run)
+                        survey -> headIfStillDriven(rollout)
                                 .filter(_ -> isFresh(askedNanos))
-                                .ifPresent(currentHead -> run.driver()
+                                .ifPresent(currentHead -> rollout.driver()
                                         .step(context.nowNanos(), currentHead, survey)
-                                        .ifPresent(next -> writeGeneration(run.key(), currentHead.with(next)))),
+                                        .ifPresent(next -> writeGeneration(rollout.key(), currentHead.with(next)))),
                         context.thread())
                 .whenCompleteAsync(
                         (_, failure) -> {
@@ -154,14 +155,16 @@ final class Rollouts {
                                         .schedule(
                                                 MemberSurveys.interval(context.host())
                                                                 .toNanos()
-                                                        * (head.phase().isAdvancing() ? 1 : HELD_SLOWDOWN),
-                                                () -> poll(run));
-                            } else if (runs.remove(run.key(), run)) {
+                                                        * (head.phase().isAdvancing()
+                                                                ? 1
+                                                                : AWAITING_PROMOTION_SLOWDOWN),
+                                                () -> poll(rollout));
+                            } else if (drivenRollouts.remove(rollout.key(), rollout)) {
                                 LOG.error(
                                         "cannot drive the rollout of {}; another deployer takes over, or this node tries again",
-                                        run.key(),
+                                        rollout.key(),
                                         failure);
-                                startStandbyIfNeeded(run.key(), true);
+                                startStandbyIfNeeded(rollout.key(), true);
                             }
                         },
                         context.thread());
@@ -175,12 +178,12 @@ final class Rollouts {
         return System.nanoTime() - askedNanos < Standby.TAKEOVER_DELAY.toNanos();
     }
 
-    private void reportIfTakenOver(DrivenRollout run) {
-        context.trusted(run.key())
-                .find(run.started().id())
+    private void reportIfTakenOver(DrivenRollout rollout) {
+        context.trusted(rollout.key())
+                .find(rollout.initialGeneration().id())
                 .filter(currentHead -> currentHead.progress().turn().isTakeover()
                         && !currentHead.progress().turn().driver().equals(context.self()))
-                .ifPresent(currentHead -> reportTakeover(run.key(), currentHead, context.self()));
+                .ifPresent(currentHead -> reportTakeover(rollout.key(), currentHead, context.self()));
     }
 
     private void reportTakeover(DeploymentKey key, Generation generation, String formerDriver) {
@@ -238,7 +241,7 @@ final class Rollouts {
                                 .filter(currentHead -> standby.equals(standbys.get(key))
                                         && Position.of(currentHead).equals(Position.of(head))
                                         && isFresh(askedNanos))
-                                .flatMap(currentHead -> standby.step(context.nowNanos(), currentHead, survey))
+                                .flatMap(currentHead -> standby.onSurvey(context.nowNanos(), currentHead, survey))
                                 .ifPresent(next -> takeOver(key, head, next)),
                         context.thread())
                 .whenComplete((_, failure) -> {

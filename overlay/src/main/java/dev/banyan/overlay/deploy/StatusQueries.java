@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** Computes the status of deployments from this node's records and from surveys. Thread-safe; no method blocks. */
 final class StatusQueries {
     /** The maximum number of deployments for which the time of the last change is remembered. */
-    private static final int CHANGES_MAX = 1000;
+    private static final int HEAD_CHANGES_MAX = 1000;
 
     /** When this node first saw the head with this {@code Generation.token}. */
     private record HeadChange(String token, long sinceNanos) {}
@@ -46,19 +46,19 @@ final class StatusQueries {
         return ledger;
     }
 
-    private DeployMessages.Probe probe(DeploymentKey key, boolean verify) {
+    private DeployMessages.Probe surveyRequest(DeploymentKey key, boolean verify) {
         return MemberSurveys.probe(key, ledger(key).head().orElseThrow(), verify);
     }
 
     CompletableFuture<DeploymentStatus> status(DeploymentKey key) {
         return CompletableFuture.completedFuture(key).thenCompose(_ -> {
-            DeployMessages.Probe probe = probe(key, false);
+            DeployMessages.Probe probe = surveyRequest(key, false);
             return surveys.ask(probe)
                     .thenCompose(survey -> !survey.silent().isEmpty()
                                     && view(key, survey).status().finished()
                             ? surveys.awaitLateMembers(probe, survey)
                             : CompletableFuture.completedFuture(survey))
-                    .thenCompose(survey -> probe.equals(probe(key, false))
+                    .thenCompose(survey -> probe.equals(surveyRequest(key, false))
                             ? CompletableFuture.completedFuture(
                                     view(key, survey).status())
                             : status(key));
@@ -112,7 +112,7 @@ final class StatusQueries {
         Ledger ledger = ledger(key);
         String token = ledger.head().orElseThrow().token();
         long nowNanos = context.nowNanos();
-        if (lastHeadChanges.size() > CHANGES_MAX) {
+        if (lastHeadChanges.size() > HEAD_CHANGES_MAX) {
             lastHeadChanges.clear();
         }
         HeadChange change = lastHeadChanges.merge(
@@ -125,7 +125,7 @@ final class StatusQueries {
     CompletableFuture<DeploymentStatus> verify(DeploymentKey key) {
         Verification verification = new Verification(context.nowNanos());
         return CompletableFuture.completedFuture(key)
-                .thenCompose(_ -> surveys.ask(probe(key, true)))
+                .thenCompose(_ -> surveys.ask(surveyRequest(key, true)))
                 .thenAccept(responses -> verification.recordResponses(relativeToHead(key, responses)))
                 .thenCompose(_ -> poll(() -> advanceVerification(key, verification), Optional::isPresent))
                 .thenApply(survey -> view(key, survey.orElseThrow()).status());
@@ -133,8 +133,8 @@ final class StatusQueries {
 
     /** Surveys the members, and repeats the verification request for members that have missed it. Returns the survey if it is final. */
     private CompletableFuture<Optional<Survey>> advanceVerification(DeploymentKey key, Verification verification) {
-        return surveys.ask(probe(key, false))
-                .thenCompose(survey -> surveys.awaitLateMembers(probe(key, false), survey))
+        return surveys.ask(surveyRequest(key, false))
+                .thenCompose(survey -> surveys.awaitLateMembers(surveyRequest(key, false), survey))
                 .thenApply(survey -> relativeToHead(key, survey))
                 .thenCompose(survey -> {
                     long nowNanos = context.nowNanos();
@@ -142,9 +142,10 @@ final class StatusQueries {
                         return CompletableFuture.completedFuture(
                                 Optional.of(verification.withUnverifiedAsSilent(survey)));
                     }
-                    return surveys.askOnly(verification.membersToAskAgain(nowNanos, survey), probe(key, true))
+                    return surveys.askOnly(verification.membersToAskAgain(nowNanos, survey), surveyRequest(key, true))
                             .thenApply(responses -> {
-                                responses.ifPresent(some -> verification.recordResponses(relativeToHead(key, some)));
+                                responses.ifPresent(
+                                        received -> verification.recordResponses(relativeToHead(key, received)));
                                 return Optional.empty();
                             });
                 });

@@ -41,7 +41,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
     }
 
     DeploymentStatus status() {
-        boolean isSettled = survey.reports().values().stream().noneMatch(this::isUnsettled);
+        boolean isSettled = survey.reports().values().stream().noneMatch(this::isStillChanging);
         DeploymentState state = state(ledger, head);
         String reason = reason(head);
         if (head.phase().isAdvancing() && survey.isOutdated()) {
@@ -85,11 +85,12 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
             DeploymentState state,
             String reason,
             List<DeploymentStatus.Member> members,
-            int unnamed,
+            int unnamedTargets,
             boolean settled) {
         Progress progress = generation.progress();
         List<DeploymentStatus.Failure> failures = progress.failures().stream()
-                .map(one -> new DeploymentStatus.Failure(one.member(), one.wave(), one.detail(), one.output()))
+                .map(failure -> new DeploymentStatus.Failure(
+                        failure.member(), failure.wave(), failure.detail(), failure.output()))
                 .toList();
         return new DeploymentStatus(
                 key.encoded(),
@@ -99,7 +100,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                 progress.waves().count(),
                 progress.waves().sizes(),
                 members,
-                unnamed,
+                unnamedTargets,
                 failures,
                 settled,
                 List.of(),
@@ -177,7 +178,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
     private static String reason(Generation generation) {
         Progress progress = generation.progress();
         Migration migration = progress.migration();
-        String failed = progress.failures().stream()
+        String firstFailure = progress.failures().stream()
                 .findFirst()
                 .map(first -> first.member() + ": " + ProgramOutput.appendTo(first.detail(), first.output()))
                 .orElse("");
@@ -193,8 +194,9 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                                 + (progress.turn().isTakeover()
                                         ? "an operator"
                                         : progress.turn().driver());
-            case FAILED -> "paused after a failure on " + failed;
-            case ABORTED -> failed.isEmpty() ? "was ended by " + progress.turn().driver() : "failed on " + failed;
+            case FAILED -> "paused after a failure on " + firstFailure;
+            case ABORTED ->
+                firstFailure.isEmpty() ? "was ended by " + progress.turn().driver() : "failed on " + firstFailure;
             case RUNNING -> migration.state() == Migration.State.RUNNING ? "migrating on " + migration.member() : "";
             case HELD, COMPLETE -> "";
         };
@@ -211,7 +213,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
         return survey.hasFlag(head.progress().turn().driver(), Report.Flag.DRIVES);
     }
 
-    private boolean isUnsettled(Report report) {
+    private boolean isStillChanging(Report report) {
         return report.is(Report.Flag.VERIFYING)
                 || switch (report.state()) {
                     case BEHIND -> isRecent;

@@ -54,14 +54,15 @@ public final class UploadedDeployments {
      * Returns the newest versions of a deployment that a client may see. They are selected from its history, because
      * the versions on disk are shared by all of its environments, including those that the client may not see.
      *
-     * @param environments tests whether the client may see an environment; the default environment is the empty string
-     * @param selectors tests whether the client may see a history entry that has this member selector
+     * @param isEnvironmentVisible tests whether the client may see an environment; the default environment is the empty string
+     * @param isSelectorVisible tests whether the client may see a history entry that has this member selector
      */
-    public List<Base> versions(String name, Predicate<String> environments, Predicate<String> selectors) {
+    public List<Base> versions(
+            String name, Predicate<String> isEnvironmentVisible, Predicate<String> isSelectorVisible) {
         Stream<Content> contents = context.trusted(name).entrySet().stream()
-                .filter(ledger -> environments.test(ledger.getKey()))
+                .filter(ledger -> isEnvironmentVisible.test(ledger.getKey()))
                 .flatMap(ledger -> ledger.getValue().generations().stream())
-                .filter(generation -> selectors.test(generation.selector()))
+                .filter(generation -> isSelectorVisible.test(generation.selector()))
                 .sorted(Comparator.comparingLong(
                                 (Generation generation) -> generation.intent().createdMillis())
                         .reversed())
@@ -70,11 +71,11 @@ public final class UploadedDeployments {
     }
 
     /** Returns a repository's newest images among those whose member selector passes the predicate. */
-    public List<Base> images(String repository, Predicate<String> selectors) {
+    public List<Base> images(String repository, Predicate<String> isSelectorVisible) {
         return bases(
                 context.storedImageName(repository),
                 context.images().trusted().of(repository).stream()
-                        .filter(image -> selectors.test(image.selector()))
+                        .filter(image -> isSelectorVisible.test(image.selector()))
                         .map(PushedImage::content));
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * therefore block, or even close the node. Topics have their own threads, since they complete far more stages.
  */
 public final class Callbacks {
-    private static final int IDLE_SECONDS = 1;
+    private static final int KEEP_ALIVE_SECONDS = 1;
 
     /**
      * Starts a thread whenever all are busy, because a callback may wait for another one. Only the number of running callbacks bounds
@@ -21,7 +21,7 @@ public final class Callbacks {
     public static final Executor POOL = LibraryThreads.endThreadsWithLastNode(new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
-            IDLE_SECONDS,
+            KEEP_ALIVE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             LibraryThreads.factory("banyan-callbacks", false)));

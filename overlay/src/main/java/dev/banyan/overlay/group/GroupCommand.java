@@ -17,10 +17,10 @@ sealed interface GroupCommand {
     record CandidatesOffered(List<Candidate> nearestFirst) implements GroupCommand {}
 
     /** A tree message has arrived over the control channel. */
-    record MailReceived(NodeId from, TreeMessage message) implements GroupCommand {}
+    record TreeMessageReceived(NodeId from, TreeMessage message) implements GroupCommand {}
 
     /** The tree builder reports an event. */
-    record Happened(TreeEvent event) implements GroupCommand {}
+    record TreeChanged(TreeEvent event) implements GroupCommand {}
 
     /** See {@link GroupContext#enqueue}. */
     record Run(Runnable command) implements GroupCommand {}

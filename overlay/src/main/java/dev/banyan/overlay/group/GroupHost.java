@@ -58,7 +58,7 @@ public record GroupHost(
 
     GroupCore.Settings coreSettings() {
         return new GroupCore.Settings(
-                settings.directory(),
+                settings.coordinator(),
                 transferSettings,
                 settings.live(),
                 settings.state(),

@@ -147,13 +147,13 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     }
 
     private void depart(boolean nodeStops) {
-        boolean over;
+        boolean noSessionRemains;
         synchronized (this) {
             leaving = true;
             session.leave(nodeStops);
-            over = sessionCount == 0;
+            noSessionRemains = sessionCount == 0;
         }
-        if (over) {
+        if (noSessionRemains) {
             abandon();
         }
     }
@@ -236,7 +236,8 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             wiring.sessions().schedule(delay, current -> rejoin(current, cause, nextDelay));
             return;
         }
-        next.ifPresent(created -> wiring.sessions().schedule(delay, current -> restart(created, current, cause)));
+        next.ifPresent(
+                created -> wiring.sessions().schedule(delay, current -> startReplacement(created, current, cause)));
     }
 
     /** Creates a session and makes it the current one; empty if the group has been left meanwhile. */
@@ -261,7 +262,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         }
     }
 
-    private void restart(GroupSession<F> next, ControlSystem system, String cause) {
+    private void startReplacement(GroupSession<F> next, ControlSystem system, String cause) {
         if (!next.tryClaimStart()) {
             return;
         }
@@ -273,10 +274,10 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             next.fail(e);
             return;
         }
-        wiring.sessions().schedule(STABLE_AFTER, _ -> checkStable(next));
+        wiring.sessions().schedule(STABLE_AFTER, _ -> markStableIfHealthy(next));
     }
 
-    private void checkStable(GroupSession<F> started) {
+    private void markStableIfHealthy(GroupSession<F> started) {
         if (started.isHealthy()) {
             synchronized (this) {
                 rejoinAttempts = 0;

@@ -64,7 +64,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     /** Sent to neighbours after an internal error. */
-    private static final String FAILED = "an internal error interrupted the group on this node";
+    private static final String PEER_FAILURE_REASON = "an internal error interrupted the group on this node";
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupLoop.class);
 
@@ -72,7 +72,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     private final GroupHost host;
     private final EventLoop loop;
     private final Listener listener;
-    private final CompletionStage<String> ended;
+    private final CompletionStage<String> endReason;
     private final GroupCore core;
     private final LiveShell live;
     private final TreePorts ports;
@@ -81,23 +81,23 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     private final Alarm coreAlarm;
     private final ArrayDeque<CoreInput> inputs = new ArrayDeque<>();
     private boolean processing;
-    private boolean starved;
+    private boolean cpuStarved;
     private boolean leaving;
     private boolean nodeStops;
     private boolean over;
 
-    /** @param ended completes with the reason when the session ends; see {@link GroupContext#ended} */
+    /** @param endReason completes with the reason when the session ends; see {@link GroupContext#ended} */
     GroupLoop(
             String name,
             GroupHost host,
             GroupEvents events,
             GroupFeatures.Factory<F> factory,
             Listener listener,
-            CompletionStage<String> ended) {
+            CompletionStage<String> endReason) {
         this.name = name;
         this.host = host;
         this.listener = listener;
-        this.ended = ended;
+        this.endReason = endReason;
         this.loop = host.links().groupLoop();
         GroupSettings settings = host.settings();
         this.features = factory.create(this, this::sendState);
@@ -149,7 +149,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     @Override
     public CompletionStage<String> ended() {
-        return ended;
+        return endReason;
     }
 
     /** Any thread. */
@@ -237,9 +237,9 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         }
         processing = true;
         try {
-            if (host.starved().getAsBoolean() != starved) {
-                starved = !starved;
-                core.cpuStarved(host.nanoClock().getAsLong(), starved);
+            if (host.starved().getAsBoolean() != cpuStarved) {
+                cpuStarved = !cpuStarved;
+                core.cpuStarved(host.nanoClock().getAsLong(), cpuStarved);
             }
             for (CoreInput next = inputs.poll(); next != null && !over; next = inputs.poll()) {
                 next.apply(core, host.nanoClock().getAsLong());
@@ -278,8 +278,8 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
             }
             closeQuietly(() -> listener.failed(cause));
             closeQuietly(() -> live.close(INTERRUPTED, true));
-            closeQuietly(() -> ports.abortAll(FAILED));
-            finishTransfers(FAILED, INTERRUPTED, nodeStops || !leaving);
+            closeQuietly(() -> ports.abortAll(PEER_FAILURE_REASON));
+            finishTransfers(PEER_FAILURE_REASON, INTERRUPTED, nodeStops || !leaving);
         }
     }
 

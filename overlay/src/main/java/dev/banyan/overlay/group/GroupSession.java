@@ -75,13 +75,13 @@ public final class GroupSession<F extends GroupFeatures> {
     private final ReplaceableActorRef<TreeBuilder.Command> tree;
     private final ReplaceableActorRef<GroupCommand> streaming;
     private final LastPlacement lastPlacement = new LastPlacement();
-    private final CompletableFuture<String> ended = new CompletableFuture<>();
+    private final CompletableFuture<String> endReason = new CompletableFuture<>();
     /** Whether the session has started, or never will. */
     private final AtomicBoolean startDecided = new AtomicBoolean();
 
     private volatile List<NodeId> knownMembers = List.of();
     private volatile ControlSystem system;
-    private volatile boolean cut;
+    private volatile boolean crashed;
     private volatile boolean hasActors;
     /** Whether the node's ActorSystem is being replaced. */
     private volatile boolean suspended;
@@ -97,9 +97,10 @@ public final class GroupSession<F extends GroupFeatures> {
         this.system = system;
         this.owner = owner;
         GroupSettings settings = host.settings();
-        this.tree = new ReplaceableActorRef<>("tree builder of group " + name, settings.rebuildMail());
-        this.streaming = new ReplaceableActorRef<>("streaming actor of group " + name, settings.rebuildMail());
-        this.loop = new GroupLoop<>(name, host, events, wiring.features(), new LoopListener(), ended);
+        this.tree = new ReplaceableActorRef<>("tree builder of group " + name, settings.rebuildBufferMessages());
+        this.streaming =
+                new ReplaceableActorRef<>("streaming actor of group " + name, settings.rebuildBufferMessages());
+        this.loop = new GroupLoop<>(name, host, events, wiring.features(), new LoopListener(), endReason);
         RandomGenerator random = new SplittableRandom(host.self().digest() * 31L + name.hashCode() + 1);
         this.builder = new BuilderCore(
                 settings.builder().protocol(), settings.builder().create(host.member(), random));
@@ -107,39 +108,40 @@ public final class GroupSession<F extends GroupFeatures> {
 
     /** Claims the right to call {@link #start}; false if the session ended before it could start. Call once. */
     boolean tryClaimStart() {
-        return !cut && startDecided.compareAndSet(false, true);
+        return !crashed && startDecided.compareAndSet(false, true);
     }
 
     /** Starts looking for a position in the tree. */
-    void start(ControlSystem in) {
+    void start(ControlSystem controlSystem) {
         control.edges().open(host.self(), new EdgeInbox());
         startActors(
-                in, Optional.of(host.founder() ? Duration.ZERO : host.settings().settle()));
+                controlSystem,
+                Optional.of(host.founder() ? Duration.ZERO : host.settings().settleTime()));
     }
 
     /** Starts the actors, for the first time or in a replacement ActorSystem. */
-    private void startActors(ControlSystem in, Optional<Duration> settle) {
-        system = in;
+    private void startActors(ControlSystem controlSystem, Optional<Duration> discoveryWait) {
+        system = controlSystem;
         suspended = false;
         hasActors = true;
-        control.setControlSystem(in);
-        ActorRef<TreeBuilder.Command> treeActor = in.spawn(
+        control.setControlSystem(controlSystem);
+        ActorRef<TreeBuilder.Command> treeActor = controlSystem.spawn(
                 TreeBuilder.create(new TreeBuilder.Wiring(
                         host.self(), builder, control, new TreeBuilderListener(), host.nanoClock())),
                 GroupAddress.actorName(name, host.self()));
-        streaming.deliverTo(in.spawn(
+        streaming.deliverTo(controlSystem.spawn(
                 StreamingActor.create(loop, treeActor, () -> suspended),
                 "streaming." + name,
-                LoopDispatcher.of(in.system(), loop.loop())));
+                LoopDispatcher.of(controlSystem.system(), loop.loop())));
         tree.deliverTo(treeActor);
         if (host.self().isEdge()) {
             return;
         }
-        in.spawn(
+        controlSystem.spawn(
                 GroupContacts.create(
-                        new GroupContacts.Wiring(name, host.self(), treeActor, settle, this::contactsChanged)),
+                        new GroupContacts.Wiring(name, host.self(), treeActor, discoveryWait, this::contactsChanged)),
                 GroupAddress.contactsName(name));
-        in.spawn(
+        controlSystem.spawn(
                 SurveyResponder.create(treeActor, this::position, lastPlacement),
                 GroupAddress.describerName(name, host.self()));
     }
@@ -167,13 +169,13 @@ public final class GroupSession<F extends GroupFeatures> {
     /** See {@link GroupLifecycle#resume}. */
     void resume(ControlSystem next) {
         system = next;
-        if (cut || failed || !suspended || ended.isDone()) {
+        if (crashed || failed || !suspended || endReason.isDone()) {
             return;
         }
         boolean knewOthers = knownMembers.stream().anyMatch(node -> !node.equals(host.self()));
         startActors(
                 next,
-                knewOthers ? Optional.empty() : Optional.of(host.settings().settle()));
+                knewOthers ? Optional.empty() : Optional.of(host.settings().settleTime()));
         tree.tell(new TreeBuilder.FromHost(new Input.Tick()));
     }
 
@@ -198,7 +200,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
         @Override
         public void changed(TreeEvent event) {
-            if (cut || left || failed) {
+            if (crashed || left || failed) {
                 return;
             }
             host.treeListener().accept(name, event);
@@ -280,12 +282,12 @@ public final class GroupSession<F extends GroupFeatures> {
 
         @Override
         public void mailReceived(NodeId from, TreeMessage message) {
-            streaming.tell(new GroupCommand.MailReceived(from, message));
+            streaming.tell(new GroupCommand.TreeMessageReceived(from, message));
         }
 
         @Override
         public void eventOccurred(TreeEvent event) {
-            streaming.tell(new GroupCommand.Happened(event));
+            streaming.tell(new GroupCommand.TreeChanged(event));
         }
     }
 
@@ -329,7 +331,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
     /** Stops without notifying any peer, as if the process had crashed. */
     void cut() {
-        cut = true;
+        crashed = true;
         tree.close();
         streaming.close();
         loop.runOnLoop(loop::cut);
@@ -346,7 +348,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
     /** Fails the requests that are still pending. */
     void abandon() {
-        ended.complete(failed ? GroupContext.INTERRUPTED : GroupContext.LEFT + "; join it again");
+        endReason.complete(failed ? GroupContext.INTERRUPTED : GroupContext.LEFT + "; join it again");
     }
 
     private <T> CompletableFuture<T> query(Function<GroupCore, T> query) {

@@ -20,16 +20,16 @@ import java.util.SortedMap;
  * @param rootPreference the member with the highest value becomes the root
  * @param metered whether the link to the parent always stays in idle mode, with far less frequent keep-alives
  * @param builder the algorithm that finds nearby members
- * @param directory the settings of the transfer coordinator
+ * @param coordinator the settings of the transfer coordinator
  * @param live the settings of the message streams of topics
  * @param labels this node's labels, by name
  * @param siteLabel the label that holds the site
  * @param leaveTimeout how long a leaving node waits for its published messages to be acknowledged
  * @param receiveDirectory where received files are stored, unless the application chooses another directory
  * @param eventBuffer the number of events that are buffered for a slow consumer
- * @param settle how long a node that knows no other member waits before it forms a tree alone
+ * @param settleTime how long a node that knows no other member waits before it forms a tree alone
  * @param surveyTimeout how long a survey waits for the last response
- * @param rebuildMail the number of actor messages that are buffered while the ActorSystem is replaced
+ * @param rebuildBufferMessages the number of actor messages that are buffered while the ActorSystem is replaced
  * @param controlBytesMax maximum size of a tree or transfer message on a link
  */
 public record GroupSettings(
@@ -38,7 +38,7 @@ public record GroupSettings(
         boolean metered,
         AttachSettings attach,
         BuilderSettings builder,
-        CoordinatorSettings directory,
+        CoordinatorSettings coordinator,
         LiveSettings live,
         StateSettings state,
         SortedMap<String, String> labels,
@@ -46,9 +46,9 @@ public record GroupSettings(
         Duration leaveTimeout,
         Optional<Path> receiveDirectory,
         int eventBuffer,
-        Duration settle,
+        Duration settleTime,
         Duration surveyTimeout,
-        int rebuildMail,
+        int rebuildBufferMessages,
         int controlBytesMax) {
     /** Maximum size of an announcement without inline content. */
     private static final int ANNOUNCEMENT_BYTES_MAX = 4096;
@@ -62,13 +62,13 @@ public record GroupSettings(
         AttachSettings attach = AttachSettings.from(tree.section("attach"));
         LiveSettings streams = LiveSettings.from(live, attach.orphanGrace(), link.unsentLimit());
         Section membership = banyan.section("membership");
-        CoordinatorSettings directory = CoordinatorSettings.from(bulk);
+        CoordinatorSettings coordinator = CoordinatorSettings.from(bulk);
         int controlBytesMax = link.controlFrameLimit();
-        if (directory.inlineMax() > 0 && directory.inlineMax() > controlBytesMax - ANNOUNCEMENT_BYTES_MAX) {
+        if (coordinator.inlineMax() > 0 && coordinator.inlineMax() > controlBytesMax - ANNOUNCEMENT_BYTES_MAX) {
             throw bulk.invalid(
                     "inline-limit",
                     "must be at least " + ANNOUNCEMENT_BYTES_MAX + " below banyan.link.control-frame-limit ("
-                            + controlBytesMax + "), was " + directory.inlineMax());
+                            + controlBytesMax + "), was " + coordinator.inlineMax());
         }
         return new GroupSettings(
                 tree.intBetween(0, 1024, "fan-out"),
@@ -76,7 +76,7 @@ public record GroupSettings(
                 banyan.section("link").flag("metered", false),
                 attach,
                 BuilderSettings.from(tree),
-                directory,
+                coordinator,
                 streams,
                 StateSettings.from(banyan.section("state"), controlBytesMax),
                 LabelText.from(banyan),
@@ -95,6 +95,6 @@ public record GroupSettings(
 
     /** The longest departure: a node awaits acknowledgements of messages and results, then its children's moves. */
     public Duration longestLeave() {
-        return leaveTimeout.plus(directory.leaveTimeout()).plus(attach.leaveTimeout());
+        return leaveTimeout.plus(coordinator.leaveTimeout()).plus(attach.leaveTimeout());
     }
 }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /** Reads a member's labels from the settings, and encodes them for the wire as lines such as {@code role=web}. */
 public final class LabelText {
     /** A valid label name or value. It excludes the separators used in command options and in the encoding. */
-    private static final Pattern PLAIN = Pattern.compile("[^=,\\p{Cntrl}]{1,100}");
+    private static final Pattern NAME_OR_VALUE = Pattern.compile("[^=,\\p{Cntrl}]{1,100}");
 
     /** Small, because every member stores the labels of all members. */
     private static final int BYTES_MAX = 1000;
@@ -22,7 +22,8 @@ public final class LabelText {
     static SortedMap<String, String> from(Section banyan) {
         SortedMap<String, String> labels = banyan.textsByName("labels");
         labels.forEach((name, value) -> {
-            if (!PLAIN.matcher(name).matches() || !PLAIN.matcher(value).matches()) {
+            if (!NAME_OR_VALUE.matcher(name).matches()
+                    || !NAME_OR_VALUE.matcher(value).matches()) {
                 throw banyan.invalid(
                         "labels",
                         "must have names and values of 1 to 100 characters without '=' and ',', such as role = web; one was '"

@@ -16,18 +16,18 @@ public final class Recipients {
     /**
      * The members that have one of the names or labels, and that match the selector if there is one.
      *
-     * @param receivers member names, labels and any selector conditions; see {@link Selector#restrict}
+     * @param criteria member names, labels and any selector conditions; see {@link Selector#restrict}
      * @param labels the known labels of the live members, by member name
      * @return the member names; an empty list means all members, and is returned only if {@code criteria} is empty
      * @throws OverlayException if no member has one of the labels, or none matches the selector
      */
-    public static List<String> resolve(List<String> receivers, SortedMap<String, Map<String, String>> labels) {
-        List<String> listed = Selector.namesAndLabels(receivers);
+    public static List<String> resolve(List<String> criteria, SortedMap<String, Map<String, String>> labels) {
+        List<String> listed = Selector.namesAndLabels(criteria);
         Set<String> names = new LinkedHashSet<>();
         for (String entry : listed) {
             names.addAll(entry.indexOf('=') < 0 ? List.of(entry) : membersWithLabel(entry, labels));
         }
-        Optional<Selector> selector = Selector.in(receivers);
+        Optional<Selector> selector = Selector.in(criteria);
         if (selector.isEmpty()) {
             return List.copyOf(names);
         }
@@ -37,7 +37,7 @@ public final class Recipients {
                 .map(Map.Entry::getKey)
                 .toList();
         if (matching.isEmpty()) {
-            throw new OverlayException("no member matches " + describe(receivers)
+            throw new OverlayException("no member matches " + describe(criteria)
                     + "; 'banyan member list' lists the labels (banyan.labels)");
         }
         return matching;
@@ -48,8 +48,8 @@ public final class Recipients {
      *
      * @param labels the member's last known labels; if they are unknown, every label and selector is assumed to match
      */
-    public static boolean maySelect(List<String> receivers, String member, Optional<Map<String, String>> labels) {
-        List<String> listed = Selector.namesAndLabels(receivers);
+    public static boolean maySelect(List<String> criteria, String member, Optional<Map<String, String>> labels) {
+        List<String> listed = Selector.namesAndLabels(criteria);
         boolean isListed = listed.isEmpty()
                 || listed.contains(member)
                 || listed.stream()
@@ -57,20 +57,20 @@ public final class Recipients {
                         .anyMatch(label ->
                                 labels.map(known -> hasLabel(known, label)).orElse(true));
         return isListed
-                && Selector.in(receivers)
+                && Selector.in(criteria)
                         .flatMap(selector -> labels.map(selector::matches))
                         .orElse(true);
     }
 
     private static boolean hasLabel(Map<String, String> labels, String label) {
-        int end = label.indexOf('=');
-        return label.substring(end + 1).equals(labels.get(label.substring(0, end)));
+        int equalsIndex = label.indexOf('=');
+        return label.substring(equalsIndex + 1).equals(labels.get(label.substring(0, equalsIndex)));
     }
 
     /** Formats the criteria for a message, as in {@code stage=test among web-1,role=db}. */
-    public static String describe(List<String> receivers) {
-        String listed = String.join(",", Selector.namesAndLabels(receivers));
-        return Selector.in(receivers)
+    public static String describe(List<String> criteria) {
+        String listed = String.join(",", Selector.namesAndLabels(criteria));
+        return Selector.in(criteria)
                 .map(selector -> selector + (listed.isEmpty() ? "" : " among " + listed))
                 .orElse(listed);
     }

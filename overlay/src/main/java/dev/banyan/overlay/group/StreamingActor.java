@@ -19,24 +19,24 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  */
 final class StreamingActor extends AbstractBehavior<GroupCommand> {
     private final GroupLoop<?> group;
-    private final BooleanSupplier suspended;
+    private final BooleanSupplier isReplacingActorSystem;
 
     private StreamingActor(
             ActorContext<GroupCommand> context,
             GroupLoop<?> group,
             ActorRef<TreeBuilder.Command> builder,
-            BooleanSupplier suspended) {
+            BooleanSupplier isReplacingActorSystem) {
         super(context);
         this.group = group;
-        this.suspended = suspended;
+        this.isReplacingActorSystem = isReplacingActorSystem;
         context.watch(builder);
         group.tellCore(GroupCore::register);
     }
 
-    /** @param suspended whether the node's ActorSystem is being replaced, so that actors are expected to stop */
+    /** @param isReplacingActorSystem whether the node's ActorSystem is being replaced, so that actors are expected to stop */
     static Behavior<GroupCommand> create(
-            GroupLoop<?> group, ActorRef<TreeBuilder.Command> builder, BooleanSupplier suspended) {
-        return Behaviors.setup(context -> new StreamingActor(context, group, builder, suspended));
+            GroupLoop<?> group, ActorRef<TreeBuilder.Command> builder, BooleanSupplier isReplacingActorSystem) {
+        return Behaviors.setup(context -> new StreamingActor(context, group, builder, isReplacingActorSystem));
     }
 
     @Override
@@ -44,14 +44,14 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
         return newReceiveBuilder()
                 .onMessage(
                         GroupCommand.ContactsChanged.class,
-                        m -> tell((core, now) -> core.contacts(now, m.oldestFirst())))
+                        m -> tellCore((core, now) -> core.contacts(now, m.oldestFirst())))
                 .onMessage(
                         GroupCommand.CandidatesOffered.class,
-                        m -> tell((core, now) -> core.setCandidates(now, m.nearestFirst())))
+                        m -> tellCore((core, now) -> core.setCandidates(now, m.nearestFirst())))
                 .onMessage(
-                        GroupCommand.MailReceived.class,
-                        m -> tell((core, now) -> core.mailReceived(now, m.from(), m.message())))
-                .onMessage(GroupCommand.Happened.class, m -> run(() -> group.treeChanged(m.event())))
+                        GroupCommand.TreeMessageReceived.class,
+                        m -> tellCore((core, now) -> core.mailReceived(now, m.from(), m.message())))
+                .onMessage(GroupCommand.TreeChanged.class, m -> run(() -> group.treeChanged(m.event())))
                 .onMessage(GroupCommand.Run.class, m -> run(m.command()))
                 .onMessage(GroupCommand.Leave.class, m -> run(() -> group.leave(m.nodeStops())))
                 .onMessage(GroupCommand.HandOver.class, this::onHandOver)
@@ -61,7 +61,7 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
                 .build();
     }
 
-    private Behavior<GroupCommand> tell(GroupContext.CoreInput input) {
+    private Behavior<GroupCommand> tellCore(GroupContext.CoreInput input) {
         group.tellCore(input);
         return this;
     }
@@ -77,14 +77,14 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
     }
 
     private Behavior<GroupCommand> onBuilderTerminated() {
-        if (!suspended.getAsBoolean()) {
+        if (!isReplacingActorSystem.getAsBoolean()) {
             group.fail("the tree builder stopped; see the log");
         }
         return this;
     }
 
     private Behavior<GroupCommand> onPostStop() {
-        if (!suspended.getAsBoolean()) {
+        if (!isReplacingActorSystem.getAsBoolean()) {
             group.fail("the streaming actor stopped; see the log");
         }
         return this;

@@ -19,7 +19,7 @@ final class TreeFrames {
 
     /** The codecs for one frame limit. They are thread-safe, so the JVM's groups share the latest instance. */
     private static final class Codecs {
-        private static @Nullable Codecs last;
+        private static @Nullable Codecs shared;
 
         private final int bytesMax;
         private final CborCodec<TreeMessage> tree;
@@ -33,10 +33,10 @@ final class TreeFrames {
         }
 
         static synchronized Codecs of(int bytesMax) {
-            if (last == null || last.bytesMax != bytesMax) {
-                last = new Codecs(bytesMax);
+            if (shared == null || shared.bytesMax != bytesMax) {
+                shared = new Codecs(bytesMax);
             }
-            return last;
+            return shared;
         }
 
         /** Created at the first transfer, so that a program without transfers does not load their classes. */

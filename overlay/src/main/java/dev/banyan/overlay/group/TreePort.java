@@ -29,7 +29,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private static final int FRAMES_BEFORE_OPEN_MAX = 64;
 
     private final TreePorts owner;
-    private final int number;
+    private final int linkNumber;
     private final List<TreeFrames.Encoded> framesBeforeOpen = new ArrayList<>();
     private final TreeBacklog backlog = new TreeBacklog(this);
     private @Nullable Link link;
@@ -38,9 +38,9 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     /** Null until the link has been closed, by either end. */
     private @Nullable String closeReason;
 
-    TreePort(TreePorts owner, int number) {
+    TreePort(TreePorts owner, int linkNumber) {
         this.owner = owner;
-        this.number = number;
+        this.linkNumber = linkNumber;
     }
 
     /** The queue through which transfer and state messages are sent, under back-pressure. */
@@ -78,9 +78,9 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
     }
 
-    private static void send(Link open, TreeFrames.Encoded frame) {
+    private static void send(Link openLink, TreeFrames.Encoded frame) {
         ByteBuf bytes = Unpooled.wrappedBuffer(frame.payload());
-        open.send(frame.type(), bytes);
+        openLink.send(frame.type(), bytes);
         bytes.release();
     }
 
@@ -134,13 +134,13 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
             return;
         }
         link = opened;
-        owner.router().linkOpened(number, opened.peer(), this);
+        owner.router().linkOpened(linkNumber, opened.peer(), this);
         framesBeforeOpen.forEach(frame -> send(opened, frame));
         framesBeforeOpen.clear();
         if (keepAliveNanos > 0) {
             opened.setKeepAlive(keepAliveNanos);
         }
-        owner.opened(number, opened);
+        owner.opened(linkNumber, opened);
     }
 
     @Override
@@ -167,13 +167,13 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
                 return;
             }
         }
-        if (owner.live().received(number, frame)) {
+        if (owner.live().received(linkNumber, frame)) {
             return;
         }
         byte[] bytes = ByteBufUtil.getBytes(frame.payload());
         frame.release();
         try {
-            if (!owner.received(number, frame.type(), bytes)) {
+            if (!owner.received(linkNumber, frame.type(), bytes)) {
                 from.countIgnoredMessage();
             }
         } catch (IOException e) {
@@ -184,9 +184,9 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     @Override
     public void drained(Link drained) {
         if (closeReason == null) {
-            owner.live().linkDrained(number);
-            if (owner.router().linkWritable(number)) {
-                owner.group().runOnLoop(() -> owner.router().resume(number));
+            owner.live().linkDrained(linkNumber);
+            if (owner.router().linkWritable(linkNumber)) {
+                owner.group().runOnLoop(() -> owner.router().resume(linkNumber));
             }
             if (!backlog.isEmpty()) {
                 // Write one message now and the rest in a later task, so that the backlog and the topics cannot starve
@@ -203,13 +203,13 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     }
 
     @Override
-    public void recovered(Link back) {
+    public void recovered(Link recoveredLink) {
         suspected(false);
     }
 
     private void suspected(boolean suspected) {
         if (closeReason == null) {
-            owner.group().tellCore((core, now) -> core.linkSuspected(now, number, suspected));
+            owner.group().tellCore((core, now) -> core.linkSuspected(now, linkNumber, suspected));
         }
     }
 
@@ -217,7 +217,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     public void rttMeasured(Link measured, long sampleNanos) {
         if (closeReason == null) {
             long rtt = measured.rttNanos().orElse(sampleNanos);
-            owner.group().tellCore((core, now) -> core.rttMeasured(now, number, rtt));
+            owner.group().tellCore((core, now) -> core.rttMeasured(now, linkNumber, rtt));
         }
     }
 
@@ -235,7 +235,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         framesBeforeOpen.clear();
         if (closeReason == null) {
             closeReason = end.cause();
-            owner.closed(number, end);
+            owner.closed(linkNumber, end);
         }
     }
 }

@@ -33,7 +33,7 @@ final class TreePorts {
     private final Router router;
     private final Map<Integer, TreePort> ports = new HashMap<>();
     private final WideFrames relayFilter = new WideFrames();
-    private final Map<NodeId, OfferedLink> offers = new HashMap<>();
+    private final Map<NodeId, OfferedLink> offeredLinks = new HashMap<>();
     private final TransferFeature transfers;
     /** Links over which the neighbour has announced all transfers that are on offer. */
     private final Set<Integer> caughtUpLinks = new HashSet<>();
@@ -80,7 +80,7 @@ final class TreePorts {
             return;
         }
         NodeId peer = offered.hello().from();
-        OfferedLink older = offers.put(peer, offered);
+        OfferedLink older = offeredLinks.put(peer, offered);
         if (older != null) {
             older.refuse(LinkReason.OTHER, "superseded by a newer link", List.of());
         }
@@ -100,17 +100,17 @@ final class TreePorts {
         }
     }
 
-    void dial(int number, NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) {
+    void dial(int linkNumber, NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) {
         InetSocketAddress address;
         try {
             address = DataAddress.parse(dataAddress);
         } catch (IllegalArgumentException e) {
             String cause = to + " advertises an invalid data address: " + e.getMessage();
-            group.tellCore((core, now) -> core.linkClosed(now, number, cause, false));
+            group.tellCore((core, now) -> core.linkClosed(now, linkNumber, cause, false));
             return;
         }
-        TreePort port = new TreePort(this, number);
-        ports.put(number, port);
+        TreePort port = new TreePort(this, linkNumber);
+        ports.put(linkNumber, port);
         String encodedRequest = request.flatMap(frames::encode)
                 .map(frame -> Base64.getEncoder().encodeToString(frame.payload()))
                 .filter(text -> text.length() <= LinkKind.Tree.MAX_REQUEST_CHARS)
@@ -118,97 +118,97 @@ final class TreePorts {
         service.dial(address, to, groupName, new LinkKind.Tree(reservation, encodedRequest), port);
     }
 
-    void accept(int number, NodeId peer) {
-        OfferedLink offer = offers.remove(peer);
+    void accept(int linkNumber, NodeId peer) {
+        OfferedLink offer = offeredLinks.remove(peer);
         if (offer == null) {
-            group.tellCore((core, now) -> core.linkClosed(now, number, peer + " has withdrawn its link", false));
+            group.tellCore((core, now) -> core.linkClosed(now, linkNumber, peer + " has withdrawn its link", false));
             return;
         }
-        TreePort port = new TreePort(this, number);
-        ports.put(number, port);
+        TreePort port = new TreePort(this, linkNumber);
+        ports.put(linkNumber, port);
         offer.accept(port);
     }
 
     void refuse(NodeId peer, String reason) {
-        OfferedLink offer = offers.remove(peer);
+        OfferedLink offer = offeredLinks.remove(peer);
         if (offer != null) {
             offer.refuse(LinkReason.NO_RESERVATION, reason, List.of());
         }
     }
 
-    void send(int number, TreeMessage message) {
-        TreePort port = ports.get(number);
+    void send(int linkNumber, TreeMessage message) {
+        TreePort port = ports.get(linkNumber);
         if (port != null) {
             frames.encode(message).ifPresent(port::send);
         }
     }
 
-    void send(int number, TransferMessage message) {
-        TreePort port = ports.get(number);
+    void send(int linkNumber, TransferMessage message) {
+        TreePort port = ports.get(linkNumber);
         if (port != null) {
             port.backlog().send(message);
         }
     }
 
-    void send(int number, StateMessage message) {
-        TreePort port = ports.get(number);
+    void send(int linkNumber, StateMessage message) {
+        TreePort port = ports.get(linkNumber);
         if (port != null) {
             port.backlog().send(message);
         }
     }
 
-    void setKeepAliveInterval(int number, long keepAliveNanos) {
-        TreePort port = ports.get(number);
+    void setKeepAliveInterval(int linkNumber, long keepAliveNanos) {
+        TreePort port = ports.get(linkNumber);
         if (port != null) {
             port.setKeepAliveInterval(keepAliveNanos);
         }
     }
 
-    void close(int number, String reason) {
-        TreePort port = ports.remove(number);
+    void close(int linkNumber, String reason) {
+        TreePort port = ports.remove(linkNumber);
         if (port != null) {
-            forget(number);
+            notifyLinkClosed(linkNumber);
             port.close(reason);
         }
     }
 
     /** Closes all links and refuses the offered ones. The core receives no events for this. */
     void closeAll(String reason) {
-        List.copyOf(ports.keySet()).forEach(number -> close(number, reason));
-        refuseAllOffers(reason);
+        List.copyOf(ports.keySet()).forEach(linkNumber -> close(linkNumber, reason));
+        refuseOfferedLinks(reason);
     }
 
     /** Like {@link #closeAll}, but neighbours see a crash of this incarnation and do not wait for it to reconnect. */
     void abortAll(String reason) {
         ports.values().forEach(TreePort::abort);
-        ports.keySet().forEach(this::forget);
+        ports.keySet().forEach(this::notifyLinkClosed);
         ports.clear();
-        refuseAllOffers(reason);
+        refuseOfferedLinks(reason);
     }
 
-    private void forget(int number) {
-        live().linkClosed(number);
-        router.linkClosed(number);
-        if (caughtUpLinks.remove(number)) {
+    private void notifyLinkClosed(int linkNumber) {
+        live().linkClosed(linkNumber);
+        router.linkClosed(linkNumber);
+        if (caughtUpLinks.remove(linkNumber)) {
             transfers.setOffersKnown(!caughtUpLinks.isEmpty());
         }
     }
 
-    private void refuseAllOffers(String reason) {
-        List.copyOf(offers.keySet()).forEach(peer -> refuse(peer, reason));
+    private void refuseOfferedLinks(String reason) {
+        List.copyOf(offeredLinks.keySet()).forEach(peer -> refuse(peer, reason));
     }
 
     // ---- called by TreePort
 
-    void opened(int number, Link link) {
-        live().linkOpened(number, link);
-        group.tellCore((core, now) -> core.linkOpened(now, number));
+    void opened(int linkNumber, Link link) {
+        live().linkOpened(linkNumber, link);
+        group.tellCore((core, now) -> core.linkOpened(now, linkNumber));
     }
 
-    void closed(int number, LinkEnd end) {
-        if (ports.remove(number) != null) {
-            forget(number);
-            group.tellCore((core, now) -> core.linkClosed(now, number, end.cause(), end.processGone()));
+    void closed(int linkNumber, LinkEnd end) {
+        if (ports.remove(linkNumber) != null) {
+            notifyLinkClosed(linkNumber);
+            group.tellCore((core, now) -> core.linkClosed(now, linkNumber, end.cause(), end.processGone()));
         }
     }
 
@@ -218,12 +218,12 @@ final class TreePorts {
      * @return whether this version of Banyan knows the type of the message
      * @throws IOException if the message is malformed
      */
-    boolean received(int number, int type, byte[] bytes) throws IOException {
+    boolean received(int linkNumber, int type, byte[] bytes) throws IOException {
         try {
             switch (type) {
                 case TreeFrames.TREE_MESSAGE -> {
                     TreeMessage message = frames.decodeTreeMessage(bytes);
-                    group.tellCore((core, now) -> core.received(now, number, message));
+                    group.tellCore((core, now) -> core.received(now, linkNumber, message));
                     return true;
                 }
                 case TreeFrames.TRANSFER_MESSAGE -> {
@@ -231,20 +231,20 @@ final class TreePorts {
                     if (message instanceof TransferMessage.Announce announce) {
                         transfers.transferAnnounced(announce.header());
                     }
-                    group.tellCore((core, now) -> core.received(now, number, message));
+                    group.tellCore((core, now) -> core.received(now, linkNumber, message));
                     return true;
                 }
                 case TreeFrames.PACKET -> {
-                    return router.received(number, bytes);
+                    return router.received(linkNumber, bytes);
                 }
                 case TreeFrames.STATE_MESSAGE -> {
                     StateMessage message = frames.decodeStateMessage(bytes);
                     // On a new link, a neighbour announces its transfers before it sends its first state message.
-                    if (ports.containsKey(number)) {
-                        caughtUpLinks.add(number);
+                    if (ports.containsKey(linkNumber)) {
+                        caughtUpLinks.add(linkNumber);
                         transfers.setOffersKnown(true);
                     }
-                    group.tellCore((core, now) -> core.received(now, number, message));
+                    group.tellCore((core, now) -> core.received(now, linkNumber, message));
                     return true;
                 }
                 default -> {}
@@ -253,15 +253,15 @@ final class TreePorts {
             return false;
         }
         if (WideFrames.isWide(type) && relayFilter.shouldRelay(bytes)) {
-            relay(number, new TreeFrames.Encoded(type, bytes));
+            relay(linkNumber, new TreeFrames.Encoded(type, bytes));
         }
         return false;
     }
 
     private void relay(int from, TreeFrames.Encoded frame) {
         Optional<NodeId> parent = group.core().attachment().parent();
-        ports.forEach((number, port) -> {
-            if (number != from
+        ports.forEach((linkNumber, port) -> {
+            if (linkNumber != from
                     && (frame.type() == WideFrames.FOR_ALL
                             || parent.filter(port::isConnectedTo).isPresent())) {
                 port.relay(frame);

@@ -20,14 +20,14 @@ import org.slf4j.LoggerFactory;
 final class CertificateRenewal {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewal.class);
 
-    private final String self;
+    private final String nodeName;
     private final Optional<NodeTls> tls;
     private final Optional<Renewal> renewal;
     private final Declaration declaration;
 
     CertificateRenewal(NodeTrust.Wiring wiring) {
         NodeSettings settings = wiring.settings();
-        this.self = settings.name();
+        this.nodeName = settings.name();
         this.tls = wiring.tls();
         this.renewal = wiring.credentials().flatMap(NodeCredentials::renewal);
         TopicPermissions topics = settings.topic().permissions();
@@ -44,30 +44,31 @@ final class CertificateRenewal {
 
     /** The state of renewal; empty if the node knows no issuer. */
     Optional<Renewal.Status> status() {
-        return renewal.flatMap(own -> own.status(tls.orElseThrow().signer().certificate()));
+        return renewal.flatMap(it -> it.status(tls.orElseThrow().signer().certificate()));
     }
 
     /** Renews and reloads the certificate if it is due, and sends the issuer a changed declaration. Blocks. */
-    void renewIfDue(NodeCredentials own) {
+    void renewIfDue(NodeCredentials credentials) {
         if (renewal.isPresent()
                 && renewal.get()
-                        .renewOrDeclareIfDue(own.tls().signer(), own.watch().files(), declaration)) {
+                        .renewOrDeclareIfDue(
+                                credentials.tls().signer(), credentials.watch().files(), declaration)) {
             try {
-                own.watch().reload();
+                credentials.watch().reload();
             } catch (ConfigException e) {
-                LOG.error("node {} cannot use its renewed certificate: {}", self, e.getMessage());
+                LOG.error("node {} cannot use its renewed certificate: {}", nodeName, e.getMessage());
             }
         }
     }
 
     /** Directs all later renewal requests to an issuer that runs in this process. */
     void useLocalIssuer(Function<byte[], EnrolResponse> issuer) {
-        renewal.ifPresent(own -> own.useLocalIssuer(issuer));
+        renewal.ifPresent(it -> it.useLocalIssuer(issuer));
     }
 
     /** Handles a record in which the issuer announces its {@link IssuerLocation}. */
     void issuerAnnounced(DurableRecord record) {
-        renewal.ifPresent(own -> own.issuerAnnounced(
+        renewal.ifPresent(it -> it.issuerAnnounced(
                 IssuerLocation.decode(record.body()),
                 Proof.decode(record.proof()).signer(),
                 tls.orElseThrow().signer().certificate()));

@@ -19,8 +19,8 @@ final class DirectMemory {
     /** Live streams get at most half of the direct memory; the rest is for files, data in flight and fragmentation. */
     private static final int STREAMS_DIVISOR = 2;
 
-    private static final String CHUNK_MEMORY_KEY = "banyan.bulk.hot-bytes";
-    private static final int CHUNKS_DIVISOR = 8;
+    private static final String CHUNK_CACHE_KEY = "banyan.bulk.hot-bytes";
+    private static final int CHUNK_CACHE_DIVISOR = 8;
 
     private DirectMemory() {}
 
@@ -28,18 +28,19 @@ final class DirectMemory {
         return fit(config, PlatformDependent.maxDirectMemory());
     }
 
-    /** @param maxBytes the JVM's limit of direct memory */
-    static Config fit(Config config, long maxBytes) {
-        long least = LiveSettings.minimumMemoryBytes(Section.at(config, "banyan.live"));
-        Config fitting = capSetting(config, STREAM_MEMORY_KEY, Math.max(least, maxBytes / STREAMS_DIVISOR), maxBytes);
-        return capSetting(fitting, CHUNK_MEMORY_KEY, maxBytes / CHUNKS_DIVISOR, maxBytes);
+    /** @param directBytesMax the JVM's limit of direct memory */
+    static Config fit(Config config, long directBytesMax) {
+        long streamBytesMin = LiveSettings.minimumMemoryBytes(Section.at(config, "banyan.live"));
+        Config withStreamCap = capSetting(
+                config, STREAM_MEMORY_KEY, Math.max(streamBytesMin, directBytesMax / STREAMS_DIVISOR), directBytesMax);
+        return capSetting(withStreamCap, CHUNK_CACHE_KEY, directBytesMax / CHUNK_CACHE_DIVISOR, directBytesMax);
     }
 
-    private static Config capSetting(Config config, String key, long bytes, long maxBytes) {
+    private static Config capSetting(Config config, String key, long capBytes, long directBytesMax) {
         int nameStart = key.lastIndexOf('.') + 1;
         long configured = Section.at(config, key.substring(0, nameStart - 1))
                 .bytesBetween(0, Long.MAX_VALUE / 2, key.substring(nameStart));
-        if (configured <= bytes) {
+        if (configured <= capBytes) {
             return config;
         }
         // A default value is reduced silently. Log only if the operator has set the value.
@@ -48,10 +49,10 @@ final class DirectMemory {
                     "{} is reduced to {} MiB from {} MiB, because this JVM has only {} MiB of direct memory;"
                             + " raise -XX:MaxDirectMemorySize to use more",
                     key,
-                    bytes >> 20,
+                    capBytes >> 20,
                     configured >> 20,
-                    maxBytes >> 20);
+                    directBytesMax >> 20);
         }
-        return config.withValue(key, ConfigValueFactory.fromAnyRef(bytes, "direct memory limit of this JVM"));
+        return config.withValue(key, ConfigValueFactory.fromAnyRef(capBytes, "direct memory limit of this JVM"));
     }
 }

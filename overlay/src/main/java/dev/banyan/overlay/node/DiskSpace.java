@@ -46,11 +46,11 @@ final class DiskSpace {
     private List<NodeStatus.Disk> read() {
         try {
             List<NodeStatus.Disk> disks = new ArrayList<>();
-            directories.get().forEach((directory, use) -> {
+            directories.get().forEach((directory, purpose) -> {
                 File file = directory.toAbsolutePath().normalize().toFile();
                 FreeSpace.of(file)
                         .ifPresent(free -> disks.add(new NodeStatus.Disk(
-                                use,
+                                purpose,
                                 file.getPath(),
                                 free,
                                 file.getTotalSpace(),

@@ -77,7 +77,7 @@ public final class FaultInjector {
         synchronized (cores) {
             ActorSystem<?> dying = node.isStopped() ? null : cores.remove(node.name());
             if (dying != null) {
-                cores.values().forEach(other -> cut(dying, other.address(), true));
+                cores.values().forEach(other -> setBlackhole(dying, other.address(), true));
             }
         }
         node.crash();
@@ -86,19 +86,19 @@ public final class FaultInjector {
     private void partitionControlChannels() {
         cores.forEach((name, system) -> cores.forEach((other, peer) -> {
             if (!name.equals(other)) {
-                cut(system, peer.address(), separated.test(name, other));
+                setBlackhole(system, peer.address(), separated.test(name, other));
             }
         }));
     }
 
-    private static void cut(ActorSystem<?> system, Address peer, boolean cut) {
+    private static void setBlackhole(ActorSystem<?> system, Address peer, boolean dropsMessages) {
         RemoteActorRefProvider remoting =
                 (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();
         remoting.transport()
                 .managementCommand(new ThrottlerTransportAdapter.SetThrottle(
                         peer,
                         ThrottlerTransportAdapter.bothDirection(),
-                        cut
+                        dropsMessages
                                 ? ThrottlerTransportAdapter.blackholeThrottleMode()
                                 : ThrottlerTransportAdapter.unthrottledThrottleMode()));
     }

@@ -43,8 +43,8 @@ final class NodeFeatures {
             DiskPool disk,
             NodeStorage storage,
             Optional<NodeTls> tls,
-            RecordService records,
-            List<DurableRecord> stored) {
+            RecordService recordService,
+            List<DurableRecord> storedRecords) {
         return new NodeServices(
                 new Lazy<>(() -> transfers(settings, factory.get(), disk, storage, tls)),
                 new Lazy<>(() -> new FetchResources(settings.origin(), settings.name(), storage.budget())),
@@ -54,9 +54,9 @@ final class NodeFeatures {
                         settings.send(),
                         settings.stateDirectory(),
                         storage.budget())),
-                new DeploymentWatch(settings.name(), settings.deploy(), records, stored),
+                new DeploymentWatch(settings.name(), settings.deploy(), recordService, storedRecords),
                 settings.topic(),
-                signingDirectory(settings, records, stored),
+                signingDirectory(settings, recordService, storedRecords),
                 disk,
                 storage.budget(),
                 settings.stateDirectory(),
@@ -65,27 +65,27 @@ final class NodeFeatures {
     }
 
     private static SigningDirectory signingDirectory(
-            NodeSettings settings, RecordService service, List<DurableRecord> stored) {
-        CompletableFuture<?> received =
+            NodeSettings settings, RecordService recordService, List<DurableRecord> storedRecords) {
+        CompletableFuture<?> recordsReceived =
                 settings.seeds().isEmpty() && !settings.edge().isEdge()
                         ? CompletableFuture.completedFuture(true)
-                        : service.received();
+                        : recordService.received();
         SigningDirectory directory = new SigningDirectory(
                 settings.name(), settings.topic().permissions().publishers(), new SigningDirectory.Records() {
                     @Override
                     public CompletableFuture<?> write(String key, byte[] body) {
-                        return service.write(key, body, _ -> false);
+                        return recordService.write(key, body, _ -> false);
                     }
 
                     @Override
                     public CompletableFuture<?> received() {
-                        return received;
+                        return recordsReceived;
                     }
                 });
         if (settings.security().credentials().isPresent()) {
-            stored.forEach(record ->
+            storedRecords.forEach(record ->
                     directory.recordChanged(record.id().author(), record.id().key(), record.body()));
-            service.watch((id, record) -> directory.recordChanged(
+            recordService.watch((id, record) -> directory.recordChanged(
                     id.author(), id.key(), record.map(DurableRecord::body).orElse(new byte[0])));
             directory.start();
         }
@@ -121,10 +121,10 @@ final class NodeFeatures {
 
     /** Starts the services that have files from an earlier run, and schedules their pending work, such as hooks and pruning. Blocking. */
     static void resume(NodeSettings settings, NodeServices services) {
-        Optional<Path> received = settings.group().receiveDirectory();
-        if (hasFiles(received)) {
+        Optional<Path> receiveDirectory = settings.group().receiveDirectory();
+        if (hasFiles(receiveDirectory)) {
             ReceivedDirectories directories = services.transfers().get().directories();
-            services.disk().offer(() -> directories.pruneAndIdentifyAll(received.orElseThrow()));
+            services.disk().offer(() -> directories.pruneAndIdentifyAll(receiveDirectory.orElseThrow()));
         }
         if (hasFiles(inStateDirectory(settings, RECEIPTS_DIRECTORY))) {
             // Start now; on first use, the records of received files would be read on an event loop.

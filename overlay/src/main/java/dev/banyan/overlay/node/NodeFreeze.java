@@ -43,7 +43,7 @@ public final class NodeFreeze {
      *
      * @throws IllegalStateException if the node shares its threads with other nodes
      */
-    public static NodeFreeze of(OverlayNode node) {
+    public static NodeFreeze freeze(OverlayNode node) {
         if (node.settings().light() || node.settings().link().shared()) {
             throw new IllegalStateException("cannot freeze node " + node.name()
                     + ", because it shares threads with other nodes; turn banyan.light and banyan.link.shared off");
@@ -55,13 +55,13 @@ public final class NodeFreeze {
                     DISPATCHER_THREADS, system.dispatchers().lookup(DispatcherSelector.fromConfig(dispatcher))));
         }
         NodeFreeze freeze = new NodeFreeze();
-        CountDownLatch running = new CountDownLatch(threads.size());
+        CountDownLatch occupied = new CountDownLatch(threads.size());
         threads.forEach(thread -> thread.execute(() -> {
-            running.countDown();
+            occupied.countDown();
             freeze.thawed.join();
         }));
         try {
-            var _ = running.await(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = occupied.await(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /** Stops the components of a node once, in order. Thread-safe. The stop methods block, so event loops must not call them. */
 final class NodeShutdown {
     /** The maximum wait for pending disk work. Files that are still open afterwards stay locked for later nodes in the same process. */
-    static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration DISK_WORK_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(OverlayNode.class);
 
@@ -47,15 +47,15 @@ final class NodeShutdown {
             Optional<StateDirectory> state) {}
 
     private final NodeSettings settings;
-    private final Components node;
+    private final Components components;
     private final AtomicBoolean begun = new AtomicBoolean();
-    private final AtomicBoolean usesLibraryThreads = new AtomicBoolean(true);
+    private final AtomicBoolean usesSharedThreads = new AtomicBoolean(true);
     private final CompletableFuture<Done> finished = new CompletableFuture<>();
-    private final CompletionStage<Done> ended = Callbacks.onCallbackThread(finished);
+    private final CompletionStage<Done> finishedOnCallbackThread = Callbacks.onCallbackThread(finished);
 
-    NodeShutdown(NodeSettings settings, Components node) {
+    NodeShutdown(NodeSettings settings, Components components) {
         this.settings = settings;
-        this.node = node;
+        this.components = components;
         LibraryThreads.nodeStarting();
     }
 
@@ -65,15 +65,15 @@ final class NodeShutdown {
 
     /** Completes on a callback thread when the node has stopped. */
     CompletionStage<Done> ended() {
-        return ended;
+        return finishedOnCallbackThread;
     }
 
     /**
      * Leaves the groups and the cluster. If another thread is stopping the node, waits for that thread.
      *
-     * @param why the failure that {@link #ended} reports; null if the application closes the node
+     * @param failure the failure that {@link #finishedOnCallbackThread} reports; null if the application closes the node
      */
-    void close(@Nullable OverlayException why) {
+    void close(@Nullable OverlayException failure) {
         if (!begun.compareAndSet(false, true)) {
             CompletableFuture<?> otherClose = finished.handle((done, _) -> done);
             await(
@@ -82,7 +82,7 @@ final class NodeShutdown {
                     settings.group().longestLeave().plus(settings.closeTimeout().multipliedBy(3)));
         } else {
             try {
-                leave(why);
+                stopGracefully(failure);
             } finally {
                 releaseSharedThreads();
             }
@@ -90,32 +90,32 @@ final class NodeShutdown {
         LibraryThreads.awaitEnd();
     }
 
-    private void leave(@Nullable OverlayException why) {
-        node.groups().forEach(group -> group.unreachableMembers().close());
-        node.control().beginStop();
+    private void stopGracefully(@Nullable OverlayException failure) {
+        components.groups().forEach(group -> group.unreachableMembers().close());
+        components.control().beginStop();
         stopDeployments();
         // Close the hooks before leaving the groups, so that the senders of the files can still be notified.
-        node.services().transfers().whenStarted(started -> started.hooks().close());
+        components.services().transfers().whenStarted(started -> started.hooks().close());
         CompletableFuture<?> listeners = CompletableFuture.allOf(
-                node.groups().stream().map(GroupMember::finishListeners).toArray(CompletableFuture<?>[]::new));
+                components.groups().stream().map(GroupMember::finishListeners).toArray(CompletableFuture<?>[]::new));
         await(
                 "leave its groups",
-                CompletableFuture.allOf(node.groups().stream()
+                CompletableFuture.allOf(components.groups().stream()
                         .map(group -> group.lifecycle().stop().toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)),
                 settings.group().longestLeave().plus(settings.closeTimeout()));
         // Transfers that are still running keep their partial files for the next start.
         abandonTransfers();
-        node.groups().forEach(group -> group.lifecycle().abandon());
+        components.groups().forEach(group -> group.lifecycle().abandon());
         await("let its topic listeners handle the received messages", listeners, settings.closeTimeout());
-        node.mail().stop();
-        node.links().close();
-        await("leave the cluster", node.control().leave(), settings.closeTimeout());
-        stopThreads();
-        if (why == null) {
+        components.mail().stop();
+        components.links().close();
+        await("leave the cluster", components.control().leave(), settings.closeTimeout());
+        stopRemainingComponents();
+        if (failure == null) {
             finished.complete(Done.getInstance());
         } else {
-            finished.completeExceptionally(why);
+            finished.completeExceptionally(failure);
         }
     }
 
@@ -137,70 +137,72 @@ final class NodeShutdown {
      * of {@link #close} also waits for the threads to end. It is called again in case the shutdown throws.
      */
     private void releaseSharedThreads() {
-        if (usesLibraryThreads.getAndSet(false)) {
+        if (usesSharedThreads.getAndSet(false)) {
             LibraryThreads.nodeStopped();
         }
     }
 
     private void stopAbruptly() {
-        node.groups().forEach(GroupMember::stopAbruptly);
-        node.groups().forEach(group -> group.unreachableMembers().abandon());
-        node.control().beginStop();
+        components.groups().forEach(GroupMember::stopAbruptly);
+        components.groups().forEach(group -> group.unreachableMembers().abandon());
+        components.control().beginStop();
         stopDeployments();
-        node.services().transfers().whenStarted(started -> started.hooks().abandon());
-        node.mail().stop();
-        node.links().resetSockets();
+        components.services().transfers().whenStarted(started -> started.hooks().abandon());
+        components.mail().stop();
+        components.links().resetSockets();
         abandonTransfers();
-        node.groups().forEach(group -> group.lifecycle().abandon());
-        node.links().abort();
-        stopThreads();
+        components.groups().forEach(group -> group.lifecycle().abandon());
+        components.links().abort();
+        stopRemainingComponents();
         finished.complete(Done.getInstance());
     }
 
     private void abandonTransfers() {
-        node.services()
+        components
+                .services()
                 .transfers()
                 .ifStarted()
                 .ifPresent(started -> await(
                         "release the resources of its transfers",
                         started.factory().abandonAll(),
-                        ABANDON_TIMEOUT));
+                        DISK_WORK_TIMEOUT));
     }
 
     /** Must precede stopping the hooks, so that an interrupted hook does not count as failed. */
     private void stopDeployments() {
-        node.groups().forEach(GroupMember::stopDeployments);
-        node.groups().forEach(GroupMember::awaitDeploymentsStopped);
+        components.groups().forEach(GroupMember::stopDeployments);
+        components.groups().forEach(GroupMember::awaitDeploymentsStopped);
     }
 
-    private void stopThreads() {
-        node.groups()
+    private void stopRemainingComponents() {
+        components
+                .groups()
                 .forEach(group ->
-                        await("close its durable topics", group.durableTopics().stop(), ABANDON_TIMEOUT));
-        node.clock().stop();
-        node.timer().shutdownNow();
-        await("finish the maintenance of its certificate", node.trust().stopMaintenance(), ABANDON_TIMEOUT);
-        node.trust().stop();
-        node.services().fetch().whenStarted(started -> started.close());
-        node.services().disk().close();
-        node.control().terminate(settings.closeTimeout());
-        node.state().ifPresent(StateDirectory::close);
+                        await("close its durable topics", group.durableTopics().stop(), DISK_WORK_TIMEOUT));
+        components.clock().stop();
+        components.timer().shutdownNow();
+        await("finish the maintenance of its certificate", components.trust().stopMaintenance(), DISK_WORK_TIMEOUT);
+        components.trust().stop();
+        components.services().fetch().whenStarted(started -> started.close());
+        components.services().disk().close();
+        components.control().terminate(settings.closeTimeout());
+        components.state().ifPresent(StateDirectory::close);
         releaseSharedThreads();
     }
 
-    private void await(String what, CompletableFuture<?> future, Duration timeout) {
+    private void await(String action, CompletableFuture<?> future, Duration timeout) {
         try {
             future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             LOG.warn(
                     "node {} could not {} within {}; stopping anyway",
                     settings.name(),
-                    what,
+                    action,
                     Durations.format(timeout));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            LOG.warn("node {} could not {}: {}", settings.name(), what, String.valueOf(e.getCause()));
+            LOG.warn("node {} could not {}: {}", settings.name(), action, String.valueOf(e.getCause()));
         }
     }
 }

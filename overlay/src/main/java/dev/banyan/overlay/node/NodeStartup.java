@@ -71,43 +71,43 @@ final class NodeStartup {
         Exposure.warn(settings);
         Enrolment.foreignTokenWarning(config, environment)
                 .ifPresent(text -> LOG.warn("node {}: {}", settings.name(), text));
-        Optional<StateDirectory> state =
+        Optional<StateDirectory> stateDirectory =
                 settings.stateDirectory().map(directory -> StateDirectory.acquire(directory, settings.name()));
         Optional<NodeTls> tls = Optional.empty();
         try {
             Optional<NodeCredentials> credentials = NodeCredentials.read(banyan, settings, enrolment);
             tls = credentials.map(NodeCredentials::tls);
             tls.ifPresent(own -> LOG.info("node {}: links use TLS 1.3 ({})", settings.name(), own.libraryName()));
-            List<DurableRecord> records = state.isEmpty()
+            List<DurableRecord> records = stateDirectory.isEmpty()
                     ? List.of()
                     : RecordService.load(
                             RecordFiles.in(settings.stateDirectory().orElseThrow()), tls);
-            return start(settings, credentials, records, state, ControlPlane.start(settings, tls, config));
+            return start(settings, credentials, records, stateDirectory, ControlPlane.start(settings, tls, config));
         } catch (IOException e) {
-            release(tls, state);
+            release(tls, stateDirectory);
             throw new OverlayException(
                     "node " + settings.name() + " cannot read its state directory: " + e.getMessage(), e);
         } catch (RuntimeException | LinkageError e) {
-            release(tls, state);
+            release(tls, stateDirectory);
             throw e;
         }
     }
 
-    private static void release(Optional<NodeTls> tls, Optional<StateDirectory> state) {
+    private static void release(Optional<NodeTls> tls, Optional<StateDirectory> stateDirectory) {
         tls.ifPresent(NodeTls::close);
-        state.ifPresent(StateDirectory::close);
+        stateDirectory.ifPresent(StateDirectory::close);
     }
 
     private static OverlayNode start(
             NodeSettings settings,
             Optional<NodeCredentials> credentials,
             List<DurableRecord> records,
-            Optional<StateDirectory> state,
+            Optional<StateDirectory> stateDirectory,
             ControlPlane control) {
-        Deque<Runnable> undo = new ArrayDeque<>(List.of(() -> control.terminate(NodeShutdown.ABANDON_TIMEOUT)));
+        Deque<Runnable> undo = new ArrayDeque<>(List.of(() -> control.terminate(NodeShutdown.DISK_WORK_TIMEOUT)));
         OverlayNode node;
         try {
-            node = new OverlayNode(settings, credentials, records, state, control, undo::push);
+            node = new OverlayNode(settings, credentials, records, stateDirectory, control, undo::push);
         } catch (LinkServiceException e) {
             undo.forEach(Runnable::run);
             throw new OverlayException("node " + settings.name() + ": " + e.getMessage(), e);

@@ -54,7 +54,7 @@ public final class NodeStorage {
     private final DiskPool disk;
     private final Set<Path> fullDirectories = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
-    private final AtomicBoolean isMaintaining = new AtomicBoolean();
+    private final AtomicBoolean isEnforcingBudget = new AtomicBoolean();
     private final CompletableFuture<SortedMap<String, Long>> firstMeasurement = new CompletableFuture<>();
     private volatile SortedMap<String, Long> bytesByKind = new TreeMap<>();
     private volatile long nextMeasureNanos = System.nanoTime();
@@ -111,15 +111,15 @@ public final class NodeStorage {
     }
 
     private List<Path> versionDirectories() {
-        Stream<Path> own = settings.stateDirectory().stream()
+        Stream<Path> deployerDirectories = settings.stateDirectory().stream()
                 .flatMap(
                         state -> ContentIndex.list(
                                 state.resolve(DeploymentService.DEPLOYER_VERSIONS_DIRECTORY), Integer.MAX_VALUE)
                                 .stream());
-        return normalized(Stream.concat(receiveDirectories(), own));
+        return normalized(Stream.concat(receiveDirectories(), deployerDirectories));
     }
 
-    private List<Path> directories() {
+    private List<Path> managedDirectories() {
         return normalized(Stream.concat(
                 receiveDirectories(),
                 Stream.of(
@@ -135,7 +135,7 @@ public final class NodeStorage {
 
     /** The entries of the state directory that belong to no other {@link StorageArea}. */
     private List<StoredItem> stateItems() {
-        List<Path> others = directories();
+        List<Path> others = managedDirectories();
         return normalized(settings.stateDirectory().stream()).stream()
                 .flatMap(state -> ContentIndex.list(state, Integer.MAX_VALUE).stream())
                 .filter(path -> !path.endsWith(DeploymentService.DEPLOYER_VERSIONS_DIRECTORY)
@@ -157,7 +157,7 @@ public final class NodeStorage {
         long startNanos = System.nanoTime();
         // The stores of durable topics may have a file system of their own.
         StorageUsage usage = budget.usage(Stream.concat(
-                        directories().stream(),
+                        managedDirectories().stream(),
                         settings.stateDirectory().map(state -> state.resolve(TOPICS_DIRECTORY)).stream())
                 .toList());
         SortedMap<String, Long> sums = new TreeMap<>();
@@ -192,8 +192,8 @@ public final class NodeStorage {
 
     /** Evicts content if free space is below the reserve or usage is above the limit, and logs a full disk. Does not block. */
     void enforceBudget() {
-        runUnlessRunning(isMaintaining, () -> {
-            directories().forEach(this::restoreReserve);
+        runUnlessRunning(isEnforcingBudget, () -> {
+            managedDirectories().forEach(this::restoreReserve);
             budget.restoreLimit();
         });
     }

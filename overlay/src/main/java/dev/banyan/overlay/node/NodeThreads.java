@@ -30,10 +30,10 @@ public final class NodeThreads {
         }
         String name = delegate.name()
                 .replaceFirst("^" + config.getString("banyan.cluster"), "banyan-" + config.getString("banyan.name"));
-        return new Tracking(delegate.withName(name + suffix));
+        return new TrackingFactory(delegate.withName(name + suffix));
     }
 
-    private record Tracking(MonitorableThreadFactory delegate)
+    private record TrackingFactory(MonitorableThreadFactory delegate)
             implements ThreadFactory, ForkJoinPool.ForkJoinWorkerThreadFactory {
         @Override
         public Thread newThread(Runnable task) {

@@ -68,7 +68,7 @@ public final class NodeTrust {
                             settings.name(),
                             group.memberIds(),
                             group::publicLinkAddressOf,
-                            group.natSite(),
+                            group.natSiteMembers(),
                             member -> group.connectivityOf(member).metered()));
         }
     }
@@ -77,7 +77,7 @@ public final class NodeTrust {
     private final String self;
     private final RecordService records;
     private final RecordExchange exchange;
-    private final CertificateRenewal certificate;
+    private final CertificateRenewal renewal;
     private final Revocations revocations;
 
     /** The latest run of {@link #maintain(NodeCredentials)}; guarded by this object. */
@@ -96,10 +96,10 @@ public final class NodeTrust {
                 self, wiring.tls(), settings.stateDirectory().map(RecordFiles::in), stored, wiring.links());
         RecordVisits visits = new RecordVisits(wiring.links());
         this.exchange = new RecordExchange(wiring, visits);
-        this.certificate = new CertificateRenewal(wiring);
+        this.renewal = new CertificateRenewal(wiring);
         this.revocations = new Revocations(wiring, records, visits, exchange);
         this.knownAuthorities = wiring.tls().map(own -> own.trust().trusted()).orElse(List.of());
-        records.start(new Events());
+        records.start(new RecordListener());
     }
 
     public RecordService records() {
@@ -145,24 +145,24 @@ public final class NodeTrust {
 
     /** The state of renewal; empty if the node knows no issuer. */
     Optional<Renewal.Status> renewalStatus() {
-        return certificate.status();
+        return renewal.status();
     }
 
     /**
      * Makes this node the certificate issuer of its cluster.
      *
-     * @param own handles this node's own certificate requests, and may block
+     * @param localIssuer handles this node's own certificate requests, and may block
      * @param nodes the enrolled nodes, all of which a revocation must reach, regardless of their groups
      * @param maintenance runs periodically, and may block
      */
     public void becomeIssuer(
             EnrolmentPort port,
-            Function<byte[], EnrolResponse> own,
+            Function<byte[], EnrolResponse> localIssuer,
             Supplier<List<Target>> nodes,
             Runnable maintenance) {
         issuerMaintenance = maintenance;
         revocations.setEnrolledNodes(nodes);
-        certificate.useLocalIssuer(own);
+        renewal.useLocalIssuer(localIssuer);
         wiring.links().attach(port);
     }
 
@@ -172,21 +172,21 @@ public final class NodeTrust {
     }
 
     /** Reloads changed certificates, renews them, and pulls records, each only if due. Call periodically; does not block. */
-    void maintain(Executor blocking, MailService mail) {
+    void maintain(Executor blockingExecutor, MailService mail) {
         if (wiring.settings().edge().isEdge() && !stopped) {
             // Run as a separate task, so that this is not delayed by a renewal that waits for an unreachable issuer.
-            blocking.execute(() -> mail.keepOpen(exchange.standbyAddresses()));
+            blockingExecutor.execute(() -> mail.keepOpen(exchange.standbyAddresses()));
         }
-        wiring.credentials().ifPresent(own -> startMaintenance(own, blocking));
+        wiring.credentials().ifPresent(credentials -> startMaintenance(credentials, blockingExecutor));
     }
 
-    private void maintain(NodeCredentials own) {
-        certificate.renewIfDue(own);
+    private void maintain(NodeCredentials credentials) {
+        renewal.renewIfDue(credentials);
         if (stopped) {
             return;
         }
-        own.watch().poll();
-        List<X509Certificate> authorities = own.tls().trust().trusted();
+        credentials.watch().poll();
+        List<X509Certificate> authorities = credentials.tls().trust().trusted();
         if (!authorities.equals(knownAuthorities)) {
             knownAuthorities = authorities;
             records.trustChanged();
@@ -196,14 +196,14 @@ public final class NodeTrust {
         exchange.maintain();
     }
 
-    private synchronized void startMaintenance(NodeCredentials own, Executor blocking) {
+    private synchronized void startMaintenance(NodeCredentials credentials, Executor blockingExecutor) {
         if (stopped || !maintenanceRun.isDone()) {
             return;
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        blocking.execute(() -> {
+        blockingExecutor.execute(() -> {
             try {
-                maintain(own);
+                maintain(credentials);
             } finally {
                 done.complete(null);
             }
@@ -214,7 +214,7 @@ public final class NodeTrust {
     /** Prevents further maintenance. Completes when the current run, which may write to the state directory, has ended. */
     synchronized CompletableFuture<Void> stopMaintenance() {
         stopped = true;
-        certificate.stop();
+        renewal.stop();
         return maintenanceRun;
     }
 
@@ -223,10 +223,10 @@ public final class NodeTrust {
         records.stop();
     }
 
-    private final class Events implements RecordService.Listener {
+    private final class RecordListener implements RecordService.Listener {
         @Override
         public void revoked(DurableRecord record, Revocation revocation, boolean cutsTree) {
-            revocations.received(record, revocation, cutsTree);
+            revocations.deliverIfResponsible(record, revocation, cutsTree);
             exchange.confirmIfUndialable();
         }
 
@@ -238,13 +238,13 @@ public final class NodeTrust {
         @Override
         public void stored(DurableRecord record) {
             if (record.id().isAuthoredByCa() && record.id().key().equals(IssuerLocation.RECORD_KEY)) {
-                var _ = issuerRecord().thenAccept(winner -> winner.ifPresent(certificate::issuerAnnounced));
+                var _ = issuerRecord().thenAccept(winner -> winner.ifPresent(renewal::issuerAnnounced));
             }
         }
 
         @Override
-        public void peerHolds(String peer, Predicate<RecordStamp> which) {
-            revocations.confirmedBy(peer, which);
+        public void peerHolds(String peer, Predicate<RecordStamp> holdsRecord) {
+            revocations.confirmedBy(peer, holdsRecord);
         }
     }
 }

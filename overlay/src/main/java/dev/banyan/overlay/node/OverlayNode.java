@@ -78,15 +78,15 @@ public final class OverlayNode implements Overlay {
 
     private static final PauseLog PAUSE_LOG = new PauseLog();
 
-    private static final int KNOWN_PEERS_MAX = 10_000;
+    private static final int CACHED_ACTOR_REFS_MAX = 10_000;
 
     private final NodeSettings settings;
     private final NodeId self;
-    private final Optional<StateDirectory> state;
+    private final Optional<StateDirectory> stateDirectory;
     private final Optional<CertificateWatch> certificateWatch;
     private final NodeTrust trust;
     private long lastIncarnation;
-    private volatile boolean hasLeftGroups;
+    private volatile boolean hasLeftAnyGroup;
     /** Links are refused until this is set, because the link port opens before the node is fully constructed. */
     private volatile boolean started;
 
@@ -105,8 +105,8 @@ public final class OverlayNode implements Overlay {
 
     private final NodeServices services;
     private final NodeStorage storage;
-    private final Pacer sourceLimit;
-    private final Pacer crossSiteLimit;
+    private final Pacer sourcePacer;
+    private final Pacer crossSitePacer;
     private volatile NodeLimits limits;
     /** Null while tracing is off; guarded by this object. */
     private @Nullable TransferTracer tracer;
@@ -122,15 +122,15 @@ public final class OverlayNode implements Overlay {
             NodeSettings settings,
             Optional<NodeCredentials> credentials,
             List<DurableRecord> records,
-            Optional<StateDirectory> state,
+            Optional<StateDirectory> stateDirectory,
             ControlPlane control,
             Consumer<Runnable> undo) {
         this.settings = settings;
         this.certificateWatch = credentials.map(NodeCredentials::watch);
         this.clock = settings.edge().isEdge()
-                ? new LoopClock(settings.localPause(), this::paused)
-                : new RunningClock(System::nanoTime, settings.localPause(), this::paused);
-        this.state = state;
+                ? new LoopClock(settings.localPause(), this::logPause)
+                : new RunningClock(System::nanoTime, settings.localPause(), this::logPause);
+        this.stateDirectory = stateDirectory;
         this.control = control;
         this.tls = credentials.map(NodeCredentials::tls);
         this.signatures = new MessageSignatures(settings.cluster(), tls, settings.authorized());
@@ -146,13 +146,13 @@ public final class OverlayNode implements Overlay {
         clock.start(timer, links);
         undo.accept(clock::stop);
 
-        this.cluster = control.cluster(state, dataAddress());
+        this.cluster = control.cluster(stateDirectory, dataAddress());
         links.setStarvedCondition(clock::isStarved);
         this.trust = new NodeTrust(
                 new NodeTrust.Wiring(
                         settings,
                         credentials,
-                        state,
+                        stateDirectory,
                         links,
                         settings.edge().inbound() ? dataAddress() : "",
                         cluster,
@@ -173,14 +173,14 @@ public final class OverlayNode implements Overlay {
                 settings.link().upLimitBitsPerSecond(),
                 settings.link().downLimitBitsPerSecond(),
                 settings.bulk().sourceLimitBitsPerSecond());
-        this.sourceLimit = links.newPacer(links.nextFileLoop(), limits.sourceBitsPerSecond());
-        this.crossSiteLimit =
+        this.sourcePacer = links.newPacer(links.nextFileLoop(), limits.sourceBitsPerSecond());
+        this.crossSitePacer =
                 links.newPacer(links.nextFileLoop(), settings.bulk().crossSiteLimitBitsPerSecond());
         this.storage = new NodeStorage(settings, groups.values(), disk);
         this.services = NodeFeatures.services(
                 settings,
                 () -> new TransferFactory(
-                        links, disk, settings.bulk(), sourceLimit, crossSiteLimit, clock, storage.budget()),
+                        links, disk, settings.bulk(), sourcePacer, crossSitePacer, clock, storage.budget()),
                 disk,
                 storage,
                 tls,
@@ -189,7 +189,7 @@ public final class OverlayNode implements Overlay {
         this.shutdown = new NodeShutdown(
                 settings,
                 new NodeShutdown.Components(
-                        control, groups.values(), services, mail, links, clock, timer, trust, state));
+                        control, groups.values(), services, mail, links, clock, timer, trust, stateDirectory));
     }
 
     private LinkService startLinks(Optional<EnrolmentPort> enrolment) {
@@ -202,7 +202,7 @@ public final class OverlayNode implements Overlay {
                 settings.link(),
                 new Identity(settings.cluster(), provisional),
                 tls,
-                this::offered,
+                this::onLinkOffered,
                 settings.emulation(),
                 clock,
                 enrolment);
@@ -215,7 +215,7 @@ public final class OverlayNode implements Overlay {
         SeedCore.Start start = new SeedCore.Start(
                 dataAddress(),
                 seeds,
-                state.map(directory -> directory.contacts(seeds)).orElse(RememberedNetwork.NONE),
+                stateDirectory.map(directory -> directory.contacts(seeds)).orElse(RememberedNetwork.NONE),
                 cluster,
                 settings.group().metered());
         return new MailService(new MailService.Wiring(
@@ -223,8 +223,8 @@ public final class OverlayNode implements Overlay {
                 links,
                 edge.mailLinksMax(settings.link().maxConnections()),
                 start,
-                addresses ->
-                        state.ifPresent(directory -> disk.offer(() -> directory.rememberContacts(seeds, addresses))),
+                addresses -> stateDirectory.ifPresent(
+                        directory -> disk.offer(() -> directory.rememberContacts(seeds, addresses))),
                 clock));
     }
 
@@ -234,11 +234,11 @@ public final class OverlayNode implements Overlay {
      */
     private long nextIncarnation() {
         long next = StateDirectory.incarnationAfter(lastIncarnation, System.currentTimeMillis());
-        lastIncarnation = state.map(s -> s.nextIncarnation(next)).orElse(next);
+        lastIncarnation = stateDirectory.map(s -> s.nextIncarnation(next)).orElse(next);
         return lastIncarnation;
     }
 
-    private void paused(Duration pause) {
+    private void logPause(Duration pause) {
         PAUSE_LOG.recordPause(System.nanoTime(), pause);
     }
 
@@ -265,7 +265,7 @@ public final class OverlayNode implements Overlay {
     void begin() {
         trust.exchange().catchUp();
         control.join(new ControlPlane.Node(
-                self, state, clock, clock::isStarved, groups.values(), links, mail, this::stopOnFatalError));
+                self, stateDirectory, clock, clock::isStarved, groups.values(), links, mail, this::stopOnFatalError));
         started = true;
         UnreachablePoll.start(timer, settings.edge().isEdge(), control, groups.values());
         NodeFeatures.resume(settings, services);
@@ -280,12 +280,12 @@ public final class OverlayNode implements Overlay {
                 .start();
     }
 
-    private void offered(OfferedLink offered) {
+    private void onLinkOffered(OfferedLink offered) {
         GroupMember group = groups.get(offered.hello().group());
         if (!started) {
             offered.refuse(LinkReason.BUSY, settings.name() + " is starting; retry later", List.of());
         } else if (RecordVisits.isVisit(offered.hello())) {
-            trust.exchange().offered(offered);
+            trust.exchange().acceptVisit(offered);
         } else if (offered.hello().kind() instanceof LinkKind.Mail) {
             mail.offered(offered);
         } else if (group == null) {
@@ -360,7 +360,7 @@ public final class OverlayNode implements Overlay {
     }
 
     /** The event loops, the timer and the dispatcher of the actors, none of which may block. */
-    public List<Executor> eventLoops() {
+    public List<Executor> nonBlockingExecutors() {
         List<Executor> loops = singleThreadExecutors();
         loops.add(system().executionContext());
         return loops;
@@ -422,7 +422,7 @@ public final class OverlayNode implements Overlay {
 
     @Override
     public long crossSiteLimit() {
-        return crossSiteLimit.rate();
+        return crossSitePacer.rate();
     }
 
     @Override
@@ -431,7 +431,7 @@ public final class OverlayNode implements Overlay {
             throw new IllegalArgumentException(
                     "the cross-site limit must be 0 to " + SendOptions.LIMIT_MAX + " bit/s, was " + bitsPerSecond);
         }
-        crossSiteLimit.rate(bitsPerSecond);
+        crossSitePacer.rate(bitsPerSecond);
         applyLimits(groups.values());
         LOG.info("node {} changed its limit between sites to {} bit/s (0 means no limit)", name(), bitsPerSecond);
     }
@@ -441,7 +441,7 @@ public final class OverlayNode implements Overlay {
         NodeLimits changed = change.apply(limits);
         limits = changed;
         links.setRateLimits(changed.upBitsPerSecond(), changed.downBitsPerSecond());
-        sourceLimit.rate(changed.sourceBitsPerSecond());
+        sourcePacer.rate(changed.sourceBitsPerSecond());
         applyLimits(groups.values());
         LOG.info(
                 "node {} changed its bandwidth limits: up {}, down {}, source {} (bit/s; 0 means no limit)",
@@ -460,7 +460,7 @@ public final class OverlayNode implements Overlay {
 
     /** Synchronized, so that the groups see the changes in order. */
     private synchronized void applyLimits(Collection<GroupMember> members) {
-        members.forEach(member -> member.applyLimits(limits.upBitsPerSecond(), crossSiteLimit.rate()));
+        members.forEach(member -> member.applyLimits(limits.upBitsPerSecond(), crossSitePacer.rate()));
     }
 
     @Override
@@ -531,7 +531,7 @@ public final class OverlayNode implements Overlay {
         GroupMember member = control.start(system -> groups.compute(
                 group,
                 (name, known) -> known == null || known.lifecycle().isStopped()
-                        ? newMember(name, known != null || hasLeftGroups, system)
+                        ? newMember(name, known != null || hasLeftAnyGroup, system)
                         : known));
         applyLimits(List.of(member));
         applyTracer(member);
@@ -548,16 +548,16 @@ public final class OverlayNode implements Overlay {
                 group,
                 to -> settings.emulation().oneWayNanos(self.name(), to.name()),
                 timer,
-                KNOWN_PEERS_MAX,
+                CACHED_ACTOR_REFS_MAX,
                 mail.channel(
                         group,
                         core -> Optional.ofNullable(groups.get(group)).flatMap(member -> member.linkAddressOf(core))),
                 sender -> cluster.isPresent() && cluster.get().isOutdatedMember(sender.address()));
         Incarnations incarnations = new Incarnations(group);
         GroupMember member =
-                GroupMember.join(group, incarnations.begin(isRejoin), services, incarnations, channel, system);
+                GroupMember.join(group, incarnations.newHost(isRejoin), services, incarnations, channel, system);
         member.lifecycle().stopped().thenRun(() -> {
-            hasLeftGroups = true;
+            hasLeftAnyGroup = true;
             links.removeSelfInGroup(incarnations.current, group);
             var _ = removeWhenStopped(member);
         });
@@ -573,7 +573,7 @@ public final class OverlayNode implements Overlay {
             this.group = group;
         }
 
-        GroupHost begin(boolean isRejoin) {
+        GroupHost newHost(boolean isRejoin) {
             if (isRejoin) {
                 current = control.nodeId(nextIncarnation(), dataAddress());
                 links.setSelfInGroup(current, group);
@@ -590,7 +590,8 @@ public final class OverlayNode implements Overlay {
                     !isRejoin
                             && cluster.filter(own -> !own.hasEdges()).isPresent()
                             && settings.seeds().isEmpty()
-                            && state.map(StateDirectory::members)
+                            && stateDirectory
+                                    .map(StateDirectory::members)
                                     .orElse(List.of())
                                     .isEmpty(),
                     settings.edge().isEdge()
@@ -604,7 +605,7 @@ public final class OverlayNode implements Overlay {
 
         @Override
         public GroupHost nextHost() {
-            return begin(true);
+            return newHost(true);
         }
 
         @Override

@@ -35,14 +35,14 @@ final class RecordExchange {
 
     private final NodeTrust.Wiring wiring;
     private final RecordVisits visits;
-    private volatile List<String> knownCores;
+    private volatile List<String> coreAddresses;
     private volatile long pullDueNanos;
 
     RecordExchange(NodeTrust.Wiring wiring, RecordVisits visits) {
         this.wiring = wiring;
         this.visits = visits;
         this.pullDueNanos = nextPullNanos();
-        this.knownCores = wiring.state().map(StateDirectory::cores).orElse(List.of());
+        this.coreAddresses = wiring.state().map(StateDirectory::cores).orElse(List.of());
     }
 
     private long nextPullNanos() {
@@ -57,7 +57,7 @@ final class RecordExchange {
         }
     }
 
-    void offered(OfferedLink visit) {
+    void acceptVisit(OfferedLink visit) {
         visits.offered(visit);
     }
 
@@ -91,7 +91,7 @@ final class RecordExchange {
                                 .flatMap(Renewal::issuer)
                                 .map(IssuerLocation::addresses)
                                 .orElse(List.of()),
-                        knownCores,
+                        coreAddresses,
                         wiring.settings().edge().seeds())
                 .flatMap(List::stream)
                 .filter(address -> !address.equals(wiring.linkAddress()))
@@ -131,8 +131,8 @@ final class RecordExchange {
                 .filter(core -> !core.name().equals(wiring.settings().name()))
                 .map(CoreCluster.Core::linkAddress)
                 .toList();
-        if (!others.isEmpty() && !others.equals(knownCores)) {
-            knownCores = others;
+        if (!others.isEmpty() && !others.equals(coreAddresses)) {
+            coreAddresses = others;
             wiring.state().ifPresent(directory -> directory.rememberCores(others));
         }
     }

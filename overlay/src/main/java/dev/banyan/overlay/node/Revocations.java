@@ -93,7 +93,8 @@ public final class Revocations {
             }
             return new Spread(revocation, sweep.advance(targets(revocation, cluster.members()), visits::visit));
         });
-        return spread.thenCombine(unsaved, (others, failed) -> failed ? others.withUnconfirmed(self) : others);
+        return spread.thenCombine(
+                unsaved, (delivery, isUnsaved) -> isUnsaved ? delivery.withUnconfirmed(self) : delivery);
     }
 
     /**
@@ -101,22 +102,25 @@ public final class Revocations {
      * Only the revoked node's parent does this, and the sentinels: the members that {@link RevocationPaths} chooses to
      * keep links outside the tree.
      */
-    void received(DurableRecord record, Revocation revocation, boolean cutsTree) {
-        List<RevocationPaths> guardedGroups = wiring.revocationPaths()
+    void deliverIfResponsible(DurableRecord record, Revocation revocation, boolean isParentOfRevoked) {
+        List<RevocationPaths> sentinelGroups = wiring.revocationPaths()
                 .filter(group -> revokesMember(revocation, group) && group.isSentinel())
                 .toList();
-        if (!cutsTree && guardedGroups.isEmpty()) {
+        if (!isParentOfRevoked && sentinelGroups.isEmpty()) {
             return;
         }
         // Sentinels are needed because a revoked root has no parent to deliver the revocation. The sentinels of a site
         // behind NAT deliver only within that site.
-        Predicate<Target> isServed = target -> cutsTree
-                || guardedGroups.stream()
+        Predicate<Target> isResponsibleFor = target -> isParentOfRevoked
+                || sentinelGroups.stream()
                         .anyMatch(group ->
                                 group.natSite().isEmpty() || group.natSite().contains(target.name()));
         sweepOf(record)
                 .advance(
-                        targets(revocation, List.of()).stream().filter(isServed).toList(), visits::visit);
+                        targets(revocation, List.of()).stream()
+                                .filter(isResponsibleFor)
+                                .toList(),
+                        visits::visit);
     }
 
     /**
@@ -153,7 +157,7 @@ public final class Revocations {
                 .forEach(core ->
                         targets.put(core.name(), new Target(core.name(), Optional.of(core.linkAddress()), false)));
         for (GroupMember group : wiring.groups()) {
-            Set<String> natSite = group.natSite();
+            Set<String> natSite = group.natSiteMembers();
             for (NodeId member : group.memberIds()) {
                 // A member that cannot be dialled gets no address here; it confirms when it contacts the issuer.
                 Optional<String> address = member.isDialable()

@@ -22,9 +22,9 @@ public final class SharedPool extends ExecutorServiceConfigurator {
      */
     private static final int THREADS_PER_PROCESSOR = 8;
 
-    private static final Shared<ForkJoinPool> POOL = new Shared<>(SharedPool::start, ForkJoinPool::shutdown);
+    private static final Shared<ForkJoinPool> POOL = new Shared<>(SharedPool::createPool, ForkJoinPool::shutdown);
 
-    private static ForkJoinPool start() {
+    private static ForkJoinPool createPool() {
         return new ForkJoinPool(
                 THREADS_PER_PROCESSOR * Runtime.getRuntime().availableProcessors(),
                 pool -> {

@@ -88,17 +88,18 @@ final class StatusReporter {
         CompletableFuture<ClusterView> cluster = node.cluster().toCompletableFuture();
         CompletableFuture<TreeSnapshot> tree = group.tree().toCompletableFuture();
         CompletableFuture<TopicStats> topics = group.topicStats().toCompletableFuture();
-        CompletableFuture<List<NodeStatus.Disk>> space = disks.measure().toCompletableFuture();
-        CompletableFuture<SortedMap<String, Long>> stored = node.storage().recentUsage();
-        CompletableFuture<List<String>> peers = group.unreachablePeers().toCompletableFuture();
-        return CompletableFuture.allOf(cluster, tree, topics, space, peers, stored)
+        CompletableFuture<List<NodeStatus.Disk>> diskSpace = disks.measure().toCompletableFuture();
+        CompletableFuture<SortedMap<String, Long>> storageUsage = node.storage().recentUsage();
+        CompletableFuture<List<String>> unreachablePeers =
+                group.unreachablePeers().toCompletableFuture();
+        return CompletableFuture.allOf(cluster, tree, topics, diskSpace, unreachablePeers, storageUsage)
                 .thenApply(_ -> status(
                         group,
                         cluster.join(),
                         tree.join(),
                         topics.join(),
-                        resources(space.join(), stored.join()),
-                        peers.join()));
+                        resources(diskSpace.join(), storageUsage.join()),
+                        unreachablePeers.join()));
     }
 
     private NodeStatus status(
@@ -176,10 +177,10 @@ final class StatusReporter {
                 activity.crossSiteReceivedBytes());
     }
 
-    private static SortedMap<String, Integer> countByRole(Collection<NodeRole> members) {
+    private static SortedMap<String, Integer> countByRole(Collection<NodeRole> roles) {
         SortedMap<String, Integer> counts = new TreeMap<>();
         for (NodeRole role : NodeRole.values()) {
-            counts.put(role.text(), Collections.frequency(members, role));
+            counts.put(role.text(), Collections.frequency(roles, role));
         }
         return counts;
     }
@@ -212,7 +213,7 @@ final class StatusReporter {
     }
 
     private static NodeStatus.Fetched fetched(ServedBytes served) {
-        return new NodeStatus.Fetched(served.from(From.STORE), served.from(From.GROUP), served.from(From.ORIGIN));
+        return new NodeStatus.Fetched(served.total(From.STORE), served.total(From.GROUP), served.total(From.ORIGIN));
     }
 
     private static NodeStatus.TransferEnds transferOutcomes(OutcomeCounter.Counts counts) {
@@ -221,23 +222,23 @@ final class StatusReporter {
 
     private static SortedMap<String, Long> byName(Map<? extends Enum<?>, Long> counts) {
         SortedMap<String, Long> named = new TreeMap<>();
-        counts.forEach((what, count) -> named.put(what.name(), count));
+        counts.forEach((constant, count) -> named.put(constant.name(), count));
         return named;
     }
 
     private static NodeStatus.Progress progress(List<TransferStatus> transfers, TransferActivity.Metrics activity) {
-        long missing = transfers.stream()
+        long missingBytes = transfers.stream()
                 .filter(t -> t.state() == TransferStatus.State.RECEIVING)
                 .mapToLong(t -> t.fileBytes() - t.verifiedBytes())
                 .sum();
-        int waiting = transfers.stream()
+        int unfinishedRecipients = transfers.stream()
                 .filter(t -> t.state() == TransferStatus.State.SENDING)
                 .flatMap(t -> t.receivers().stream())
                 .mapToInt(r -> r.members() - r.verified() - r.failed())
                 .sum();
         return new NodeStatus.Progress(
-                missing,
-                waiting,
+                missingBytes,
+                unfinishedRecipients,
                 activity.idle().toNanos() / NANOS_PER_SECOND,
                 activity.receivedBytes(),
                 activity.duplicateBytes(),
@@ -246,15 +247,15 @@ final class StatusReporter {
                 activity.notPatched());
     }
 
-    private NodeStatus.Resources resources(List<NodeStatus.Disk> space, SortedMap<String, Long> stored) {
+    private NodeStatus.Resources resources(List<NodeStatus.Disk> diskSpace, SortedMap<String, Long> storageUsage) {
         LoopStalls stalls = node.linkCounters().stalls();
         SortedMap<String, Expiry> certificates = new TreeMap<>();
-        node.trust().tls().map(NodeTls::expiries).ifPresent(ends -> {
-            certificates.put("node", ends.own());
-            ends.authority().ifPresent(end -> certificates.put("authority", end));
+        node.trust().tls().map(NodeTls::expiries).ifPresent(expiries -> {
+            certificates.put("node", expiries.own());
+            expiries.authority().ifPresent(expiry -> certificates.put("authority", expiry));
         });
         return new NodeStatus.Resources(
-                space,
+                diskSpace,
                 node.diskTaskCount(),
                 PlatformDependent.usedDirectMemory(),
                 PlatformDependent.maxDirectMemory(),
@@ -262,14 +263,14 @@ final class StatusReporter {
                 stalls.nanos() / NANOS_PER_SECOND,
                 epochSeconds(certificates, Expiry::at),
                 epochSeconds(certificates, Expiry::since),
-                stored);
+                storageUsage);
     }
 
     private static SortedMap<String, Long> epochSeconds(
             SortedMap<String, Expiry> certificates, Function<Expiry, Instant> time) {
         SortedMap<String, Long> seconds = new TreeMap<>();
-        certificates.forEach(
-                (owner, expiry) -> seconds.put(owner, time.apply(expiry).getEpochSecond()));
+        certificates.forEach((certificateKind, expiry) ->
+                seconds.put(certificateKind, time.apply(expiry).getEpochSecond()));
         return seconds;
     }
 
@@ -279,10 +280,11 @@ final class StatusReporter {
 
     private static NodeStatus.Membership membership(String group, ClusterView view, TreeSnapshot tree) {
         boolean alone = tree.parent().isEmpty() && tree.children().isEmpty();
-        boolean elsewhere = !view.otherGroups().isEmpty() && !view.otherGroups().contains(group);
+        boolean othersAreInOtherGroups =
+                !view.otherGroups().isEmpty() && !view.otherGroups().contains(group);
         return new NodeStatus.Membership(
                 view.state().name(),
-                alone && elsewhere
+                alone && othersAreInOtherGroups
                         ? "no other node is in group " + group + " (known groups: "
                                 + String.join(", ", view.otherGroups()) + "); check banyan.group"
                         : view.detail(),

@@ -58,8 +58,8 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     @Override
     @SuppressWarnings("deprecation") // a scheduler must implement it
     public Cancellable schedule(
-            FiniteDuration first, FiniteDuration interval, Runnable runnable, ExecutionContext executor) {
-        return start(new Task(runnable, executor, first, Math.max(1, nanos(interval))));
+            FiniteDuration initialDelay, FiniteDuration interval, Runnable runnable, ExecutionContext executor) {
+        return start(new Task(runnable, executor, initialDelay, Math.max(1, nanos(interval))));
     }
 
     private static long nanos(FiniteDuration duration) {
@@ -75,19 +75,19 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
             }
             pending.add(task);
         }
-        task.arm();
+        task.scheduleNextRun();
         return task;
     }
 
     /** Cancels the pending tasks. Those marked {@code TaskRunOnClose}, such as the timeouts of Pekko's ask pattern, run at once. */
     @Override
     public void close() {
-        List<Task> left;
+        List<Task> remaining;
         synchronized (pending) {
             closed = true;
-            left = List.copyOf(pending);
+            remaining = List.copyOf(pending);
         }
-        for (Task task : left) {
+        for (Task task : remaining) {
             if (task.cancel() && task.runnable instanceof Scheduler.TaskRunOnClose) {
                 try {
                     task.runnable.run();
@@ -106,7 +106,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         private final long intervalNanos;
 
         private volatile long dueNanos;
-        private @Nullable Future<?> alarm;
+        private @Nullable Future<?> nextRun;
         private boolean cancelled;
 
         Task(Runnable runnable, ExecutionContext executor, FiniteDuration delay, long intervalNanos) {
@@ -116,7 +116,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
             this.dueNanos = System.nanoTime() + nanos(delay);
         }
 
-        void arm() {
+        void scheduleNextRun() {
             long now = System.nanoTime();
             long delay = dueNanos - now;
             if (delay <= 0 && intervalNanos == 0) {
@@ -126,7 +126,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
             synchronized (pending) {
                 if (pending.contains(this)) {
                     long aligned = delay <= 0 ? 0 : NodeTimer.alignedDelay(now, delay, tickNanos);
-                    alarm = timer.schedule(this::dispatch, aligned, TimeUnit.NANOSECONDS);
+                    nextRun = timer.schedule(this::dispatch, aligned, TimeUnit.NANOSECONDS);
                 }
             }
         }
@@ -157,7 +157,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
             }
             long next = dueNanos + intervalNanos;
             dueNanos = next;
-            arm();
+            scheduleNextRun();
         }
 
         @Override
@@ -167,8 +167,8 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
                     return false;
                 }
                 cancelled = true;
-                if (alarm != null) {
-                    alarm.cancel(false);
+                if (nextRun != null) {
+                    nextRun.cancel(false);
                 }
                 return true;
             }

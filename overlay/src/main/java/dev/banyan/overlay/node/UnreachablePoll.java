@@ -24,11 +24,12 @@ final class UnreachablePoll {
     static void start(
             ScheduledExecutorService timer, boolean isEdge, ControlPlane control, Collection<GroupMember> groups) {
         Runnable poll = () -> {
-            ofJoinedGroups(groups).forEach(UnreachableMembers::observeTable);
+            unreachableListsOf(groups).forEach(UnreachableMembers::observeTable);
             if (!isEdge) {
                 control.view()
                         .thenAcceptAsync(
-                                cluster -> ofJoinedGroups(groups).forEach(members -> members.observeCluster(cluster)),
+                                cluster ->
+                                        unreachableListsOf(groups).forEach(members -> members.observeCluster(cluster)),
                                 timer);
             }
         };
@@ -36,7 +37,7 @@ final class UnreachablePoll {
         var _ = timer.scheduleWithFixedDelay(poll, seconds, seconds, TimeUnit.SECONDS);
     }
 
-    private static Stream<UnreachableMembers> ofJoinedGroups(Collection<GroupMember> groups) {
+    private static Stream<UnreachableMembers> unreachableListsOf(Collection<GroupMember> groups) {
         return groups.stream().filter(group -> !group.lifecycle().hasLeft()).map(GroupMember::unreachableMembers);
     }
 }

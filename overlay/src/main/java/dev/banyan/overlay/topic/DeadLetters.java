@@ -29,10 +29,10 @@ final class DeadLetters {
     private final String durableName;
     private final int messageBytesMax;
 
-    DeadLetters(TopicWiring source, String name, String durableName) {
+    DeadLetters(TopicWiring sourceWiring, String name, String durableName) {
         this.durableName = durableName;
-        this.messageBytesMax = source.settings().messageBytesMax();
-        this.topic = new LiveTopic<>(source.forTopic(name, name), TopicCodec.bytes());
+        this.messageBytesMax = sourceWiring.settings().messageBytesMax();
+        this.topic = new LiveTopic<>(sourceWiring.forTopic(name, name), TopicCodec.bytes());
     }
 
     /** Completes once a store has synced the message. Uses its own publisher, so an idle subscription holds none. */
@@ -41,7 +41,7 @@ final class DeadLetters {
             Headers headers = headers(original, attempts);
             Publisher<byte[]> publisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
             return CompletableFuture.completedFuture(publisher)
-                    .thenCompose(open -> open.publish(original.body(), headers))
+                    .thenCompose(openPublisher -> openPublisher.publish(original.body(), headers))
                     .whenComplete((_, _) -> publisher.close());
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
@@ -50,22 +50,22 @@ final class DeadLetters {
 
     /** Adds provenance headers only if they fit: an oversized dead letter would fail and block the subscription. */
     private Headers headers(Original original, int attempts) {
-        Headers origin = Headers.of(DeliveryLimit.TOPIC, original.topic())
+        Headers provenance = Headers.of(DeliveryLimit.TOPIC, original.topic())
                 .with(DeliveryLimit.PUBLISHER, original.publisher().toString())
                 .with(DeliveryLimit.NUMBER, Long.toString(original.number()))
                 .with(DeliveryLimit.ATTEMPTS, Integer.toString(attempts))
                 .with(DeliveryLimit.NAME, durableName);
         Map<String, byte[]> values = new LinkedHashMap<>();
         copy(original.headers(), values);
-        values.keySet().removeAll(origin.names());
-        Headers own = Headers.of(values);
-        copy(origin, values);
+        values.keySet().removeAll(provenance.names());
+        Headers originalHeaders = Headers.of(values);
+        copy(provenance, values);
         try {
             Headers all = Headers.of(values);
             long bytes = (long) MessageFormat.HEADER_BYTES + HeaderBlock.encode(all).length + original.body().length;
-            return bytes <= messageBytesMax ? all : own;
+            return bytes <= messageBytesMax ? all : originalHeaders;
         } catch (IllegalArgumentException beyondLimit) {
-            return own;
+            return originalHeaders;
         }
     }
 

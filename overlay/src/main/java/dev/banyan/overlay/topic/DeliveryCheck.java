@@ -60,24 +60,24 @@ final class DeliveryCheck {
      * Evaluates the engine's report. If the publisher has selected recipients, they are asked in a survey whether they
      * subscribe; otherwise the stage is complete at once. The stage never fails.
      *
-     * @param newest the highest message number with a report, so that all waiting checks share one survey
+     * @param newestNumber the highest message number with a report, so that all waiting checks share one survey
      */
-    CompletionStage<Verdict> evaluate(LiveEffect.ReceiptReady report, long newest) {
+    CompletionStage<Verdict> evaluate(LiveEffect.ReceiptReady report, long newestNumber) {
         if (recipients.isEverybody()) {
             return CompletableFuture.completedStage(verdict(report, report.members(), report.departed(), List.of()));
         }
         List<String> selected = recipients.members();
-        List<String> named = recipients.required();
+        List<String> required = recipients.required();
         List<Departed> departed = report.departed().stream()
                 .filter(gone -> selected.contains(gone.member().name())
-                        || named.contains(gone.member().name())
+                        || required.contains(gone.member().name())
                         // The labels of a member that has gone are no longer known.
                         || (gone.cause() != Departed.Cause.DEMOTED && recipients.usesLabels()))
                 .toList();
         if (selected.isEmpty() || report.members() == 0) {
-            return CompletableFuture.completedStage(verdict(report, 0, departed, named));
+            return CompletableFuture.completedStage(verdict(report, 0, departed, required));
         }
-        return answers(selected, report.number(), newest)
+        return answers(selected, report.number(), newestNumber)
                 .thenApply(answers -> {
                     Set<String> confirmed = selected.stream()
                             .filter(member -> SubscriberSurvey.isConfirmedBy(answers, member, report.number()))
@@ -86,14 +86,14 @@ final class DeliveryCheck {
                             .collect(Collectors.toSet());
                     // Nodes of release 0.3.0 cannot answer the survey, and are assumed to subscribe. If the survey thus
                     // confirms more members than the report counts, all are listed as unconfirmed.
-                    boolean isExact = confirmed.size() <= report.members();
+                    boolean trustsSurvey = confirmed.size() <= report.members();
                     return verdict(
                             report,
                             Math.min(confirmed.size(), report.members()),
                             departed,
-                            Stream.concat(selected.stream(), named.stream())
+                            Stream.concat(selected.stream(), required.stream())
                                     .distinct()
-                                    .filter(member -> !isExact || !confirmed.contains(member))
+                                    .filter(member -> !trustsSurvey || !confirmed.contains(member))
                                     .toList());
                 })
                 .exceptionally(failure -> new Verdict(
@@ -105,57 +105,63 @@ final class DeliveryCheck {
                                         .getMessage())));
     }
 
-    private CompletionStage<GatheredAnswers<String>> answers(List<String> selected, long number, long newest) {
-        Survey last = survey;
-        if (last == null || last.number() < number || !last.members().equals(selected)) {
+    private CompletionStage<GatheredAnswers<String>> answers(List<String> selected, long number, long newestNumber) {
+        Survey latestSurvey = survey;
+        if (latestSurvey == null
+                || latestSurvey.number() < number
+                || !latestSurvey.members().equals(selected)) {
             Duration timeout = Collections.min(List.of(requirement.timeout(), SURVEY_TIMEOUT_MAX));
-            last = new Survey(newest, selected, wiring.survey().ask(wiring.topic(), publisher, selected, timeout));
-            survey = last;
+            latestSurvey = new Survey(
+                    newestNumber, selected, wiring.survey().ask(wiring.topic(), publisher, selected, timeout));
+            survey = latestSurvey;
         }
-        return last.answers();
+        return latestSurvey.answers();
     }
 
     private Verdict verdict(
-            LiveEffect.ReceiptReady report, int members, List<Departed> gone, List<String> unconfirmed) {
+            LiveEffect.ReceiptReady report, int memberCount, List<Departed> gone, List<String> unconfirmed) {
         List<Receipt.Departed> departed =
                 gone.stream().map(DeliveryCheck::departed).toList();
         Optional<String> problem;
-        if (members < requirement.minMembers()) {
-            problem = Optional.of("has reached only " + members + " of the " + requirement.minMembers()
+        if (memberCount < requirement.minMembers()) {
+            problem = Optional.of("has reached only " + memberCount + " of the " + requirement.minMembers()
                     + " required subscribing members");
         } else if (requirement.everyMember()) {
-            problem = describeShortfall(report, members, departed, unconfirmed)
+            problem = describeShortfall(report, memberCount, departed, unconfirmed)
                     .map(
                             text -> text
-                                    + (members == 0
+                                    + (memberCount == 0
                                             ? "; to publish without a confirmation, omit --ack all (Ack.ALL)"
                                             : "; to accept fewer members, replace --ack all (Ack.ALL) by --min-members N (minMembers, AckRequirement.members)"));
         } else {
             problem = Optional.empty();
         }
-        return new Verdict(members, departed, !report.sameRoot(), problem);
+        return new Verdict(memberCount, departed, !report.sameRoot(), problem);
     }
 
     private Optional<String> describeShortfall(
-            LiveEffect.ReceiptReady report, int members, List<Receipt.Departed> departed, List<String> unconfirmed) {
-        String reached = "is confirmed by " + members + (members == 1 ? " member" : " members");
+            LiveEffect.ReceiptReady report,
+            int memberCount,
+            List<Receipt.Departed> departed,
+            List<String> unconfirmed) {
+        String confirmedText = "is confirmed by " + memberCount + (memberCount == 1 ? " member" : " members");
         if (!departed.isEmpty()) {
-            return Optional.of(reached + ", but not by "
+            return Optional.of(confirmedText + ", but not by "
                     + NameList.abbreviated(
                             departed.stream().map(DeliveryCheck::describe).toList(), LISTED_NAMES_MAX));
         }
         if (!unconfirmed.isEmpty()) {
             return Optional.of(
-                    reached + ", but by no subscriber on " + NameList.abbreviated(unconfirmed, LISTED_NAMES_MAX));
+                    confirmedText + ", but by no subscriber on " + NameList.abbreviated(unconfirmed, LISTED_NAMES_MAX));
         }
-        if (members == 0) {
+        if (memberCount == 0) {
             return Optional.of("has reached no subscriber"
                     + (wiring.resolver().contact() == GroupContact.ESTABLISHED
                             ? ""
                             : ", because this node has not met another member of its group; check its seeds"));
         }
         return report.partitioned() && (recipients.isEverybody() || recipients.usesLabels())
-                ? Optional.of(reached + ", but others are unreachable and may subscribe too (see 'banyan tree')")
+                ? Optional.of(confirmedText + ", but others are unreachable and may subscribe too (see 'banyan tree')")
                 : Optional.empty();
     }
 

@@ -63,11 +63,11 @@ final class DeliveryDecoder<T> {
     private final ArrayDeque<Delivery<T>> pending = new ArrayDeque<>();
     private @Nullable StreamState current;
     private String topic = "";
-    private Map<PublisherId, Long> processed = Map.of();
-    private Optional<Instant> since = Optional.empty();
-    private ObjLongConsumer<PublisherId> forOthers = (_, _) -> {};
-    private ObjLongConsumer<PublisherId> addressed = (_, _) -> {};
-    private @Nullable Consumer<DeadLetters.Original> originals;
+    private Map<PublisherId, Long> processedNumbers = Map.of();
+    private Optional<Instant> startTime = Optional.empty();
+    private ObjLongConsumer<PublisherId> addressedToOthersListener = (_, _) -> {};
+    private ObjLongConsumer<PublisherId> addressedToSelfListener = (_, _) -> {};
+    private @Nullable Consumer<DeadLetters.Original> originalListener;
     private long consumedBytes;
     private long lastMicros = -1;
     private Instant lastInstant = Instant.EPOCH;
@@ -93,23 +93,23 @@ final class DeliveryDecoder<T> {
      * without an entry, those published before the given time.
      */
     void setSkipped(Map<PublisherId, Long> numbers, Optional<Instant> before) {
-        processed = numbers;
-        since = before;
+        processedNumbers = numbers;
+        startTime = before;
     }
 
     /** Sets the listener for messages that are addressed to other members. */
     void onAddressedToOthers(ObjLongConsumer<PublisherId> listener) {
-        forOthers = listener;
+        addressedToOthersListener = listener;
     }
 
     /** Sets the listener for messages whose list of recipients includes this member. */
     void onAddressedToSelf(ObjLongConsumer<PublisherId> listener) {
-        addressed = listener;
+        addressedToSelfListener = listener;
     }
 
     /** Sets a listener that gets each message's raw bytes. An undecodable value then always becomes a gap. */
     void onOriginal(Consumer<DeadLetters.Original> listener) {
-        originals = listener;
+        originalListener = listener;
     }
 
     /** The total bytes consumed, including those that are buffered for reassembly. */
@@ -166,10 +166,10 @@ final class DeliveryDecoder<T> {
     /** Reads the stream's next message. Returns null if that message is skipped, or the input is exhausted. */
     private @Nullable Delivery<T> read(StreamState state) {
         MessageReader reader = state.reader;
-        int before = reader.position();
+        int before = reader.consumedBytes();
         try {
             MessageReader.Found found = reader.next();
-            consumedBytes += reader.position() - before;
+            consumedBytes += reader.consumedBytes() - before;
             if (found == MessageReader.Found.MESSAGE) {
                 return state.beforeStartTime ? messageIfSinceStart(state, reader) : message(state, reader);
             }
@@ -185,7 +185,7 @@ final class DeliveryDecoder<T> {
 
     /** Skips a message from before the start time. A preceding gap is then also before the start time, and is not reported. */
     private @Nullable Delivery<T> messageIfSinceStart(StreamState state, MessageReader reader) {
-        if (instant(reader.micros()).isBefore(since.orElseThrow())) {
+        if (instant(reader.micros()).isBefore(startTime.orElseThrow())) {
             state.missingTo = 0;
             return null;
         }
@@ -209,15 +209,15 @@ final class DeliveryDecoder<T> {
             if (reader.hasHeaders() && RecipientHeader.isPresentIn(headers)) {
                 headers = RecipientHeader.stripIfAddressed(headers, resolver).orElse(null);
                 if (headers == null) {
-                    forOthers.accept(state.publisher, reader.number());
+                    addressedToOthersListener.accept(state.publisher, reader.number());
                     return null;
                 }
-                addressed.accept(state.publisher, reader.number());
+                addressedToSelfListener.accept(state.publisher, reader.number());
             }
-            if (originals != null) {
+            if (originalListener != null) {
                 byte[] copy = new byte[body.remaining()];
                 body.get(body.position(), copy);
-                originals.accept(new DeadLetters.Original(
+                originalListener.accept(new DeadLetters.Original(
                         state.stream.topic(), state.publisher, reader.number(), headers, copy));
             }
             T value = codec.decode(body);
@@ -227,7 +227,7 @@ final class DeliveryDecoder<T> {
             return new Delivery.Message<>(value, state.publisher, reader.number(), instant(reader.micros()), headers);
         } catch (IOException | BadMessageException | RuntimeException e) {
             OverlayException undecodable = error(state, reader.number(), "cannot be decoded", e);
-            if (originals == null && !skipsUndecodable.test(undecodable)) {
+            if (originalListener == null && !skipsUndecodable.test(undecodable)) {
                 throw undecodable;
             }
             return singleGap(state, reader.number(), Delivery.Gap.Reason.UNDECODABLE);
@@ -254,7 +254,7 @@ final class DeliveryDecoder<T> {
         return lastInstant;
     }
 
-    void started(StreamId stream, StreamPosition at, long fromNumber) {
+    void streamStarted(StreamId stream, StreamPosition at, long fromNumber) {
         topic = stream.topic();
         StreamState known = streams.get(stream);
         StreamState state = known == null ? new StreamState(stream, new MessageReader(reassembly)) : known;
@@ -263,15 +263,15 @@ final class DeliveryDecoder<T> {
         lost.remove(stream);
         long wanted = fromNumber == LiveEffect.StreamStarted.AFTER_LAST_DELIVERED ? at.number() + 1 : fromNumber;
         if (known == null) {
-            wanted = Math.max(wanted, processed.getOrDefault(state.publisher, 0L) + 1);
-            state.beforeStartTime = since.isPresent() && !processed.containsKey(state.publisher);
+            wanted = Math.max(wanted, processedNumbers.getOrDefault(state.publisher, 0L) + 1);
+            state.beforeStartTime = startTime.isPresent() && !processedNumbers.containsKey(state.publisher);
         }
         // A resumed stream continues after its last message, so that none is delivered twice.
         resumeAt(state, at, known == null ? wanted : known.reader.lastPassed() + 1, Delivery.Gap.Reason.RELEASED);
     }
 
     /** @param bytes a heap buffer, of which this object takes ownership */
-    void delivered(StreamId stream, ByteBuf bytes) {
+    void bytesDelivered(StreamId stream, ByteBuf bytes) {
         topic = stream.topic();
         StreamState state = streams.get(stream);
         if (state == null || state.ended) {
@@ -283,7 +283,7 @@ final class DeliveryDecoder<T> {
         current = state;
     }
 
-    void gap(StreamId stream, StreamPosition resume, GapReason reason) {
+    void gapFound(StreamId stream, StreamPosition resume, GapReason reason) {
         topic = stream.topic();
         StreamState state = streams.get(stream);
         if (state != null) {
@@ -305,7 +305,7 @@ final class DeliveryDecoder<T> {
         state.reader.restartAfter(at.number(), wantedFrom);
     }
 
-    void ended(StreamId stream, EndCause cause) {
+    void streamEnded(StreamId stream, EndCause cause) {
         topic = stream.topic();
         StreamState state = streams.get(stream);
         if (state == null || state.ended) {
@@ -314,10 +314,10 @@ final class DeliveryDecoder<T> {
         state.ended = true;
         endSkipping(state);
         state.reader.discardPartial();
-        boolean gone = cause == EndCause.LOST;
+        boolean isLost = cause == EndCause.LOST;
         pending.add(new Delivery.PublisherEnded<>(
-                state.publisher, gone ? Delivery.PublisherEnded.Cause.LOST : Delivery.PublisherEnded.Cause.CLOSED));
-        if (!gone) {
+                state.publisher, isLost ? Delivery.PublisherEnded.Cause.LOST : Delivery.PublisherEnded.Cause.CLOSED));
+        if (!isLost) {
             streams.remove(stream);
             return;
         }
@@ -342,12 +342,12 @@ final class DeliveryDecoder<T> {
     }
 
     /** Releases the unread input. */
-    void close() {
+    void releaseInput() {
         streams.values().forEach(state -> state.reader.releaseInput());
         current = null;
     }
 
-    void closed(String reason, boolean failed) {
+    void subscriptionClosed(String reason, boolean failed) {
         closed = true;
         failure = failed ? Optional.of(reason) : Optional.empty();
     }

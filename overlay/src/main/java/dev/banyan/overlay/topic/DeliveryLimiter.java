@@ -185,11 +185,11 @@ final class DeliveryLimiter<T> {
     /**
      * Ends the deliveries.
      *
-     * @param orderly whether the application has chosen not to process the delivered message, so that the attempt does not count
+     * @param skippedByApplication whether the application has chosen not to process the delivered message, so that the attempt does not count
      */
-    synchronized void stop(boolean orderly) {
+    synchronized void stop(boolean skippedByApplication) {
         stopped = true;
-        if (state == State.COUNTED || (orderly && state == State.DELIVERED)) {
+        if (state == State.COUNTED || (skippedByApplication && state == State.DELIVERED)) {
             retractAttempt();
         }
         wakeReader();

@@ -25,26 +25,26 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     private static final Logger LOG = LoggerFactory.getLogger(FlowSubscriber.class);
 
     private final LivePublisher<T> publisher;
-    private final Executor threads;
+    private final Executor executor;
     private final AtomicReference<Flow.@Nullable Subscription> upstream = new AtomicReference<>();
-    private final AtomicLong wakeUps = new AtomicLong();
+    private final AtomicLong drainRequests = new AtomicLong();
     private final CompletableFuture<Done> completion = new CompletableFuture<>();
 
     /**
      * Runs {@link #drain} on another thread: {@link #publisher} calls this under its lock, usually on the event loop.
      */
-    private final Runnable wakeLater;
+    private final Runnable drainLater;
 
-    private volatile @Nullable OutgoingMessage held;
+    private volatile @Nullable OutgoingMessage pendingMessage;
     private volatile boolean requested;
     private volatile boolean inputEnded;
     private volatile @Nullable Throwable failure;
     private volatile boolean finished;
 
-    FlowSubscriber(LivePublisher<T> publisher, Executor threads) {
+    FlowSubscriber(LivePublisher<T> publisher, Executor executor) {
         this.publisher = publisher;
-        this.threads = threads;
-        this.wakeLater = () -> threads.execute(this::drain);
+        this.executor = executor;
+        this.drainLater = () -> executor.execute(this::drain);
     }
 
     @Override
@@ -59,7 +59,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
             subscription.cancel(); // rule 2.5
             return;
         }
-        publisher.whenStopped(wakeLater);
+        publisher.whenStopped(drainLater);
         drain();
     }
 
@@ -69,12 +69,12 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
         if (finished || failure != null) {
             return;
         }
-        if (!requested || held != null) {
+        if (!requested || pendingMessage != null) {
             failure = new OverlayException(
                     "the upstream sent an item that was not requested (Reactive Streams rule 1.1)");
         } else {
             try {
-                held = publisher.encode(item, Headers.NONE);
+                pendingMessage = publisher.encode(item, Headers.NONE);
             } catch (OverlayException e) {
                 failure = e;
             }
@@ -98,10 +98,10 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     }
 
     private void drain() {
-        if (wakeUps.getAndIncrement() != 0) {
+        if (drainRequests.getAndIncrement() != 0) {
             return;
         }
-        for (long served = 1; served != 0; served = wakeUps.addAndGet(-served)) {
+        for (long served = 1; served != 0; served = drainRequests.addAndGet(-served)) {
             try {
                 if (!finished) {
                     advance();
@@ -115,20 +115,20 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     private void advance() {
         // Read these before the pending message, so that the end of the input is never seen without the last item.
         boolean ended = inputEnded;
-        Throwable failed = failure;
-        OutgoingMessage message = held;
+        Throwable cause = failure;
+        OutgoingMessage message = pendingMessage;
         if (message != null) {
             while (!publisher.offer(message, null)) {
-                publisher.removeRoomWaiter(wakeLater);
-                if (publisher.addRoomWaiter(message.bytes(), wakeLater)) {
+                publisher.removeRoomWaiter(drainLater);
+                if (publisher.addRoomWaiter(message.bytes(), drainLater)) {
                     return;
                 }
             }
             requested = false;
-            held = null;
+            pendingMessage = null;
         }
-        if (ended || failed != null) {
-            end(failed);
+        if (ended || cause != null) {
+            end(cause);
             return;
         }
         publisher.checkOpen();
@@ -141,10 +141,10 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
 
     private void end(@Nullable Throwable cause) {
         finished = true;
-        held = null;
+        pendingMessage = null;
         publisher
                 .close()
-                .whenCompleteAsync((_, closeFailure) -> complete(cause == null ? closeFailure : cause), threads);
+                .whenCompleteAsync((_, closeFailure) -> complete(cause == null ? closeFailure : cause), executor);
         Flow.Subscription subscription = upstream.get();
         if (!inputEnded && subscription != null) {
             subscription.cancel();

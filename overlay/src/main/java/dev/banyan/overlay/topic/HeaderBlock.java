@@ -14,14 +14,14 @@ import java.util.Map;
  * UTF-8, a u32 value length and the value. All numbers are big-endian.
  */
 final class HeaderBlock {
-    private static final byte[] NONE = {};
+    private static final byte[] NO_BYTES = {};
 
     private HeaderBlock() {}
 
     /** Returns the encoded headers; an empty array if there are none. */
     static byte[] encode(Headers headers) {
         if (headers.isEmpty()) {
-            return NONE;
+            return NO_BYTES;
         }
         List<byte[]> fields = new ArrayList<>();
         int size = Short.BYTES;
@@ -30,11 +30,11 @@ final class HeaderBlock {
             if (name.equals(SignatureHeader.NAME)) {
                 continue;
             }
-            byte[] named = name.getBytes(StandardCharsets.UTF_8);
-            byte[] value = headers.bytes(name).orElse(NONE);
-            fields.add(named);
+            byte[] encodedName = name.getBytes(StandardCharsets.UTF_8);
+            byte[] value = headers.bytes(name).orElse(NO_BYTES);
+            fields.add(encodedName);
             fields.add(value);
-            size += Short.BYTES + named.length + Integer.BYTES + value.length;
+            size += Short.BYTES + encodedName.length + Integer.BYTES + value.length;
         }
         ByteBuffer block = ByteBuffer.allocate(size);
         block.putShort((short) (fields.size() / 2));

@@ -30,7 +30,7 @@ final class Inbox implements SubscriberListener {
     private record Bytes(StreamId stream, ByteBuf bytes) implements Event {
         @Override
         public void applyTo(DeliveryDecoder<?> decoder) {
-            decoder.delivered(stream, bytes);
+            decoder.bytesDelivered(stream, bytes);
         }
 
         @Override
@@ -101,7 +101,7 @@ final class Inbox implements SubscriberListener {
 
     @Override
     public void started(StreamId stream, StreamPosition at, long fromNumber) {
-        enqueue(decoder -> decoder.started(stream, at, fromNumber));
+        enqueue(decoder -> decoder.streamStarted(stream, at, fromNumber));
     }
 
     @Override
@@ -111,12 +111,12 @@ final class Inbox implements SubscriberListener {
 
     @Override
     public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
-        enqueue(decoder -> decoder.gap(stream, resume, reason));
+        enqueue(decoder -> decoder.gapFound(stream, resume, reason));
     }
 
     @Override
     public void ended(StreamId stream, EndCause cause) {
-        enqueue(decoder -> decoder.ended(stream, cause));
+        enqueue(decoder -> decoder.streamEnded(stream, cause));
     }
 
     @Override
@@ -141,6 +141,6 @@ final class Inbox implements SubscriberListener {
 
     @Override
     public void closed(String reason, boolean failure) {
-        enqueue(decoder -> decoder.closed(reason, failure));
+        enqueue(decoder -> decoder.subscriptionClosed(reason, failure));
     }
 }

@@ -19,7 +19,7 @@ final class ListenerSubscription<T> implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerSubscription.class);
 
     /** The subscription whose listener the thread is calling. */
-    private static final ThreadLocal<@Nullable Subscription> CALLING = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Subscription> DELIVERING = new ThreadLocal<>();
 
     private final TopicWiring wiring;
     private final BiConsumer<String, Delivery<T>> listener;
@@ -126,7 +126,7 @@ final class ListenerSubscription<T> implements Subscription {
         } else {
             reader.takeBacklog();
         }
-        return Optional.of(ended).filter(_ -> !equals(CALLING.get()));
+        return Optional.of(ended).filter(_ -> !equals(DELIVERING.get()));
     }
 
     private void deliver(Delivery<T> delivery) {
@@ -155,7 +155,7 @@ final class ListenerSubscription<T> implements Subscription {
 
     /** Calls never overlap, because the reader calls {@link #wake} only after it has run out of deliveries. */
     private void deliverAvailable() {
-        CALLING.set(this);
+        DELIVERING.set(this);
         try {
             while (!cancelled) {
                 Delivery<T> next = reader.next();
@@ -175,7 +175,7 @@ final class ListenerSubscription<T> implements Subscription {
                     e);
             end(e);
         } finally {
-            CALLING.set(null);
+            DELIVERING.set(null);
         }
     }
 
@@ -190,7 +190,7 @@ final class ListenerSubscription<T> implements Subscription {
 
     private void release(@Nullable Throwable failure) {
         reader.close();
-        reader.whenReleased(unsaved -> complete(failure == null ? unsaved : failure));
+        reader.whenReleased(saveFailure -> complete(failure == null ? saveFailure : failure));
     }
 
     private void complete(@Nullable Throwable failure) {

@@ -52,7 +52,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private final PublisherRecipients recipients;
     private final Duration timeout;
     private final Executor callbacks;
-    private final SubscriberWaiters audience;
+    private final SubscriberWaiters subscriberWaiters;
 
     private final Outbox outbox;
     private final PendingReceipts receipts = new PendingReceipts();
@@ -67,15 +67,15 @@ final class LivePublisher<T> implements Publisher<T> {
     private @Nullable Runnable withheldAck;
 
     private Optional<String> stopReason = Optional.empty();
-    private @Nullable CompletableFuture<Done> closed;
+    private @Nullable CompletableFuture<Done> closeResult;
 
     private final OutgoingStream stream;
     private final PublisherId id;
 
-    private final DeliveryCheck check;
+    private final DeliveryCheck deliveryCheck;
 
     /** The verdict on the last report of {@link Ack#ALL}. Each check follows the previous one, which keeps the receipts in order. */
-    private CompletionStage<Verdict> verdict = CompletableFuture.completedStage(Verdict.SENT);
+    private CompletionStage<Verdict> lastVerdict = CompletableFuture.completedStage(Verdict.SENT);
 
     private int awaitingVerdictCount;
 
@@ -83,9 +83,9 @@ final class LivePublisher<T> implements Publisher<T> {
     private volatile @Nullable OverlayException verdictError;
 
     /** The number and the end offset of the last message that was written to the stream. */
-    private long handedNumber;
+    private long lastBatchedNumber;
 
-    private long handedEnd;
+    private long lastBatchedEnd;
 
     /** The highest message numbers for which a report of {@link Ack#ALL} has been requested, and has arrived. */
     private long requestedNumber;
@@ -118,13 +118,14 @@ final class LivePublisher<T> implements Publisher<T> {
                 options.receivers(), wiring.resolver(), wiring.runtime().nanoClock());
         this.timeout = options.timeout().orElse(wiring.settings().receiptTimeout());
         this.callbacks = callbacks;
-        this.audience = new SubscriberWaiters(wiring.topic(), wiring.runtime().timer(), callbacks);
+        this.subscriberWaiters =
+                new SubscriberWaiters(wiring.topic(), wiring.runtime().timer(), callbacks);
         this.outbox = new Outbox(
                 wiring.settings().publishBufferBytes(), wiring.settings().batchBytes());
         synchronized (lock) {
             this.stream = wiring.streams().publish(wiring.topic(), new Listener());
             this.id = DeliveryDecoder.publisherOf(stream.stream());
-            this.check = new DeliveryCheck(
+            this.deliveryCheck = new DeliveryCheck(
                     wiring,
                     id,
                     recipients,
@@ -186,22 +187,24 @@ final class LivePublisher<T> implements Publisher<T> {
 
     @Override
     public CompletionStage<Done> awaitSubscribers(int count, Duration atMost) {
-        return audience.await(count, atMost);
+        return subscriberWaiters.await(count, atMost);
     }
 
     @Override
     public CompletionStage<Done> close() {
         synchronized (lock) {
-            if (closed == null) {
-                closed = stopReason.isPresent() ? CompletableFuture.failedFuture(stoppedError()) : end("it is closed");
+            if (closeResult == null) {
+                closeResult = stopReason.isPresent()
+                        ? CompletableFuture.failedFuture(stoppedError())
+                        : flushAndClose("it is closed");
             }
-            return closed;
+            return closeResult;
         }
     }
 
     /** Flushes the outbox and closes the stream. The result completes when the last message is acknowledged. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    private CompletableFuture<Done> end(String why) {
+    private CompletableFuture<Done> flushAndClose(String why) {
         writeBatch(outbox.take());
         CompletableFuture<Done> done = new CompletableFuture<>();
         boolean isPending = ack == Ack.ALL || !outbox.isWritten() || withheldAck != null;
@@ -215,12 +218,12 @@ final class LivePublisher<T> implements Publisher<T> {
                     done.completeExceptionally(first);
                 }
             });
-            PendingReceipts.Pending waiting = waiting(Math.min(firstWithoutReceipt, outbox.number()), last);
+            PendingReceipts.Pending waiting = newPendingReceipt(Math.min(firstWithoutReceipt, outbox.number()), last);
             if (!isPending || reportedNumber == outbox.number()) {
-                settleAfter(List.of(waiting), verdict);
+                settleAfterVerdict(List.of(waiting), lastVerdict);
             } else {
                 addPending(waiting);
-                askForReport();
+                requestReport();
             }
         } else {
             done.complete(Done.getInstance());
@@ -302,7 +305,7 @@ final class LivePublisher<T> implements Publisher<T> {
             outbox.add(message, micros);
             if (receipt != null) {
                 batchNeedsReport = ack == Ack.ALL;
-                addPending(waiting(outbox.number(), receipt));
+                addPending(newPendingReceipt(outbox.number(), receipt));
             } else {
                 firstWithoutReceipt = Math.min(firstWithoutReceipt, outbox.number());
             }
@@ -341,24 +344,24 @@ final class LivePublisher<T> implements Publisher<T> {
         }
         boolean needsReport = batchNeedsReport || requestedNumber == reportedNumber;
         batchNeedsReport = false;
-        handedNumber = outbox.number();
-        handedEnd = outbox.end();
+        lastBatchedNumber = outbox.number();
+        lastBatchedEnd = outbox.end();
         outbox.startTiming(wiring.runtime().nanoClock().getAsLong());
         stream.write(batch.get());
         if (needsReport) {
-            askForReport();
+            requestReport();
         }
     }
 
     /** Called even if no receipt is pending: a departure is reported only while a report is outstanding. */
-    private void askForReport() {
-        if (ack == Ack.ALL && requestedNumber < handedNumber) {
-            requestedNumber = handedNumber;
-            stream.requestReceipt(handedNumber, handedEnd);
+    private void requestReport() {
+        if (ack == Ack.ALL && requestedNumber < lastBatchedNumber) {
+            requestedNumber = lastBatchedNumber;
+            stream.requestReceipt(lastBatchedNumber, lastBatchedEnd);
         }
     }
 
-    private PendingReceipts.Pending waiting(long from, CompletableFuture<Receipt> receipt) {
+    private PendingReceipts.Pending newPendingReceipt(long from, CompletableFuture<Receipt> receipt) {
         long deadline = wiring.runtime().nanoClock().getAsLong() + timeout.toNanos();
         return new PendingReceipts.Pending(from, outbox.number(), outbox.end(), deadline, receipt);
     }
@@ -372,7 +375,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     /** Cancels the timer, which would otherwise keep a finished publisher in memory until the timeout. */
-    private void releaseTimer() {
+    private void cancelTimerIfFinished() {
         if (timerRunning && stopReason.isPresent() && receipts.isIdle()) {
             timerRunning = false;
             cancelTimer.run();
@@ -404,14 +407,14 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    private void settleAfter(List<PendingReceipts.Pending> waiting, CompletionStage<Verdict> next) {
+    private void settleAfterVerdict(List<PendingReceipts.Pending> waiting, CompletionStage<Verdict> next) {
         awaitingVerdictCount += waiting.size();
-        verdict = next.thenApply(known -> {
+        lastVerdict = next.thenApply(decided -> {
             synchronized (lock) {
                 awaitingVerdictCount -= waiting.size();
-                settle(waiting, known);
+                settle(waiting, decided);
             }
-            return known;
+            return decided;
         });
     }
 
@@ -470,10 +473,10 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Runs a cumulative acknowledgement, or withholds it while this node has met no member that could have the messages. Under the lock. */
     private void acknowledge(Runnable acknowledgement) {
         GroupContact contact = wiring.resolver().contact();
-        if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || !audience.hasNoSubscribers()) {
+        if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || !subscriberWaiters.hasNoSubscribers()) {
             withheldAck = null;
             acknowledgement.run();
-            releaseTimer();
+            cancelTimerIfFinished();
         } else if (contact == GroupContact.MISSED || (stopReason.isPresent() && receipts.isIdle())) {
             fail(
                     receipts.takeAll(),
@@ -500,8 +503,8 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Stops the publisher. Call only once, so that later errors name the first reason. */
     private void stop(String why) {
         stopReason = Optional.of(why);
-        releaseTimer();
-        audience.ended("the publisher has stopped: " + why);
+        cancelTimerIfFinished();
+        subscriberWaiters.failWaits("the publisher has stopped: " + why);
         stopWaiters.forEach(Runnable::run);
         stopWaiters.clear();
         wakeRoomWaiters();
@@ -528,7 +531,7 @@ final class LivePublisher<T> implements Publisher<T> {
         @Override
         public void written(long offset) {
             synchronized (lock) {
-                outbox.written(offset, wiring.runtime().nanoClock().getAsLong());
+                outbox.recordWritten(offset, wiring.runtime().nanoClock().getAsLong());
                 gatherOrWriteBatch();
                 if (ack == Ack.SENT) {
                     acknowledge(() -> settle(receipts.takeWritten(offset), Verdict.SENT));
@@ -544,25 +547,25 @@ final class LivePublisher<T> implements Publisher<T> {
             synchronized (lock) {
                 reportedNumber = Math.max(reportedNumber, report.number());
                 if (stopReason.isEmpty() && requestedNumber == reportedNumber) {
-                    askForReport();
+                    requestReport();
                 }
-                settleAfter(
-                        receipts.takeUpTo(report.number()),
-                        verdict.thenCompose(_ -> check.evaluate(report, reportedNumber)));
-                releaseTimer();
+                settleAfterVerdict(
+                        receipts.takeUpToMessage(report.number()),
+                        lastVerdict.thenCompose(_ -> deliveryCheck.evaluate(report, reportedNumber)));
+                cancelTimerIfFinished();
             }
         }
 
         @Override
         public void subscriberCountChanged(int members) {
-            audience.setMemberCount(members);
+            subscriberWaiters.setMemberCount(members);
         }
 
         @Override
         public void leaving(String reason) {
             synchronized (lock) {
                 if (stopReason.isEmpty()) {
-                    closed = end(reason);
+                    closeResult = flushAndClose(reason);
                 }
             }
         }
@@ -582,7 +585,7 @@ final class LivePublisher<T> implements Publisher<T> {
                 OverlayException error = stoppedError(withheldAck == null ? reason : reason + ", and " + NO_CONTACT);
 
                 fail(receipts.takeAll(), _ -> error);
-                releaseTimer();
+                cancelTimerIfFinished();
             }
         }
     }

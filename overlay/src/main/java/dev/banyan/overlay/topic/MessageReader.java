@@ -45,17 +45,18 @@ final class MessageReader {
 
     private byte[] input = NO_BYTES;
     private ByteBuffer inputView = EMPTY;
-    private int offset;
-    private int end;
+    private int inputStart;
+    private int inputEnd;
     private int position;
 
     private boolean inBody;
     private BodyHandling handling = BodyHandling.KEEP;
     /** The first field of the message header: the body's length and a flag; see {@link MessageFormat}. */
     private int lengthWord;
+
     private int bodyBytes;
     private int bodyBytesRead;
-    private byte[] body = NO_BYTES;
+    private byte[] reassemblyBuffer = NO_BYTES;
 
     private long number;
     private long wantedFrom;
@@ -81,8 +82,8 @@ final class MessageReader {
 
     /** Drops the reassembly buffer, and returns its memory to the budget. */
     void discardPartial() {
-        budget.release(body.length);
-        body = NO_BYTES;
+        budget.release(reassemblyBuffer.length);
+        reassemblyBuffer = NO_BYTES;
     }
 
     /**
@@ -91,16 +92,16 @@ final class MessageReader {
      * @param bytes a heap buffer, of which the reader takes ownership
      */
     void setInput(ByteBuf bytes) {
-        if (position < end) {
-            throw new IllegalStateException((end - position) + " bytes have not been read yet");
+        if (position < inputEnd) {
+            throw new IllegalStateException((inputEnd - position) + " bytes have not been read yet");
         }
         releaseInput();
         inputBuffer = bytes;
         input = bytes.array();
         inputView = ByteBuffer.wrap(input);
-        offset = bytes.arrayOffset() + bytes.readerIndex();
-        end = offset + bytes.readableBytes();
-        position = offset;
+        inputStart = bytes.arrayOffset() + bytes.readerIndex();
+        inputEnd = inputStart + bytes.readableBytes();
+        position = inputStart;
     }
 
     /** Releases the current input, including its unread bytes. */
@@ -111,12 +112,12 @@ final class MessageReader {
             input = NO_BYTES;
             inputView = EMPTY;
         }
-        end = position;
+        inputEnd = position;
     }
 
     /** The number of bytes that have been read from the current input. */
-    int position() {
-        return position - offset;
+    int consumedBytes() {
+        return position - inputStart;
     }
 
     /** Number of the last message that was found, skipped or lost. */
@@ -150,8 +151,8 @@ final class MessageReader {
             return Found.NOTHING;
         }
         while (inBody || readHeader()) {
-            boolean whole = handling == BodyHandling.KEEP ? readBody() : skipBody();
-            if (!whole) {
+            boolean isComplete = handling == BodyHandling.KEEP ? readBody() : skipBody();
+            if (!isComplete) {
                 releaseInput();
                 return Found.NOTHING;
             }
@@ -166,16 +167,16 @@ final class MessageReader {
     }
 
     private boolean readHeader() throws BadMessageException {
-        int left = end - position;
-        if (partialHeaderBytes == 0 && left >= MessageFormat.HEADER_BYTES) {
+        int remaining = inputEnd - position;
+        if (partialHeaderBytes == 0 && remaining >= MessageFormat.HEADER_BYTES) {
             beginBody(input, position);
             position += MessageFormat.HEADER_BYTES;
             return true;
         }
-        int more = Math.min(left, MessageFormat.HEADER_BYTES - partialHeaderBytes);
-        System.arraycopy(input, position, partialHeader, partialHeaderBytes, more);
-        position += more;
-        partialHeaderBytes += more;
+        int count = Math.min(remaining, MessageFormat.HEADER_BYTES - partialHeaderBytes);
+        System.arraycopy(input, position, partialHeader, partialHeaderBytes, count);
+        position += count;
+        partialHeaderBytes += count;
         if (partialHeaderBytes < MessageFormat.HEADER_BYTES) {
             return false;
         }
@@ -199,8 +200,8 @@ final class MessageReader {
 
     /** Reads as much of the body as the input has, and returns whether the body is complete. */
     private boolean readBody() {
-        int left = end - position;
-        if (bodyBytesRead == 0 && left >= bodyBytes) {
+        int remaining = inputEnd - position;
+        if (bodyBytesRead == 0 && remaining >= bodyBytes) {
             // The codec may have changed the view's byte order, position or limit.
             bodyView = inputView
                     .clear()
@@ -210,40 +211,41 @@ final class MessageReader {
             position += bodyBytes;
             return true;
         }
-        int more = Math.min(left, bodyBytes - bodyBytesRead);
-        if (!makeRoom(bodyBytesRead + more)) {
+        int count = Math.min(remaining, bodyBytes - bodyBytesRead);
+        if (!ensureCapacity(bodyBytesRead + count)) {
             discardPartial();
             handling = BodyHandling.LOSE;
             return skipBody();
         }
-        System.arraycopy(input, position, body, bodyBytesRead, more);
-        position += more;
-        bodyBytesRead += more;
+        System.arraycopy(input, position, reassemblyBuffer, bodyBytesRead, count);
+        position += count;
+        bodyBytesRead += count;
         if (bodyBytesRead < bodyBytes) {
             return false;
         }
-        bodyView = ByteBuffer.wrap(body, 0, bodyBytes);
+        bodyView = ByteBuffer.wrap(reassemblyBuffer, 0, bodyBytes);
         discardPartial();
         return true;
     }
 
-    private boolean makeRoom(int bytes) {
-        if (bytes <= body.length) {
+    private boolean ensureCapacity(int bytes) {
+        if (bytes <= reassemblyBuffer.length) {
             return true;
         }
-        int wanted = (int) Math.min(bodyBytes, Math.max(INITIAL_BODY_BYTES, Math.max(bytes, 2L * body.length)));
-        if (!budget.tryReserve(wanted - body.length)) {
+        int capacity =
+                (int) Math.min(bodyBytes, Math.max(INITIAL_BODY_BYTES, Math.max(bytes, 2L * reassemblyBuffer.length)));
+        if (!budget.tryReserve(capacity - reassemblyBuffer.length)) {
             return false;
         }
-        body = Arrays.copyOf(body, wanted);
+        reassemblyBuffer = Arrays.copyOf(reassemblyBuffer, capacity);
         return true;
     }
 
     /** Returns whether the whole body has been skipped. */
     private boolean skipBody() {
-        int more = Math.min(end - position, bodyBytes - bodyBytesRead);
-        position += more;
-        bodyBytesRead += more;
+        int count = Math.min(inputEnd - position, bodyBytes - bodyBytesRead);
+        position += count;
+        bodyBytesRead += count;
         return bodyBytesRead == bodyBytes;
     }
 }

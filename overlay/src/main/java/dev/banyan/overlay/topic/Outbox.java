@@ -17,7 +17,7 @@ final class Outbox {
      * If the log takes longer than this to accept a batch, the CPUs are busy, and fewer wake-ups save more time than gathering
      * costs. Accepting takes 15 to 70 us with idle CPUs, and 110 to 500 us with busy ones.
      */
-    private static final long BUSY_NANOS = 100_000;
+    private static final long BUSY_THRESHOLD_NANOS = 100_000;
     /** The smoothing divisor of {@link #averageWriteNanos}: roughly the number of batches that it covers. */
     private static final int AVERAGED_BATCHES = 8;
 
@@ -29,10 +29,10 @@ final class Outbox {
     /** Whether the batch is delayed even if no batch is in flight. */
     private boolean gathering;
 
-    private long number;
-    private long end;
-    private long takenEnd;
-    private long written;
+    private long lastNumber;
+    private long endOffset;
+    private long takenOffset;
+    private long writtenOffset;
     /** The exponential moving average of the time that the log takes to accept a batch. */
     private long averageWriteNanos;
     /** The end offset of the batch that is being timed, and the time at which it was taken. */
@@ -51,21 +51,21 @@ final class Outbox {
 
     /** Number of the last message; 0 before the first. */
     long number() {
-        return number;
+        return lastNumber;
     }
 
     /** The stream offset after the last message. */
     long end() {
-        return end;
+        return endOffset;
     }
 
     long bufferedBytes() {
-        return end - written;
+        return endOffset - writtenOffset;
     }
 
     /** Whether all messages are in the log. */
     boolean isWritten() {
-        return written >= end;
+        return writtenOffset >= endOffset;
     }
 
     boolean hasRoomFor(int messageBytes) {
@@ -81,28 +81,28 @@ final class Outbox {
         return batch != null && batch.readableBytes() + messageBytes > batchBytes;
     }
 
-    void add(OutgoingMessage message, long micros) {
+    void add(OutgoingMessage message, long publishedAtMicros) {
         ByteBuf into = batch;
         if (into == null) {
             // A message that is sent at once needs no room for a batch.
-            int capacity = isIdle() ? message.bytes() : Math.max(batchBytes, message.bytes());
+            int capacity = hasNoBatchInFlight() ? message.bytes() : Math.max(batchBytes, message.bytes());
             into = BufferPools.forMessage(capacity).directBuffer(capacity);
             batch = into;
         }
-        message.write(into, micros);
+        message.write(into, publishedAtMicros);
         batchMessages++;
-        number++;
-        end += message.bytes();
+        lastNumber++;
+        endOffset += message.bytes();
     }
 
-    private boolean isIdle() {
-        return written >= takenEnd;
+    private boolean hasNoBatchInFlight() {
+        return writtenOffset >= takenOffset;
     }
 
     /** Takes the batch if it is full, or if no batch is in flight. While gathering, takes a partial batch only if the buffer is over half full. */
     Optional<ByteBuf> takeIfDue() {
         boolean mayWait = gathering && isHalfEmpty();
-        boolean due = batch != null && ((isIdle() && !mayWait) || batch.readableBytes() >= batchBytes);
+        boolean due = batch != null && ((hasNoBatchInFlight() && !mayWait) || batch.readableBytes() >= batchBytes);
         return due ? take() : Optional.empty();
     }
 
@@ -111,7 +111,8 @@ final class Outbox {
      * true, the caller must call {@link #endGathering} later.
      */
     boolean tryBeginGathering() {
-        boolean begins = lastBatchHadSeveral && isIdle() && !gathering && averageWriteNanos > BUSY_NANOS;
+        boolean begins =
+                lastBatchHadSeveral && hasNoBatchInFlight() && !gathering && averageWriteNanos > BUSY_THRESHOLD_NANOS;
         gathering |= begins;
         return begins;
     }
@@ -128,29 +129,29 @@ final class Outbox {
         }
         batch = null;
         batchMessages = 0;
-        takenEnd = end;
+        takenOffset = endOffset;
         return Optional.ofNullable(taken);
     }
 
     /** Starts timing the batch that was taken last, unless another is being timed. */
     void startTiming(long nowNanos) {
-        if (timedEnd <= written) {
-            timedEnd = takenEnd;
+        if (timedEnd <= writtenOffset) {
+            timedEnd = takenOffset;
             timedSinceNanos = nowNanos;
         }
     }
 
     /** Records that the log has all bytes below an offset. */
-    void written(long offset, long nowNanos) {
-        if (written < timedEnd && offset >= timedEnd) {
+    void recordWritten(long offset, long nowNanos) {
+        if (writtenOffset < timedEnd && offset >= timedEnd) {
             averageWriteNanos += (nowNanos - timedSinceNanos - averageWriteNanos) / AVERAGED_BATCHES;
         }
-        written = Math.max(written, offset);
+        writtenOffset = Math.max(writtenOffset, offset);
     }
 
     /** Discards the messages that are not in the log. */
     void clear() {
         take().ifPresent(ByteBuf::release);
-        written = end;
+        writtenOffset = endOffset;
     }
 }

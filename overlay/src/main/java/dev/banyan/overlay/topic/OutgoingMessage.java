@@ -37,9 +37,9 @@ record OutgoingMessage(byte[] headers, ByteBuffer value, int bytes) {
     }
 
     /** Writes the message in the {@link MessageFormat}. */
-    void write(ByteBuf out, long micros) {
+    void write(ByteBuf out, long publishedMicros) {
         out.writeInt(MessageFormat.lengthWord(bytes - MessageFormat.HEADER_BYTES, headers.length > 0));
-        out.writeLong(micros);
+        out.writeLong(publishedMicros);
         if (headers.length > 0) {
             out.writeBytes(headers);
         }

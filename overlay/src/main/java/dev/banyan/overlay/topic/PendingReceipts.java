@@ -24,17 +24,17 @@ final class PendingReceipts {
         return queue.size() + overdue.size();
     }
 
-    void add(Pending waiting) {
-        queue.add(waiting);
+    void add(Pending pending) {
+        queue.add(pending);
     }
 
-    List<Pending> takeUpTo(long number) {
-        return take(waiting -> waiting.number() <= number);
+    List<Pending> takeUpToMessage(long number) {
+        return take(pending -> pending.number() <= number);
     }
 
     /** Removes and returns the receipts of the messages that end at or below an offset. */
     List<Pending> takeWritten(long offset) {
-        return take(waiting -> waiting.end() <= offset);
+        return take(pending -> pending.end() <= offset);
     }
 
     private List<Pending> take(Predicate<Pending> isDone) {

@@ -85,7 +85,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             CompletableFuture<Receipt> first = receipts.peek();
             if (first != null && first.isDone()) {
                 if (first.isCompletedExceptionally()) {
-                    closeAndFail(reason(first));
+                    closeAndFail(failureOf(first));
                     return false;
                 }
                 if (isAvailable(out)) {
@@ -104,7 +104,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             }
         }
 
-        private static Throwable reason(CompletableFuture<Receipt> failed) {
+        private static Throwable failureOf(CompletableFuture<Receipt> failed) {
             return failed.handle((_, why) -> why).join();
         }
 

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 abstract class PublisherLogic<T> extends GraphStageLogic {
     final LivePublisher<T> publisher;
     private final Inlet<T> in;
-    private final AsyncCallback<NotUsed> advance = createAsyncCallback(_ -> advance());
+    private final AsyncCallback<NotUsed> advanceCallback = createAsyncCallback(_ -> advance());
 
     @SuppressWarnings("UnnecessaryLambda") // a field, so that the hot path allocates no lambda
-    private final Runnable wake = () -> advance.invoke(NotUsed.getInstance());
+    private final Runnable wakeTask = () -> advanceCallback.invoke(NotUsed.getInstance());
 
     private @Nullable OutgoingMessage held;
     private boolean inputEnded;
@@ -65,14 +65,14 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
     /** Called when the stage fails, after the publisher has been closed. */
     abstract void onFailed(Throwable cause);
 
-    /** Runs {@link #advance} on the stream's thread. May be called from any thread. */
+    /** Runs {@link #advanceCallback} on the stream's thread. May be called from any thread. */
     final void wake() {
-        wake.run();
+        wakeTask.run();
     }
 
     @Override
     public final void preStart() {
-        publisher.whenStopped(wake);
+        publisher.whenStopped(wakeTask);
         advance();
     }
 
@@ -97,7 +97,7 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
             while (held != null) {
                 if (offer(held)) {
                     held = null;
-                } else if (publisher.addRoomWaiter(held.bytes(), wake)) {
+                } else if (publisher.addRoomWaiter(held.bytes(), wakeTask)) {
                     return;
                 }
             }

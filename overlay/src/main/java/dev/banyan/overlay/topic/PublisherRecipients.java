@@ -33,7 +33,7 @@ final class PublisherRecipients {
         this.hasSelector = Selector.in(recipients).isPresent();
         this.resolver = resolver;
         this.nanoClock = nanoClock;
-        this.resolved = new Resolved(resolver.resolve(recipients), failed(), nanoClock.getAsLong());
+        this.resolved = new Resolved(resolver.resolve(recipients), failedMembers(), nanoClock.getAsLong());
     }
 
     /** The entries for a message that is published now; empty for all members. */
@@ -50,20 +50,20 @@ final class PublisherRecipients {
     }
 
     boolean usesLabels() {
-        return names().size() < recipients.size();
+        return listedNames().size() < recipients.size();
     }
 
     /** The recipients that must confirm even after they have gone: listed names, and selected members that failed. */
     List<String> required() {
-        return Stream.concat(names().stream(), resolved.failed().stream()).toList();
+        return Stream.concat(listedNames().stream(), resolved.failed().stream()).toList();
     }
 
-    private List<String> failed() {
-        return usesLabels() ? resolver.failed(recipients) : List.of();
+    private List<String> failedMembers() {
+        return usesLabels() ? resolver.failedMembers(recipients) : List.of();
     }
 
     /** The recipients that are listed by name; empty if there is a selector, because a name then only narrows the selection. */
-    private List<String> names() {
+    private List<String> listedNames() {
         return hasSelector
                 ? List.of()
                 : recipients.stream().filter(entry -> !entry.contains("=")).toList();
@@ -73,7 +73,7 @@ final class PublisherRecipients {
     List<String> members() {
         long nowNanos = nanoClock.getAsLong();
         if (nowNanos - resolved.atNanos() >= REFRESH_NANOS) {
-            resolved = new Resolved(resolve(), failed(), nowNanos);
+            resolved = new Resolved(resolve(), failedMembers(), nowNanos);
         }
         return resolved.names();
     }
@@ -94,9 +94,9 @@ final class PublisherRecipients {
                         .toList();
     }
 
-    private List<String> matching(List<String> some) {
+    private List<String> matching(List<String> entries) {
         try {
-            return resolver.resolve(some);
+            return resolver.resolve(entries);
         } catch (OverlayException noMatch) {
             return List.of();
         }

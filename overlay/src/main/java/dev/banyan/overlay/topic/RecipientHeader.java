@@ -46,12 +46,12 @@ final class RecipientHeader {
         if (Stream.of(headers.text(HEADER).orElseThrow().split(",", -1)).noneMatch(resolver::isThisMember)) {
             return Optional.empty();
         }
-        Map<String, byte[]> given = new LinkedHashMap<>();
+        Map<String, byte[]> otherHeaders = new LinkedHashMap<>();
         for (String name : headers.names()) {
             if (!name.equals(HEADER)) {
-                given.put(name, headers.bytes(name).orElseThrow());
+                otherHeaders.put(name, headers.bytes(name).orElseThrow());
             }
         }
-        return Optional.of(Headers.of(given));
+        return Optional.of(Headers.of(otherHeaders));
     }
 }

@@ -13,7 +13,7 @@ public interface RecipientResolver {
     List<String> resolve(List<String> namesAndLabels);
 
     /** The members that have failed in the last 24 hours, and that match by their last known labels. */
-    default List<String> failed(List<String> namesAndLabels) {
+    default List<String> failedMembers(List<String> namesAndLabels) {
         return List.of();
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * do not say who subscribes. Any thread.
  */
 final class SubscriberSurvey {
-    private static final String QUERY = QueryService.RESERVED_PREFIX + "subscribers";
+    private static final String QUERY_TOPIC = QueryService.RESERVED_PREFIX + "subscribers";
 
     /** Bounds {@code lastDelivered}. After an eviction, only an open subscription can confirm a delivery. */
     private static final int PUBLISHERS_MAX = 1024;
@@ -31,14 +31,15 @@ final class SubscriberSurvey {
     private final Map<SubscriptionReader<?>, String> subscriptions = new ConcurrentHashMap<>();
 
     /** By publisher, the number of the last delivered message that was addressed to this node; in LRU order. */
-    private final Map<String, Long> delivered = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Long> lastDelivered = new LinkedHashMap<>(16, 0.75f, true);
 
     private volatile @Nullable Questions<String, String> questions;
 
     void start(QueryService queries) {
-        queries.leaveUnsigned(QUERY);
-        Questions<String, String> started = queries.reservedQuestions(QUERY, TopicCodec.text(), TopicCodec.text());
-        var _ = started.answerLater(query -> CompletableFuture.completedStage(Long.toString(lastCoveredNumber(query))));
+        queries.leaveUnsigned(QUERY_TOPIC);
+        Questions<String, String> started =
+                queries.reservedQuestions(QUERY_TOPIC, TopicCodec.text(), TopicCodec.text());
+        var _ = started.answerLater(query -> CompletableFuture.completedStage(Long.toString(answerFor(query))));
         questions = started;
     }
 
@@ -51,18 +52,18 @@ final class SubscriberSurvey {
     }
 
     /** Records a delivery, because the subscription may end before the publisher asks. */
-    synchronized void delivered(PublisherId publisher, long number) {
-        delivered.merge(publisher.toString(), number, Math::max);
-        if (delivered.size() > PUBLISHERS_MAX) {
-            delivered.remove(delivered.keySet().iterator().next());
+    synchronized void recordDelivery(PublisherId publisher, long number) {
+        lastDelivered.merge(publisher.toString(), number, Math::max);
+        if (lastDelivered.size() > PUBLISHERS_MAX) {
+            lastDelivered.remove(lastDelivered.keySet().iterator().next());
         }
     }
 
-    private synchronized long lastCoveredNumber(String query) {
+    private synchronized long answerFor(String query) {
         String[] publisherAndTopic = query.split("\n", 2);
         return subscriptions.values().stream().anyMatch(key -> TopicFilter.selects(key, publisherAndTopic[1]))
                 ? Long.MAX_VALUE
-                : delivered.getOrDefault(publisherAndTopic[0], 0L);
+                : lastDelivered.getOrDefault(publisherAndTopic[0], 0L);
     }
 
     /** Asks members for the last message of a publisher that they delivered. A member that still subscribes responds {@link Long#MAX_VALUE}. */

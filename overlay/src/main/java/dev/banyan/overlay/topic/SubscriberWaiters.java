@@ -18,8 +18,8 @@ final class SubscriberWaiters {
     private final TopicRuntime.Timer timer;
     private final Executor callbacks;
     private final List<Waiter> waiters = new ArrayList<>();
-    private int members;
-    private String endReason = "";
+    private int memberCount;
+    private String endClause = "";
 
     SubscriberWaiters(String topic, TopicRuntime.Timer timer, Executor callbacks) {
         this.topic = topic;
@@ -27,55 +27,55 @@ final class SubscriberWaiters {
         this.callbacks = callbacks;
     }
 
-    synchronized CompletableFuture<Done> await(int count, Duration atMost) {
+    synchronized CompletableFuture<Done> await(int count, Duration timeout) {
         CompletableFuture<Done> reached = new CompletableFuture<>();
-        if (members >= count) {
+        if (memberCount >= count) {
             reached.complete(Done.getInstance());
-        } else if (!endReason.isEmpty()) {
-            reached.completeExceptionally(error(count, endReason));
+        } else if (!endClause.isEmpty()) {
+            reached.completeExceptionally(error(count, endClause));
         } else {
-            waiters.add(new Waiter(count, reached, timer.after(atMost, () -> timedOut(reached, count, atMost))));
+            waiters.add(new Waiter(count, reached, timer.after(timeout, () -> timedOut(reached, count, timeout))));
         }
         return reached;
     }
 
     @SuppressWarnings("ReferenceEquality") // the future identifies its waiter
-    private synchronized void timedOut(CompletableFuture<Done> reached, int count, Duration atMost) {
+    private synchronized void timedOut(CompletableFuture<Done> reached, int count, Duration timeout) {
         if (waiters.removeIf(other -> other.reached() == reached)) {
-            OverlayException error = error(count, "after " + Durations.format(atMost));
+            OverlayException error = error(count, "after " + Durations.format(timeout));
             callbacks.execute(() -> reached.completeExceptionally(error));
         }
     }
 
-    private OverlayException error(int count, String when) {
-        return new OverlayException(
-                "topic " + topic + " has " + members + " of the " + count + " required subscribing members, " + when);
+    private OverlayException error(int count, String reasonClause) {
+        return new OverlayException("topic " + topic + " has " + memberCount + " of the " + count
+                + " required subscribing members, " + reasonClause);
     }
 
     synchronized void setMemberCount(int count) {
-        members = count;
-        for (Iterator<Waiter> all = waiters.iterator(); all.hasNext(); ) {
-            Waiter next = all.next();
-            if (next.count() <= count) {
-                all.remove();
-                next.cancelTimer().run();
-                callbacks.execute(() -> next.reached().complete(Done.getInstance()));
+        memberCount = count;
+        for (Iterator<Waiter> iterator = waiters.iterator(); iterator.hasNext(); ) {
+            Waiter waiter = iterator.next();
+            if (waiter.count() <= count) {
+                iterator.remove();
+                waiter.cancelTimer().run();
+                callbacks.execute(() -> waiter.reached().complete(Done.getInstance()));
             }
         }
     }
 
     /** Fails all pending waits, and each later wait whose count is not already reached. {@code why} is a clause for the error message. */
-    synchronized void ended(String why) {
-        endReason = "and " + why;
-        for (Waiter next : waiters) {
-            next.cancelTimer().run();
-            OverlayException error = error(next.count(), endReason);
-            callbacks.execute(() -> next.reached().completeExceptionally(error));
+    synchronized void failWaits(String why) {
+        endClause = "and " + why;
+        for (Waiter waiter : waiters) {
+            waiter.cancelTimer().run();
+            OverlayException error = error(waiter.count(), endClause);
+            callbacks.execute(() -> waiter.reached().completeExceptionally(error));
         }
         waiters.clear();
     }
 
     synchronized boolean hasNoSubscribers() {
-        return members == 0;
+        return memberCount == 0;
     }
 }

@@ -39,7 +39,7 @@ final class SubscriptionReader<T> {
     private volatile @Nullable StoredSubscription durable;
     private volatile @Nullable DeliveryLimiter<T> limiter;
     private volatile long grantedBytes;
-    private long grantedNanos;
+    private long lastGrantNanos;
 
     /**
      * @param skipsUndecodable whether an undecodable value becomes a gap, instead of failing the subscription
@@ -55,12 +55,12 @@ final class SubscriptionReader<T> {
     }
 
     void open(ListenOptions options) {
-        decoder.onAddressedToSelf(wiring.survey()::delivered);
+        decoder.onAddressedToSelf(wiring.survey()::recordDelivery);
         ReplayRequest request = new ReplayRequest(
                 wiring.key(),
                 options,
-                start(options.basic().start()),
-                policy(options.basic().slowPolicy()),
+                toEngineStart(options.basic().start()),
+                toEnginePolicy(options.basic().slowPolicy()),
                 bufferBytes,
                 inbox);
         StoredSubscription replay =
@@ -78,14 +78,15 @@ final class SubscriptionReader<T> {
             decoder.onAddressedToOthers(replay::skipped);
             durable = options.durableName().isPresent() ? replay : null;
             options.deliveryLimit()
-                    .ifPresent(limit -> limit(limit, options.durableName().orElseThrow(), replay));
+                    .ifPresent(
+                            limit -> installLimiter(limit, options.durableName().orElseThrow(), replay));
             incoming = replay;
         }
         wiring.survey().opened(this, wiring.key());
         grantIfDue();
     }
 
-    private void limit(DeliveryLimit limit, String name, StoredSubscription replay) {
+    private void installLimiter(DeliveryLimit limit, String name, StoredSubscription replay) {
         DeadLetters deadLetters = new DeadLetters(wiring, limit.deadLetterTopic(), name);
         DeliveryLimiter<T> created = new DeliveryLimiter<>(
                 limit,
@@ -107,14 +108,14 @@ final class SubscriptionReader<T> {
                         .isPresent();
     }
 
-    private static StartAt start(SubscribeOptions.Start start) {
+    private static StartAt toEngineStart(SubscribeOptions.Start start) {
         if (start instanceof SubscribeOptions.Start.Number from) {
             return new StartAt(from.number());
         }
         return start instanceof SubscribeOptions.Start.Earliest ? StartAt.EARLIEST : StartAt.LATEST;
     }
 
-    private static SlowPolicy policy(dev.banyan.overlay.SlowPolicy policy) {
+    private static SlowPolicy toEnginePolicy(dev.banyan.overlay.SlowPolicy policy) {
         return switch (policy) {
             case DEMOTE -> SlowPolicy.DEMOTE;
             case BLOCK -> SlowPolicy.BLOCK;
@@ -134,8 +135,8 @@ final class SubscriptionReader<T> {
      */
     @Nullable
     Delivery<T> next() {
-        DeliveryLimiter<T> limited = limiter;
-        return limited == null ? read() : limited.next(this::read);
+        DeliveryLimiter<T> currentLimiter = limiter;
+        return currentLimiter == null ? read() : currentLimiter.next(this::read);
     }
 
     private @Nullable Delivery<T> read() {
@@ -178,7 +179,7 @@ final class SubscriptionReader<T> {
 
     /** See {@link DeliveryLimiter#stop}. Any thread. */
     void stopLimiter(boolean orderly) {
-        Optional.ofNullable(limiter).ifPresent(limited -> limited.stop(orderly));
+        Optional.ofNullable(limiter).ifPresent(currentLimiter -> currentLimiter.stop(orderly));
     }
 
     /** Whether a failed delivery is repeated, which applies to messages under a {@link DeliveryLimit}. */
@@ -213,12 +214,12 @@ final class SubscriptionReader<T> {
 
     /** See {@link dev.banyan.overlay.Subscription#acknowledge}. Any thread. */
     void acknowledge(Delivery<?> delivery) {
-        StoredSubscription named = durable;
-        if (named != null) {
-            named.acknowledge(delivery);
-            DeliveryLimiter<T> limited = limiter;
-            if (limited != null) {
-                limited.acknowledged(delivery);
+        StoredSubscription currentDurable = durable;
+        if (currentDurable != null) {
+            currentDurable.acknowledge(delivery);
+            DeliveryLimiter<T> currentLimiter = limiter;
+            if (currentLimiter != null) {
+                currentLimiter.acknowledged(delivery);
             }
         }
     }
@@ -229,13 +230,14 @@ final class SubscriptionReader<T> {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the task receives the failure
     void whenReleased(Consumer<@Nullable Throwable> task) {
-        StoredSubscription named = durable;
-        if (named == null) {
+        StoredSubscription currentDurable = durable;
+        if (currentDurable == null) {
             task.accept(null);
         } else {
-            named.release()
+            currentDurable
+                    .release()
                     .whenCompleteAsync(
-                            (_, unsaved) -> task.accept(unsaved),
+                            (_, saveFailure) -> task.accept(saveFailure),
                             wiring.runtime().callbacks());
         }
     }
@@ -244,16 +246,16 @@ final class SubscriptionReader<T> {
         long credit = decoder.consumedBytes() + bufferBytes;
         if (incoming != null && isGrantDue(credit - grantedBytes)) {
             grantedBytes = credit;
-            grantedNanos = wiring.runtime().nanoClock().getAsLong();
+            lastGrantNanos = wiring.runtime().nanoClock().getAsLong();
             incoming.grant(credit);
         }
     }
 
     /** A fast reader grants credit in large steps; a slow one in small steps, so that it does not look stalled. */
-    private boolean isGrantDue(long more) {
-        return more >= bufferBytes / GRANTS_PER_BUFFER
-                || (more >= wiring.settings().slowGrantBytes()
-                        && wiring.runtime().nanoClock().getAsLong() - grantedNanos
+    private boolean isGrantDue(long additionalBytes) {
+        return additionalBytes >= bufferBytes / GRANTS_PER_BUFFER
+                || (additionalBytes >= wiring.settings().slowGrantBytes()
+                        && wiring.runtime().nanoClock().getAsLong() - lastGrantNanos
                                 >= wiring.settings().slowGrantNanos());
     }
 
@@ -265,7 +267,7 @@ final class SubscriptionReader<T> {
             incoming.cancel();
         }
         inbox.close();
-        decoder.close();
+        decoder.releaseInput();
         String reason = decoder.failure().orElse("it has ended");
         inbox.whenReady()
                 .completeExceptionally(new OverlayException(

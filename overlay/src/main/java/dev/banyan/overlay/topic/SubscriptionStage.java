@@ -34,18 +34,18 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
     private final ListenOptions options;
-    private final BiFunction<String, Delivery<T>, E> element;
+    private final BiFunction<String, Delivery<T>, E> toElement;
 
-    /** @param element creates the emitted element from the topic and the delivery */
+    /** @param toElement creates the emitted element from the topic and the delivery */
     SubscriptionStage(
             TopicWiring wiring,
             TopicCodec<T> codec,
             ListenOptions options,
-            BiFunction<String, Delivery<T>, E> element) {
+            BiFunction<String, Delivery<T>, E> toElement) {
         this.wiring = wiring;
         this.codec = codec;
         this.options = options;
-        this.element = element;
+        this.toElement = toElement;
     }
 
     @Override
@@ -68,9 +68,9 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
     }
 
     private final class Logic extends GraphStageLogic implements Subscription {
-        private final AsyncCallback<NotUsed> work = createAsyncCallback(_ -> work());
-        private final AsyncCallback<NotUsed> end = createAsyncCallback(_ -> completeStage());
-        private final AsyncCallback<NotUsed> drain = createAsyncCallback(_ -> drainReader());
+        private final AsyncCallback<NotUsed> emitCallback = createAsyncCallback(_ -> emitAvailable());
+        private final AsyncCallback<NotUsed> completeCallback = createAsyncCallback(_ -> completeStage());
+        private final AsyncCallback<NotUsed> drainCallback = createAsyncCallback(_ -> drainReader());
         private final CompletableFuture<Done> ended = new CompletableFuture<>();
         private final SubscriptionReader<T> reader;
         private @Nullable OverlayException failure;
@@ -81,11 +81,11 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
                     wiring,
                     codec,
                     undecodable -> skipsUndecodable(attributes, undecodable),
-                    () -> work.invoke(NotUsed.getInstance()));
+                    () -> emitCallback.invoke(NotUsed.getInstance()));
             setHandler(out, new AbstractOutHandler() {
                 @Override
                 public void onPull() {
-                    work();
+                    emitAvailable();
                 }
             });
         }
@@ -103,12 +103,12 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
         @Override
         public void cancel() {
             reader.stopLimiter(true);
-            end.invoke(NotUsed.getInstance());
+            completeCallback.invoke(NotUsed.getInstance());
         }
 
         @Override
         public CompletionStage<Done> drain() {
-            drain.invoke(NotUsed.getInstance());
+            drainCallback.invoke(NotUsed.getInstance());
             return ended;
         }
 
@@ -135,8 +135,8 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
         public void postStop() {
             reader.close();
             OverlayException failed = failure;
-            reader.whenReleased(unsaved -> wiring.runtime().callbacks().execute(() -> {
-                Throwable cause = failed == null ? unsaved : failed;
+            reader.whenReleased(saveFailure -> wiring.runtime().callbacks().execute(() -> {
+                Throwable cause = failed == null ? saveFailure : failed;
                 if (cause == null) {
                     ended.complete(Done.getInstance());
                 } else {
@@ -145,7 +145,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
             }));
         }
 
-        private void work() {
+        private void emitAvailable() {
             while (isAvailable(out) && !isClosed(out)) {
                 Delivery<T> next;
                 try {
@@ -156,7 +156,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
                     return;
                 }
                 if (next != null) {
-                    push(out, element.apply(reader.topic(), next));
+                    push(out, toElement.apply(reader.topic(), next));
                 } else {
                     if (reader.isClosed()) {
                         completeStage();

@@ -58,7 +58,7 @@ public record TopicSettings(
 
     /** Reads {@code banyan.topic}; errors name the full key. */
     public static TopicSettings from(Section topic, LiveSettings live) {
-        int message = (int) Math.min(live.windowBytes() / MESSAGES_PER_WINDOW, MessageFormat.BODY_BYTES_MAX);
+        int messageBytesMax = (int) Math.min(live.windowBytes() / MESSAGES_PER_WINDOW, MessageFormat.BODY_BYTES_MAX);
         return new TopicSettings(
                 (int) topic.bytesBetween(4 * KIB, GIB, "publish-buffer"),
                 BATCH_BYTES,
@@ -67,12 +67,12 @@ public record TopicSettings(
                 (int) topic.bytesBetween(4 * KIB, GIB, "subscriber-buffer"),
                 Math.max(1, live.slowProgressBytes() / GRANTS_PER_GRACE),
                 live.slowGrace().toNanos() / (2 * GRANTS_PER_GRACE),
-                Math.max(UNFINISHED_LIMIT_BYTES, message),
-                message,
+                Math.max(UNFINISHED_LIMIT_BYTES, messageBytesMax),
+                messageBytesMax,
                 live.receiptLimit(),
                 live.tombstoneLimit(),
                 live.retain(),
-                DurableSettings.from(topic, message, live.retain()),
+                DurableSettings.from(topic, messageBytesMax, live.retain()),
                 TopicPermissions.from(topic));
     }
 }

@@ -72,19 +72,19 @@ public final class Topics {
     public CompletionStage<TopicStats> stats() {
         return wiring.streams()
                 .resourceUsage()
-                .thenApply(use -> new TopicStats(
-                        use.topics(),
-                        use.streams(),
-                        use.publishers(),
-                        use.subscriptions(),
-                        use.sharedBytes(),
-                        use.sharedBytesMax(),
-                        use.totals().demotions(),
-                        use.totals().refused(),
-                        use.totals().duplicateBytes(),
-                        use.totals().strayBytes(),
-                        use.totals().protocolErrors(),
-                        use.totals().upstreamChanges()));
+                .thenApply(usage -> new TopicStats(
+                        usage.topics(),
+                        usage.streams(),
+                        usage.publishers(),
+                        usage.subscriptions(),
+                        usage.sharedBytes(),
+                        usage.sharedBytesMax(),
+                        usage.totals().demotions(),
+                        usage.totals().refused(),
+                        usage.totals().duplicateBytes(),
+                        usage.totals().strayBytes(),
+                        usage.totals().protocolErrors(),
+                        usage.totals().upstreamChanges()));
     }
 
     /** Returns the topics that this node knows, sorted by name, without the internal ones. */
@@ -92,7 +92,7 @@ public final class Topics {
         return wiring.streams()
                 .topics()
                 .thenApply(all -> all.stream()
-                        .filter(use -> !TopicFilter.isInternal(use.topic()))
+                        .filter(statistics -> !TopicFilter.isInternal(statistics.topic()))
                         .toList());
     }
 

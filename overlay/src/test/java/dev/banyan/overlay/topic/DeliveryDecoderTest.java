@@ -48,7 +48,7 @@ class DeliveryDecoderTest {
     }
 
     private List<String> started(long number, long fromNumber) {
-        reception.started(STREAM, new StreamPosition(number, number * 100), fromNumber);
+        reception.streamStarted(STREAM, new StreamPosition(number, number * 100), fromNumber);
         return read();
     }
 
@@ -60,7 +60,7 @@ class DeliveryDecoderTest {
     /** Returns the buffer in which they come. */
     private ByteBuf comes(byte[]... bytes) {
         ByteBuf buffer = Unpooled.wrappedBuffer(Frames.together(bytes));
-        reception.delivered(STREAM, buffer);
+        reception.bytesDelivered(STREAM, buffer);
         return buffer;
     }
 
@@ -103,7 +103,7 @@ class DeliveryDecoderTest {
         started(0, 1);
         assertThat(delivered(Frames.message("one"), half(Frames.message("two"))))
                 .containsExactly("1=one");
-        reception.gap(STREAM, new StreamPosition(5, 900), GapReason.SLOW);
+        reception.gapFound(STREAM, new StreamPosition(5, 900), GapReason.SLOW);
         assertThat(read()).containsExactly("2..5 SLOW");
         assertThat(delivered(Frames.message("six"))).containsExactly("6=six");
         assertThat(reception.partialBytes()).isZero();
@@ -112,9 +112,9 @@ class DeliveryDecoderTest {
     @Test
     void aGapBeforeTheFirstWantedIsNone() {
         started(0, 10);
-        reception.gap(STREAM, new StreamPosition(5, 900), GapReason.RELEASED);
+        reception.gapFound(STREAM, new StreamPosition(5, 900), GapReason.RELEASED);
         assertThat(read()).isEmpty();
-        reception.gap(STREAM, new StreamPosition(12, 1900), GapReason.RELEASED);
+        reception.gapFound(STREAM, new StreamPosition(12, 1900), GapReason.RELEASED);
         assertThat(read()).containsExactly("10..12 RELEASED");
     }
 
@@ -122,7 +122,7 @@ class DeliveryDecoderTest {
     void aLostStreamThatIsFoundAgainGoesOnWithoutARepeat() {
         started(0, 1);
         delivered(Frames.message("1"), Frames.message("2"), half(Frames.message("3")));
-        reception.ended(STREAM, EndCause.LOST);
+        reception.streamEnded(STREAM, EndCause.LOST);
         assertThat(read()).containsExactly("LOST");
         assertThat(started(1, GO_ON)).isEmpty();
         assertThat(delivered(Frames.message("2"), Frames.message("3"))).containsExactly("3=3");
@@ -132,7 +132,7 @@ class DeliveryDecoderTest {
     void aLostStreamThatIsFoundFurtherOnHasAGap() {
         started(0, 1);
         delivered(Frames.message("1"));
-        reception.ended(STREAM, EndCause.LOST);
+        reception.streamEnded(STREAM, EndCause.LOST);
         read();
         assertThat(started(4, GO_ON)).containsExactly("2..4 RELEASED");
     }
@@ -173,21 +173,21 @@ class DeliveryDecoderTest {
                 failure -> false);
         for (int number = 1; number <= 3; number++) {
             StreamId stream = new StreamId("news", STREAM.publisher(), number);
-            forgetful.started(stream, new StreamPosition(10, 1000), GO_ON);
-            forgetful.ended(stream, EndCause.LOST);
+            forgetful.streamStarted(stream, new StreamPosition(10, 1000), GO_ON);
+            forgetful.streamEnded(stream, EndCause.LOST);
             assertThat(forgetful.next()).isInstanceOf(Delivery.PublisherEnded.class);
         }
-        forgetful.started(new StreamId("news", STREAM.publisher(), 3), new StreamPosition(12, 1200), GO_ON);
+        forgetful.streamStarted(new StreamId("news", STREAM.publisher(), 3), new StreamPosition(12, 1200), GO_ON);
         assertThat(forgetful.next()).isInstanceOf(Delivery.Gap.class);
-        forgetful.started(new StreamId("news", STREAM.publisher(), 1), new StreamPosition(12, 1200), GO_ON);
+        forgetful.streamStarted(new StreamId("news", STREAM.publisher(), 1), new StreamPosition(12, 1200), GO_ON);
         assertThat(forgetful.next()).isNull();
     }
 
     @Test
     void aClosedPublisherIsToldOnce() {
         started(0, 1);
-        reception.ended(STREAM, EndCause.CLOSED);
-        reception.ended(STREAM, EndCause.CLOSED);
+        reception.streamEnded(STREAM, EndCause.CLOSED);
+        reception.streamEnded(STREAM, EndCause.CLOSED);
         assertThat(read()).containsExactly("CLOSED");
         assertThat(delivered(Frames.message("late"))).isEmpty();
     }
@@ -217,10 +217,10 @@ class DeliveryDecoderTest {
         ByteBuf bytes = comes(Frames.message("one"), Frames.message("two"));
         assertThat(reception.next()).isNotNull();
         StreamId other = new StreamId("news", STREAM.publisher(), 9);
-        reception.started(other, new StreamPosition(0, 0), 1);
+        reception.streamStarted(other, new StreamPosition(0, 0), 1);
         ByteBuf ofAnother = Unpooled.wrappedBuffer(Frames.message("three"));
-        reception.delivered(other, ofAnother);
-        reception.close();
+        reception.bytesDelivered(other, ofAnother);
+        reception.releaseInput();
         assertThat(bytes.refCnt()).isZero();
         assertThat(ofAnother.refCnt()).isZero();
         assertThat(reception.next()).isNull();
@@ -243,10 +243,10 @@ class DeliveryDecoderTest {
                 OnlyMember.A,
                 failure -> false);
         byte[] message = Frames.message(Headers.NONE, new byte[100_000]);
-        small.started(STREAM, StreamPosition.START, 1);
+        small.streamStarted(STREAM, StreamPosition.START, 1);
         Delivery<byte[]> last = null;
         for (int at = 0; at < message.length; at += 8192) {
-            small.delivered(
+            small.bytesDelivered(
                     STREAM,
                     Unpooled.wrappedBuffer(Arrays.copyOfRange(message, at, Math.min(message.length, at + 8192))));
             for (Delivery<byte[]> next = small.next(); next != null; next = small.next()) {
@@ -265,7 +265,7 @@ class DeliveryDecoderTest {
         byte[] bytes = Frames.together(Frames.message("1"), Frames.message("22"), half(Frames.message("333")));
         delivered(bytes);
         ByteBuf ofAnother = Unpooled.wrappedBuffer(new byte[17]);
-        reception.delivered(new StreamId("news", STREAM.publisher(), 9), ofAnother);
+        reception.bytesDelivered(new StreamId("news", STREAM.publisher(), 9), ofAnother);
         read();
         assertThat(reception.consumedBytes()).isEqualTo(bytes.length + 17);
         assertThat(ofAnother.refCnt()).isZero();

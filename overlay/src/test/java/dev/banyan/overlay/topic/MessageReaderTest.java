@@ -32,7 +32,7 @@ class MessageReaderTest {
             found.add(reader.number() + ":"
                     + (next == Found.LOST ? "lost" : StandardCharsets.UTF_8.decode(reader.body())));
         }
-        assertThat(reader.position()).isEqualTo(bytes.length);
+        assertThat(reader.consumedBytes()).isEqualTo(bytes.length);
         assertThat(buffer.refCnt()).as("given back once all is read").isZero();
     }
 

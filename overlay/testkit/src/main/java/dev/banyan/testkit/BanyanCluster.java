@@ -53,7 +53,7 @@ public final class BanyanCluster
     private Duration timeout = Duration.ofMinutes(1);
 
     private FaultInjector faults = new FaultInjector();
-    private Set<String> isolated = Set.of();
+    private Set<String> partitionSide = Set.of();
 
     /** Null while the cluster is not running. */
     private @Nullable Path directory;
@@ -222,7 +222,8 @@ public final class BanyanCluster
 
     private Stream<TestNode> reachableFrom(String name) {
         return nodes.values().stream()
-                .filter(other -> other.isResponsive() && isolated.contains(other.name()) == isolated.contains(name));
+                .filter(other ->
+                        other.isResponsive() && partitionSide.contains(other.name()) == partitionSide.contains(name));
     }
 
     /** Returns the names of the nodes in the order of their first start, including those that have stopped. */
@@ -285,14 +286,14 @@ public final class BanyanCluster
             throw new IllegalArgumentException(
                     "a partition needs nodes on both sides; name some but not all of " + names());
         }
-        isolated = side;
+        partitionSide = side;
         faults.partition((one, other) -> side.contains(one) != side.contains(other));
     }
 
     /** Ends the partition, if there is one. */
     public synchronized void heal() {
         requireRunning();
-        isolated = Set.of();
+        partitionSide = Set.of();
         faults.heal();
     }
 
@@ -306,35 +307,35 @@ public final class BanyanCluster
     public synchronized void awaitConvergence() {
         requireRunning();
         long startNanos = System.nanoTime();
-        for (List<String> wrong = viewMismatches(); !wrong.isEmpty(); wrong = viewMismatches()) {
+        for (List<String> mismatches = viewMismatches(); !mismatches.isEmpty(); mismatches = viewMismatches()) {
             Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
             if (waited.compareTo(timeout) > 0 || Thread.currentThread().isInterrupted()) {
                 throw new AssertionError("group " + group + " has not converged after " + waited.toMillis() + " ms: "
-                        + String.join("; ", wrong));
+                        + String.join("; ", mismatches));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
     private List<String> viewMismatches() {
-        List<String> wrong = new ArrayList<>();
+        List<String> mismatches = new ArrayList<>();
         for (TestNode node : nodes.values()) {
             if (node.isResponsive()) {
                 Set<String> expected =
                         reachableFrom(node.name()).map(TestNode::name).collect(Collectors.toCollection(TreeSet::new));
                 Set<String> listed = node.members();
                 if (!listed.equals(expected)) {
-                    wrong.add(node.name() + " lists " + listed + " instead of " + expected);
+                    mismatches.add(node.name() + " lists " + listed + " instead of " + expected);
                 } else if (node.isCore()) {
                     expected.removeAll(edges);
                     Set<String> cores = node.clusterMembers();
                     if (!cores.equals(expected)) {
-                        wrong.add(node.name() + " reaches the core nodes " + cores + " instead of " + expected);
+                        mismatches.add(node.name() + " reaches the core nodes " + cores + " instead of " + expected);
                     }
                 }
             }
         }
-        return wrong;
+        return mismatches;
     }
 
     /** Kills all nodes and deletes their directories. Does nothing if the cluster is not running. */
@@ -356,7 +357,7 @@ public final class BanyanCluster
         } finally {
             nodes.clear();
             faults = new FaultInjector();
-            isolated = Set.of();
+            partitionSide = Set.of();
             directory = null;
             ownerContextId = null;
         }

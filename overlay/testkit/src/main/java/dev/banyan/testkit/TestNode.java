@@ -83,7 +83,7 @@ final class TestNode {
 
     void freeze() {
         if (freeze == null) {
-            freeze = NodeFreeze.of(overlay);
+            freeze = NodeFreeze.freeze(overlay);
         }
     }
 

@@ -28,7 +28,7 @@ public final class CborCodec<T> {
     private final Class<T> type;
     private final CBORFactory factory;
     private final Map<Class<?>, String> wireNames = new HashMap<>();
-    private final Map<String, Class<?>> kinds = new HashMap<>();
+    private final Map<String, Class<?>> typesByWireName = new HashMap<>();
     private final Map<Class<?>, MessageSchema.Substitute<?, ?>> substitutes = new HashMap<>();
 
     /**
@@ -48,7 +48,7 @@ public final class CborCodec<T> {
                 .build();
         for (MessageSchema.Kind kind : schema.kinds()) {
             wireNames.put(kind.type(), kind.name());
-            kinds.put(kind.name(), kind.type());
+            typesByWireName.put(kind.name(), kind.type());
         }
         for (MessageSchema.Substitute<?, ?> substitute : schema.substitutes()) {
             substitutes.put(substitute.type(), substitute);
@@ -108,7 +108,7 @@ public final class CborCodec<T> {
         }
         RecordLayout layout = RecordLayout.of(record.getClass());
         out.writeStartArray();
-        for (int i = 0; i < layout.size(); i++) {
+        for (int i = 0; i < layout.componentCount(); i++) {
             write(out, layout.componentValue(record, i));
         }
         out.writeEndArray();
@@ -153,7 +153,7 @@ public final class CborCodec<T> {
             return list;
         }
         if (declared.isInterface() || wireNames.containsKey(declared)) {
-            return readKind(in, declared);
+            return readTaggedRecord(in, declared);
         }
         if (!declared.isRecord()) {
             throw unexpected(in, declared.getSimpleName());
@@ -190,11 +190,11 @@ public final class CborCodec<T> {
     }
 
     /** Reads a record that is tagged with its wire name: {@code [name, [components]]}. */
-    private Object readKind(JsonParser in, Class<?> family) throws IOException {
+    private Object readTaggedRecord(JsonParser in, Class<?> declared) throws IOException {
         require(in.nextToken() == JsonToken.VALUE_STRING, in, "the name of a kind");
         String name = in.getText();
-        Class<?> kind = kinds.get(name);
-        if (kind == null || !family.isAssignableFrom(kind)) {
+        Class<?> kind = typesByWireName.get(name);
+        if (kind == null || !declared.isAssignableFrom(kind)) {
             throw new UnknownKindException(name);
         }
         require(in.nextToken() == JsonToken.START_ARRAY, in, "the components of a message");
@@ -205,7 +205,7 @@ public final class CborCodec<T> {
 
     private Object readRecord(JsonParser in, Class<?> declared) throws IOException {
         RecordLayout layout = RecordLayout.of(declared);
-        Object[] components = new Object[layout.size()];
+        Object[] components = new Object[layout.componentCount()];
         int count = 0;
         for (JsonToken token = in.nextToken(); token != JsonToken.END_ARRAY; token = in.nextToken()) {
             require(token != null, in, "the end of a record");
@@ -218,7 +218,7 @@ public final class CborCodec<T> {
         }
         for (; count < components.length; count++) {
             if (layout.shape(count).type() != Optional.class) {
-                throw new IOException(layout.name(count) + " is missing");
+                throw new IOException(layout.componentName(count) + " is missing");
             }
             components[count] = Optional.empty();
         }

@@ -20,26 +20,26 @@ import org.jspecify.annotations.Nullable;
 public final class MailSerializer extends SerializerWithStringManifest {
     private final int identifier;
     private final ExtendedActorSystem system;
-    private final Optional<UnknownMail.Counter> unknown;
-    private final Map<String, Class<?>> classes = new HashMap<>();
-    private final Map<Class<?>, String> names = new HashMap<>();
+    private final Optional<UnknownMail.Counter> unknownCounter;
+    private final Map<String, Class<?>> classesByName = new HashMap<>();
+    private final Map<Class<?>, String> namesByClass = new HashMap<>();
     private @Nullable ObjectMapper mapper;
 
     /** Called by Pekko, with the serializer's name in {@code pekko.actor.serializers}. */
-    public MailSerializer(ExtendedActorSystem system, String binding) {
-        identifier = system.settings().config().getInt("pekko.actor.serialization-identifiers." + binding);
+    public MailSerializer(ExtendedActorSystem system, String serializerName) {
+        identifier = system.settings().config().getInt("pekko.actor.serialization-identifiers." + serializerName);
         this.system = system;
-        unknown = system.settings().setup().get(UnknownMail.Counter.class);
+        unknownCounter = system.settings().setup().get(UnknownMail.Counter.class);
         system.settings()
                 .config()
-                .getConfig("pekko.serialization." + binding)
+                .getConfig("pekko.serialization." + serializerName)
                 .root()
                 .unwrapped()
                 .forEach((name, type) -> {
-                    Class<?> known =
+                    Class<?> mailClass =
                             load(String.valueOf(type), system.dynamicAccess().classLoader());
-                    classes.put(name, known);
-                    names.put(known, name);
+                    classesByName.put(name, mailClass);
+                    namesByClass.put(mailClass, name);
                 });
     }
 
@@ -66,7 +66,7 @@ public final class MailSerializer extends SerializerWithStringManifest {
 
     @Override
     public String manifest(Object mail) {
-        String name = names.get(mail.getClass());
+        String name = namesByClass.get(mail.getClass());
         if (name == null) {
             throw new IllegalArgumentException(mail.getClass() + " has no name in pekko.serialization");
         }
@@ -84,22 +84,22 @@ public final class MailSerializer extends SerializerWithStringManifest {
 
     @Override
     public Object fromBinary(byte[] bytes, String name) throws NotSerializableException {
-        @Nullable Class<?> type = classes.get(name);
+        @Nullable Class<?> type = classesByName.get(name);
         if (type == null) {
-            return unknown(name);
+            return countUnknown(name);
         }
         try {
             return mapper().readValue(bytes, type);
         } catch (InvalidTypeIdException e) {
-            return unknown(name + " " + e.getTypeId());
+            return countUnknown(name + " " + e.getTypeId());
         } catch (IOException | RuntimeException e) {
             // Jackson may throw any runtime exception on malformed input. Treat all of them as the peer's fault.
             throw new NotSerializableException("cannot deserialize '" + name + "': " + e.getMessage());
         }
     }
 
-    private UnknownMail unknown(String kind) {
-        unknown.ifPresent(UnknownMail.Counter::count);
+    private UnknownMail countUnknown(String kind) {
+        unknownCounter.ifPresent(UnknownMail.Counter::increment);
         return new UnknownMail(kind);
     }
 }

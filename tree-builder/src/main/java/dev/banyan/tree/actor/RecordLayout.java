@@ -65,7 +65,7 @@ final class RecordLayout {
         return LAYOUTS.get(type);
     }
 
-    int size() {
+    int componentCount() {
         return fields.length;
     }
 
@@ -73,7 +73,7 @@ final class RecordLayout {
         return shapes[index];
     }
 
-    String name(int index) {
+    String componentName(int index) {
         return constructor.getDeclaringClass().getSimpleName() + "." + fields[index].getName();
     }
 
@@ -81,7 +81,7 @@ final class RecordLayout {
         try {
             return fields[index].get(record);
         } catch (IllegalAccessException e) {
-            throw new LinkageError("cannot access " + name(index), e);
+            throw new LinkageError("cannot access " + componentName(index), e);
         }
     }
 

@@ -40,9 +40,9 @@ public record TreeView(
 
     /** Takes a snapshot of an {@link Attachment}. */
     public static TreeView of(Attachment attachment) {
-        Map<NodeId, Long> children = new LinkedHashMap<>();
+        Map<NodeId, Long> rttNanosByChild = new LinkedHashMap<>();
         for (NodeId child : attachment.children()) {
-            children.put(child, attachment.rttNanos(child));
+            rttNanosByChild.put(child, attachment.rttNanos(child));
         }
         List<Descendant> subtree = new ArrayList<>();
         attachment.forEachInSubtree((member, parent) -> subtree.add(new Descendant(member.id(), parent)));
@@ -55,7 +55,7 @@ public record TreeView(
                 attachment.delayNanos(),
                 attachment.coordinateErrorP50(),
                 attachment.slots(),
-                children,
+                rttNanosByChild,
                 subtree);
     }
 }

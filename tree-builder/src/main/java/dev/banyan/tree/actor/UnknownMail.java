@@ -14,7 +14,7 @@ public record UnknownMail(String kind) {
     public static final class Counter extends Setup {
         private final LongAdder count = new LongAdder();
 
-        void count() {
+        void increment() {
             count.increment();
         }
 

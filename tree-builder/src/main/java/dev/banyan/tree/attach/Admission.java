@@ -43,29 +43,29 @@ final class Admission {
     }
 
     /** Returns this node's position in the tree, with the number of free slots that the given member may take. */
-    Position position(Member asker) {
-        return position(slotOf(asker));
+    Position position(Member requester) {
+        return position(slotOf(requester));
     }
 
-    private Slot slotOf(Member asker) {
-        return slotOf(asker.id(), asker.isBehindNatFor(context.site()));
+    private Slot slotOf(Member requester) {
+        return slotOf(requester.id(), requester.isBehindNatFor(context.site()));
     }
 
-    private static Slot slotOf(NodeId asker, boolean needsNatSlot) {
+    private static Slot slotOf(NodeId requester, boolean needsNatSlot) {
         if (needsNatSlot) {
             return Slot.NAT;
         }
-        return asker.isDialable() ? Slot.ORDINARY : Slot.OUTBOUND;
+        return requester.isDialable() ? Slot.ORDINARY : Slot.OUTBOUND;
     }
 
     private Position position(Slot slot) {
-        boolean open = !parts.departure.isLeaving();
+        boolean acceptsChildren = !parts.departure.isLeaving();
         return new Position(
                 Optional.ofNullable(place.root()),
                 place.isAttached(),
                 place.delayNanos() + (context.self.isMetered() && !place.isRoot() ? METERED_DELAY_NANOS : 0),
-                open ? freeSlots(slot, Urgency.JOIN) : 0,
-                open ? freeSlots(slot, Urgency.ORPHAN) : 0,
+                acceptsChildren ? freeSlots(slot, Urgency.JOIN) : 0,
+                acceptsChildren ? freeSlots(slot, Urgency.ORPHAN) : 0,
                 parts.vivaldi.coordinate(),
                 context.self.site());
     }
@@ -74,7 +74,7 @@ final class Admission {
         return slot == Slot.ORDINARY && urgency != Urgency.ORPHAN ? children.freeSlots() : children.free(slot);
     }
 
-    void answer(NodeId from, AttachRequest request) {
+    void respond(NodeId from, AttachRequest request) {
         Optional<Refusal> refusal = refusal(from, request);
         if (refusal.isPresent()) {
             context.send(
@@ -112,11 +112,11 @@ final class Admission {
     }
 
     /** Responds once a displaced child has vacated its slot ({@link Handover}). The requester may then take a slot kept for orphans. */
-    void answerAfterHandover(NodeId from, AttachRequest request) {
+    void respondAfterHandover(NodeId from, AttachRequest request) {
         if (refusal(from, request).isEmpty() && children.freeOrphanSlots() > 0) {
             accept(from, request);
         } else {
-            answer(from, request);
+            respond(from, request);
         }
     }
 
@@ -141,15 +141,15 @@ final class Admission {
         if (context.self.slots() == 0) {
             return Optional.of(Refusal.NO_SLOTS);
         }
-        boolean planned = isPlannedOrphan(from, request) || parts.search.isDisplacing(from);
-        if (!place.isAttached() && !planned) {
+        boolean isExpected = isPlannedOrphan(from, request) || parts.search.isDisplacing(from);
+        if (!place.isAttached() && !isExpected) {
             return Optional.of(Refusal.NOT_ATTACHED);
         }
         if (place.root() != null
                 && request.child().rank().isBetterThan(place.root().rank())) {
             return Optional.of(Refusal.BETTER_ROOT);
         }
-        if (parts.search.isMoving() && request.subtreeSize() > 1 && !planned) {
+        if (parts.search.isMoving() && request.subtreeSize() > 1 && !isExpected) {
             return Optional.of(Refusal.MOVING);
         }
         return isCrossingRequest(from, request) ? Optional.of(Refusal.MOVING) : Optional.empty();
@@ -170,9 +170,10 @@ final class Admission {
      * {@code orphanGrace}; otherwise, a tree that has lost its root would keep following outdated plans.
      */
     private boolean isPlannedOrphan(NodeId from, AttachRequest request) {
-        long bound = place.beaconTimeoutNanos() + context.settings.orphanGrace().toNanos();
+        long beaconAgeMaxNanos =
+                place.beaconTimeoutNanos() + context.settings.orphanGrace().toNanos();
         return request.urgency() == Urgency.ORPHAN
-                && place.beaconAge() <= bound
+                && place.beaconAge() <= beaconAgeMaxNanos
                 && parts.failover.isAssignedToThisNode(from);
     }
 
@@ -188,9 +189,9 @@ final class Admission {
         if (lost == null || !lost.silent) {
             return false;
         }
-        boolean reserved = children.hasReservation(from);
+        boolean hadReservation = children.hasReservation(from);
         parts.changes.dropChild(lost.id(), "unresponsive, and its children are looking for new parents");
-        if (!reserved && children.hasReservation(from)) {
+        if (!hadReservation && children.hasReservation(from)) {
             // The requester was waiting for a handover of that slot. Removing the child completed it and sent the
             // response.
             return true;

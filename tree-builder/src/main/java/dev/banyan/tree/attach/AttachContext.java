@@ -53,8 +53,8 @@ final class AttachContext {
     }
 
     /** Whether this node is behind NAT and a peer in the given site is outside its local network. */
-    boolean isBehindNatFor(Optional<Site> peer) {
-        return self.isBehindNatFor(peer.orElse(Site.NONE));
+    boolean isBehindNatFor(Optional<Site> peerSite) {
+        return self.isBehindNatFor(peerSite.orElse(Site.NONE));
     }
 
     long now() {
@@ -91,8 +91,8 @@ final class AttachContext {
     }
 
     /** Returns a timeout or a pause in nanoseconds, extended while this node or its peers are overloaded. */
-    long extendedNanos(Duration usual) {
-        return (starved ? FalseAlarms.FACTOR_MAX : overload.factor()) * usual.toNanos();
+    long extendedNanos(Duration baseDuration) {
+        return (starved ? FalseAlarms.FACTOR_MAX : overload.factor()) * baseDuration.toNanos();
     }
 
     /** Returns the period with a random jitter of up to 25 % either way, so that members do not act in step. */

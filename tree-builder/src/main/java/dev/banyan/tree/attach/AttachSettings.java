@@ -80,7 +80,7 @@ public record AttachSettings(
     /** Zero, as each such slot lowers the fan-out by one (6 % more delay at fan-out 4) and hardly speeds up repair. */
     private static final int ORPHAN_SLOTS = 0;
 
-    private static final int BEACONS_PER_TIMEOUT = 4;
+    private static final int BEACONS_PER_TIMEOUT_MIN = 4;
 
     /** Reads the section {@code banyan.tree.attach}. */
     public static AttachSettings from(Section s) {
@@ -102,7 +102,7 @@ public record AttachSettings(
                 s.positiveDuration("request-timeout", Duration.ofMillis(600)),
                 s.positiveDuration("probe-timeout", Duration.ofMillis(400)),
                 s.positiveDuration("claim-after", Duration.ofSeconds(3)),
-                // This margin can be small, because MoveMargin.IMPROVE_NOISE separately allows for measurement noise.
+                // This margin can be small, because MoveMargin.SPREAD_MULTIPLE separately allows for measurement noise.
                 s.doubleBetween(0, 1, "improve-margin", 0.025),
                 s.duration("improve-minimum", Duration.ofMillis(2)),
                 // A larger weight shortens links, so that fewer copies of a message cross each physical link, but it
@@ -115,11 +115,11 @@ public record AttachSettings(
                 s.positiveDuration("leave-timeout", Duration.ofSeconds(3)),
                 s.flag("infer-sites"),
                 IdleSettings.from(s));
-        Duration leastTimeout = settings.beaconInterval.multipliedBy(BEACONS_PER_TIMEOUT);
-        if (settings.beaconTimeout.compareTo(leastTimeout) < 0) {
+        Duration minimumTimeout = settings.beaconInterval.multipliedBy(BEACONS_PER_TIMEOUT_MIN);
+        if (settings.beaconTimeout.compareTo(minimumTimeout) < 0) {
             throw s.invalid(
                     "beacon-timeout",
-                    "must be at least " + BEACONS_PER_TIMEOUT + " times beacon-interval ("
+                    "must be at least " + BEACONS_PER_TIMEOUT_MIN + " times beacon-interval ("
                             + Durations.format(settings.beaconInterval) + "), was "
                             + Durations.format(settings.beaconTimeout));
         }

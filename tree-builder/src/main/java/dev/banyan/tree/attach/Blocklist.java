@@ -19,12 +19,12 @@ final class Blocklist {
         return !untilNanos.isEmpty() && untilNanos.getOrDefault(node, Long.MIN_VALUE) > context.now();
     }
 
-    void add(NodeId node, long nanos) {
+    void add(NodeId node, long durationNanos) {
         untilNanos.remove(node);
         if (untilNanos.size() >= BLOCKED_PER_CANDIDATE * AttachSettings.CANDIDATE_LIMIT) {
             untilNanos.remove(untilNanos.keySet().iterator().next());
         }
-        untilNanos.put(node, context.now() + nanos);
+        untilNanos.put(node, context.now() + durationNanos);
     }
 
     void dropExpired() {

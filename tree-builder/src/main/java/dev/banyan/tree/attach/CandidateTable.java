@@ -25,10 +25,10 @@ final class CandidateTable {
         @Nullable
         Position position;
 
-        long heardAtNanos;
+        long updatedAtNanos;
         long positionAtNanos;
         long exploredUntilNanos = Long.MIN_VALUE;
-        private int offerNumber = -1;
+        private int candidateListNumber = -1;
         private int searchNumber = -1;
 
         KnownPeer(NodeId node) {
@@ -62,7 +62,7 @@ final class CandidateTable {
     private final LinkedHashMap<NodeId, KnownPeer> known = new LinkedHashMap<>();
 
     private int searchNumber;
-    private int offerNumber;
+    private int candidateListNumber;
 
     CandidateTable(AttachContext context, MoveMargin margin, Vivaldi vivaldi) {
         this.context = context;
@@ -100,10 +100,10 @@ final class CandidateTable {
     void recordCandidates(List<Candidate> nearestFirst) {
         // Incrementing the number unmarks all earlier candidates at once. Clearing a flag in every entry
         // would slow large simulations down noticeably.
-        offerNumber++;
+        candidateListNumber++;
         for (Candidate candidate : nearestFirst) {
             KnownPeer k = touch(candidate.node());
-            k.offerNumber = offerNumber;
+            k.candidateListNumber = candidateListNumber;
             recordRtt(k, candidate.rttNanos());
         }
         evictExcess();
@@ -131,10 +131,10 @@ final class CandidateTable {
     }
 
     /** Marks a full peer as {@linkplain KnownPeer#wasExplored explored} for the given time. A time of 0 removes the mark. */
-    void markExplored(NodeId node, long nanos) {
+    void markExplored(NodeId node, long durationNanos) {
         KnownPeer k = known.get(node);
         if (k != null) {
-            k.exploredUntilNanos = context.now() + nanos;
+            k.exploredUntilNanos = context.now() + durationNanos;
         }
     }
 
@@ -161,7 +161,7 @@ final class CandidateTable {
             k = new KnownPeer(node);
             known.put(node, k);
         }
-        k.heardAtNanos = context.now();
+        k.updatedAtNanos = context.now();
         return k;
     }
 
@@ -175,12 +175,12 @@ final class CandidateTable {
         // A chain of comparators would slow large simulations down noticeably.
         leastUsefulFirst.sort((a, b) -> isEvictedLast(a) != isEvictedLast(b)
                 ? Boolean.compare(isEvictedLast(a), isEvictedLast(b))
-                : Long.compare(a.heardAtNanos, b.heardAtNanos));
+                : Long.compare(a.updatedAtNanos, b.updatedAtNanos));
         leastUsefulFirst.subList(0, known.size() - limit).forEach(k -> known.remove(k.node));
     }
 
     private boolean isEvictedLast(KnownPeer k) {
-        return k.offerNumber == offerNumber || k.searchNumber == searchNumber;
+        return k.candidateListNumber == candidateListNumber || k.searchNumber == searchNumber;
     }
 
     Iterable<KnownPeer> all() {

@@ -24,12 +24,12 @@ public record ChildHint(
         Optional<Site> site) {
     /** Derives the child's position from that of its parent. */
     Position position(Position parent, AttachSettings settings) {
-        int open = Math.max(0, freeSlots - settings.orphanSlotsOf(slots));
+        int freeOrdinarySlots = Math.max(0, freeSlots - settings.orphanSlotsOf(slots));
         return new Position(
                 parent.root(),
                 parent.attached(),
                 parent.delayNanos() + rttNanos / 2,
-                open,
+                freeOrdinarySlots,
                 freeSlots,
                 coordinate,
                 site);

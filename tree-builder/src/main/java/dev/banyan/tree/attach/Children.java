@@ -50,7 +50,7 @@ final class Children {
         long rttNanos;
 
         /** The minimum round-trip time measured on the link, which excludes queueing delay. */
-        long leastRttNanos = Long.MAX_VALUE;
+        long minRttNanos = Long.MAX_VALUE;
 
         int freeSlots;
         Coordinate coordinate;
@@ -82,7 +82,7 @@ final class Children {
         }
 
         /** Whether the child occupies an outbound or NAT slot, and so is not offered to other members as a parent. */
-        boolean lacksOrdinarySlot() {
+        boolean occupiesSpecialSlot() {
             return slot != Slot.ORDINARY;
         }
     }
@@ -99,14 +99,14 @@ final class Children {
             long rttNanos,
             Optional<NodeId> displaces,
             Slot slot,
-            long endsNanos) {}
+            long expiresNanos) {}
 
     private final AttachContext context;
     private final Coordinate unknownCoordinate;
     private final TreeMap<NodeId, Child> children = new TreeMap<>();
     private final TreeMap<NodeId, Reservation> reservations = new TreeMap<>();
     private long reservationCounter;
-    private final Map<Slot, Integer> counts = new EnumMap<>(Slot.class);
+    private final Map<Slot, Integer> childCountsBySlot = new EnumMap<>(Slot.class);
 
     Children(AttachContext context) {
         this.context = context;
@@ -121,7 +121,7 @@ final class Children {
     Collection<Child> ordinary() {
         return count(Slot.ORDINARY) == count()
                 ? all()
-                : all().stream().filter(child -> !child.lacksOrdinarySlot()).toList();
+                : all().stream().filter(child -> !child.occupiesSpecialSlot()).toList();
     }
 
     List<NodeId> ids() {
@@ -133,7 +133,7 @@ final class Children {
     }
 
     private int count(Slot slot) {
-        return counts.getOrDefault(slot, 0);
+        return childCountsBySlot.getOrDefault(slot, 0);
     }
 
     @Nullable
@@ -249,7 +249,7 @@ final class Children {
         child.slot = reservation.slot();
         remove(node);
         children.put(node, child);
-        counts.merge(child.slot, 1, Integer::sum);
+        childCountsBySlot.merge(child.slot, 1, Integer::sum);
         return Optional.of(reservation);
     }
 
@@ -257,7 +257,7 @@ final class Children {
     Child remove(NodeId node) {
         Child removed = children.remove(node);
         if (removed != null) {
-            counts.merge(removed.slot, -1, Integer::sum);
+            childCountsBySlot.merge(removed.slot, -1, Integer::sum);
         }
         return removed;
     }
@@ -266,7 +266,7 @@ final class Children {
     int expireReservations() {
         int before = reservations.size();
         if (before > 0) {
-            reservations.values().removeIf(r -> r.endsNanos() <= context.now());
+            reservations.values().removeIf(r -> r.expiresNanos() <= context.now());
         }
         return before - reservations.size();
     }
@@ -296,7 +296,7 @@ final class Children {
             return next;
         }
         for (Reservation r : reservations.values()) {
-            next = Math.min(next, r.endsNanos());
+            next = Math.min(next, r.expiresNanos());
         }
         return next;
     }

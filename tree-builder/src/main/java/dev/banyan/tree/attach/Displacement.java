@@ -15,36 +15,36 @@ final class Displacement {
     /**
      * The searching node, which would displace a child.
      *
-     * @param openCost the cost of the best free slot found; {@link Long#MAX_VALUE} if there is none
+     * @param freeSlotCost the cost of the best free slot found; {@link Long#MAX_VALUE} if there is none
      * @param subtreeSize the number of members in the node's subtree, including itself
      * @param freeSlots the slots that the node could give to the displaced child
      */
-    record Searcher(Urgency urgency, long openCost, int subtreeSize, int freeSlots, Place place) {
+    record Searcher(Urgency urgency, long freeSlotCost, int subtreeSize, int freeSlots, Place place) {
         boolean isMoving() {
             return urgency == Urgency.MOVE;
         }
 
         boolean foundNoFreeSlot() {
-            return openCost == Long.MAX_VALUE;
+            return freeSlotCost == Long.MAX_VALUE;
         }
 
         /** Returns the cost of the best position that the node can have without displacing a child. */
         long alternativeNanos(ParentCost cost) {
-            return isMoving() ? Math.min(openCost, place.costNanos(cost, subtreeSize)) : openCost;
+            return isMoving() ? Math.min(freeSlotCost, place.costNanos(cost, subtreeSize)) : freeSlotCost;
         }
     }
 
     /**
      * One option for displacing a child.
      *
-     * @param change the change in the total cost of both subtrees; negative for a gain, 0 if no displacement is worthwhile
-     * @param offers the child's new parent in an exchange; empty if the child moves below this node
+     * @param costChange the change in the total cost of both subtrees; negative for a gain, 0 if no displacement is worthwhile
+     * @param newParentOfChild the child's new parent in an exchange; empty if the child moves below this node
      */
-    private record Option(long change, Optional<NodeId> offers) {
+    private record Option(long costChange, Optional<NodeId> newParentOfChild) {
         static final Option NONE = new Option(0, Optional.empty());
 
-        Option orBetter(long otherChange, Optional<NodeId> otherOffers) {
-            return otherChange < change ? new Option(otherChange, otherOffers) : this;
+        Option orBetter(long otherCostChange, Optional<NodeId> otherNewParent) {
+            return otherCostChange < costChange ? new Option(otherCostChange, otherNewParent) : this;
         }
     }
 
@@ -85,9 +85,9 @@ final class Displacement {
                     continue;
                 }
                 Option option = bestOptionFor(searcher, parent, parent.position, hint);
-                if (option.change() < bestOption.change()) {
+                if (option.costChange() < bestOption.costChange()) {
                     bestOption = option;
-                    best = Optional.of(new Choice(parent.node, Optional.of(hint.child()), option.offers()));
+                    best = Optional.of(new Choice(parent.node, Optional.of(hint.child()), option.newParentOfChild()));
                 }
             }
         }
@@ -95,46 +95,48 @@ final class Displacement {
     }
 
     private Option bestOptionFor(
-            Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
+            Searcher searcher, CandidateTable.KnownPeer parent, Position parentPosition, ChildHint hint) {
         Option option = Option.NONE;
-        boolean hasSpareSlot = position.freeOrphanSlots() > 0;
+        boolean hasFreeOrphanSlot = parentPosition.freeOrphanSlots() > 0;
         boolean childIsAncestor = searcher.place().pathContains(hint.child());
         // If the parent has a free orphan slot, this node can attach before the child moves. Otherwise the child must
         // first move below this node, which would form a cycle if the child is an ancestor of this node.
         boolean childCanMoveFirst = !childIsAncestor && (searcher.isMoving() || searcher.foundNoFreeSlot());
-        boolean childStaysNear = ParentCost.penaltyBetweenNanos(hint.site(), context.self.site())
-                <= ParentCost.penaltyBetweenNanos(hint.site(), position.site());
+        boolean addsNoSitePenalty = ParentCost.penaltyBetweenNanos(hint.site(), context.self.site())
+                <= ParentCost.penaltyBetweenNanos(hint.site(), parentPosition.site());
         boolean mustDisplace = !searcher.isMoving() && searcher.foundNoFreeSlot();
-        if (searcher.freeSlots() > 0 && (hasSpareSlot || childCanMoveFirst) && (childStaysNear || mustDisplace)) {
-            option = option.orBetter(costChangeIfAdopted(searcher, parent, position, hint), Optional.empty());
+        if (searcher.freeSlots() > 0
+                && (hasFreeOrphanSlot || childCanMoveFirst)
+                && (addsNoSitePenalty || mustDisplace)) {
+            option = option.orBetter(costChangeIfAdopted(searcher, parent, parentPosition, hint), Optional.empty());
         }
-        if (cost.sitePenaltyNanos(position.site())
+        if (cost.sitePenaltyNanos(parentPosition.site())
                         + cost.sitePenaltyNanos(hint.site())
                         + cost.sitePenaltyNanos(searcher.place().parentSite())
                 > 0) {
             // The nodes are not all in one site, so an exchange could move the child out of its site.
             return option;
         }
-        Optional<NodeId> formerParent = Optional.ofNullable(searcher.place().parent());
-        if (searcher.isMoving() && !hasSpareSlot && !childIsAncestor && formerParent.isPresent()) {
-            option = option.orBetter(exchange.swapCostNanos(searcher, parent, position, hint), formerParent);
+        Optional<NodeId> currentParent = Optional.ofNullable(searcher.place().parent());
+        if (searcher.isMoving() && !hasFreeOrphanSlot && !childIsAncestor && currentParent.isPresent()) {
+            option = option.orBetter(exchange.swapCostNanos(searcher, parent, parentPosition, hint), currentParent);
         }
         if (searcher.isMoving()
-                && !hasSpareSlot
-                && formerParent.equals(Optional.of(hint.child()))
+                && !hasFreeOrphanSlot
+                && currentParent.equals(Optional.of(hint.child()))
                 && searcher.freeSlots() > 0) {
             option = option.orBetter(
-                    exchange.parentSwapCostNanos(searcher, parent, position, hint), Optional.of(context.id()));
+                    exchange.parentSwapCostNanos(searcher, parent, parentPosition, hint), Optional.of(context.id()));
         }
         return option;
     }
 
     /** Whether displacing the child, without an exchange, would lower the total cost, given the RTT to the child. */
-    boolean mightDisplace(Searcher searcher, CandidateTable.KnownPeer parent, ChildHint hint, long rttNanos) {
-        Position position = parent.position;
-        return position != null
+    boolean mightDisplace(Searcher searcher, CandidateTable.KnownPeer parent, ChildHint hint, long childRttNanos) {
+        Position parentPosition = parent.position;
+        return parentPosition != null
                 && !hint.child().equals(context.id())
-                && costChangeIfAdopted(searcher, parent, position, hint, rttNanos) < 0;
+                && costChangeIfAdopted(searcher, parent, parentPosition, hint, childRttNanos) < 0;
     }
 
     /**
@@ -142,7 +144,7 @@ final class Displacement {
      * parent, plus the {@link MoveMargin}; 0 if this node gains no more than that margin, or the child is unmeasured.
      */
     private long costChangeIfAdopted(
-            Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
+            Searcher searcher, CandidateTable.KnownPeer parent, Position parentPosition, ChildHint hint) {
         CandidateTable.KnownPeer child = table.get(hint.child());
         if (child == null || !child.isMeasured()) {
             return 0;
@@ -151,20 +153,25 @@ final class Displacement {
             // No slot is free anywhere, and this child prevents the tree from growing. Always displace it.
             return Long.MIN_VALUE / 2;
         }
-        return costChangeIfAdopted(searcher, parent, position, hint, child.rttNanos);
+        return costChangeIfAdopted(searcher, parent, parentPosition, hint, child.rttNanos);
     }
 
     private long costChangeIfAdopted(
-            Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint, long childRttNanos) {
-        long ownDelay = position.delayNanos() + parent.rttNanos / 2;
-        long saved = searcher.alternativeNanos(cost) - cost.nanos(position, parent.rttNanos, searcher.subtreeSize());
+            Searcher searcher,
+            CandidateTable.KnownPeer parent,
+            Position parentPosition,
+            ChildHint hint,
+            long childRttNanos) {
+        long ownDelay = parentPosition.delayNanos() + parent.rttNanos / 2;
+        long saved =
+                searcher.alternativeNanos(cost) - cost.nanos(parentPosition, parent.rttNanos, searcher.subtreeSize());
         long requiredSaving = margin.minSavingNanos(ownDelay);
         if (saved <= requiredSaving) {
             return 0;
         }
-        long childDelayBefore = position.delayNanos() + hint.rttNanos() / 2;
+        long childDelayBefore = parentPosition.delayNanos() + hint.rttNanos() / 2;
         long childDelayAfter = ownDelay + childRttNanos / 2;
-        long linkCostChange = cost.ofLinkNanos(childRttNanos) - cost.ofLinkNanos(hint.rttNanos());
+        long linkCostChange = cost.linkCostNanos(childRttNanos) - cost.linkCostNanos(hint.rttNanos());
         return (requiredSaving - saved) * searcher.subtreeSize()
                 + (childDelayAfter - childDelayBefore) * hint.subtreeSize()
                 + linkCostChange;

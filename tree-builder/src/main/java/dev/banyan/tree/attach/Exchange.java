@@ -29,18 +29,21 @@ final class Exchange {
      *     the coordinates are unknown or too uncertain
      */
     long swapCostNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
-        Coordinate formerParent = searcher.place().parentCoordinate();
-        Coordinate theirs = hint.coordinate();
-        long saved = savingNanos(searcher, parent, position);
-        if (saved == 0 || formerParent == null || !isReliable(formerParent) || !isReliable(theirs)) {
+        Coordinate searcherParentCoordinate = searcher.place().parentCoordinate();
+        Coordinate childCoordinate = hint.coordinate();
+        long savedNanos = savingNanos(searcher, parent, position);
+        if (savedNanos == 0
+                || searcherParentCoordinate == null
+                || !isReliable(searcherParentCoordinate)
+                || !isReliable(childCoordinate)) {
             return 0;
         }
-        long rttAfter = pessimisticRttNanos(formerParent, theirs);
+        long rttAfter = pessimisticRttNanos(searcherParentCoordinate, childCoordinate);
         long delayBefore = position.delayNanos() + hint.rttNanos() / 2;
         long delayAfter = searcher.place().parentDelayNanos() + rttAfter / 2;
-        long linkCostChange = cost.ofLinkNanos(rttAfter) - cost.ofLinkNanos(hint.rttNanos());
+        long linkCostChange = cost.linkCostNanos(rttAfter) - cost.linkCostNanos(hint.rttNanos());
         long requiredSaving = margin.minSavingNanos(delayAfter) * Math.max(searcher.subtreeSize(), hint.subtreeSize());
-        return -saved * searcher.subtreeSize()
+        return -savedNanos * searcher.subtreeSize()
                 + (delayAfter - delayBefore) * hint.subtreeSize()
                 + linkCostChange
                 + requiredSaving;
@@ -48,16 +51,16 @@ final class Exchange {
 
     /** Like {@link #swapCostNanos}, but the child is the searching node's own parent, and would move below the searching node. */
     long parentSwapCostNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
-        long saved = savingNanos(searcher, parent, position);
-        if (saved == 0) {
+        long savedNanos = savingNanos(searcher, parent, position);
+        if (savedNanos == 0) {
             return 0;
         }
-        int others = Math.max(1, hint.subtreeSize() - searcher.subtreeSize());
+        int membersMovingDown = Math.max(1, hint.subtreeSize() - searcher.subtreeSize());
         long delayBefore = position.delayNanos() + hint.rttNanos() / 2;
         long delayAfter =
                 position.delayNanos() + parent.rttNanos / 2 + searcher.place().parentRttNanos() / 2;
-        long requiredSaving = margin.minSavingNanos(delayAfter) * Math.max(searcher.subtreeSize(), others);
-        return -saved * searcher.subtreeSize() + (delayAfter - delayBefore) * others + requiredSaving;
+        long requiredSaving = margin.minSavingNanos(delayAfter) * Math.max(searcher.subtreeSize(), membersMovingDown);
+        return -savedNanos * searcher.subtreeSize() + (delayAfter - delayBefore) * membersMovingDown + requiredSaving;
     }
 
     private boolean isReliable(Coordinate coordinate) {
@@ -74,7 +77,8 @@ final class Exchange {
      * exchange; 0 if the saving does not exceed the {@link MoveMargin}.
      */
     private long savingNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position) {
-        long saved = searcher.alternativeNanos(cost) - cost.nanos(position, parent.rttNanos, searcher.subtreeSize());
-        return saved > margin.minSavingNanos(position.delayNanos() + parent.rttNanos / 2) ? saved : 0;
+        long savedNanos =
+                searcher.alternativeNanos(cost) - cost.nanos(position, parent.rttNanos, searcher.subtreeSize());
+        return savedNanos > margin.minSavingNanos(position.delayNanos() + parent.rttNanos / 2) ? savedNanos : 0;
     }
 }

@@ -34,7 +34,7 @@ final class FailoverPlanner {
         final Optional<Site> site;
         final long oneWayToPlannerNanos;
         final long delayNanos;
-        int free;
+        int freeSlots;
 
         PlannedNode(
                 NodeId node,
@@ -42,13 +42,13 @@ final class FailoverPlanner {
                 Optional<Site> site,
                 long oneWayToPlannerNanos,
                 long delayNanos,
-                int free) {
+                int freeSlots) {
             this.site = site;
             this.node = node;
             this.dataAddress = dataAddress;
             this.oneWayToPlannerNanos = oneWayToPlannerNanos;
             this.delayNanos = delayNanos;
-            this.free = free;
+            this.freeSlots = freeSlots;
         }
     }
 
@@ -73,20 +73,20 @@ final class FailoverPlanner {
         while (!unassigned.isEmpty()) {
             Child bestChild = unassigned.getFirst();
             PlannedNode bestTarget = plannedNodes.getFirst();
-            long best = Long.MAX_VALUE;
+            long bestCost = Long.MAX_VALUE;
             for (Child child : unassigned) {
                 for (PlannedNode target : plannedNodes) {
                     long delay = target.delayNanos + target.oneWayToPlannerNanos + child.rttNanos / 2;
                     long cost = delay + ParentCost.penaltyBetweenNanos(child.member.site(), target.site);
-                    if (target.free > 0 && cost < best) {
-                        best = cost;
+                    if (target.freeSlots > 0 && cost < bestCost) {
+                        bestCost = cost;
                         bestChild = child;
                         bestTarget = target;
                     }
                 }
             }
             // If no planned node has room, the child is assigned to the anchor, which will redirect it.
-            bestTarget.free--;
+            bestTarget.freeSlots--;
             unassigned.remove(bestChild);
             plan.add(new Assignment(bestChild.id(), bestTarget.node, bestTarget.dataAddress));
             long delay = bestTarget.delayNanos + bestTarget.oneWayToPlannerNanos + bestChild.rttNanos / 2;

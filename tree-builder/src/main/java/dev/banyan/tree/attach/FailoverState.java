@@ -22,7 +22,7 @@ final class FailoverState {
     private final Place place;
     private final Children children;
     private List<Assignment> sentPlan = List.of();
-    private List<Assignment> received = List.of();
+    private List<Assignment> parentPlan = List.of();
     private List<Assignment> outboundTargets = List.of();
 
     FailoverState(AttachContext context, Place place, Children children) {
@@ -31,14 +31,14 @@ final class FailoverState {
         this.children = children;
     }
 
-    void received(List<Assignment> plan) {
-        received = plan;
+    void setParentPlan(List<Assignment> plan) {
+        parentPlan = plan;
     }
 
     /** Whether the parent's plan names this node as the target of the given node. */
     boolean isAssignedToThisNode(NodeId node) {
-        for (Assignment a : received) {
-            if (a.child().equals(node) && a.target().equals(context.id())) {
+        for (Assignment assignment : parentPlan) {
+            if (assignment.child().equals(node) && assignment.target().equals(context.id())) {
                 return true;
             }
         }
@@ -48,11 +48,12 @@ final class FailoverState {
     /** Returns the peers to ask when the parent is lost: the assigned target first, then the plan's other targets. */
     List<NodeId> targets() {
         List<NodeId> targets = new ArrayList<>();
-        for (Assignment a : received) {
-            if (a.child().equals(context.id())) {
-                targets.add(0, a.target());
-            } else if (!targets.contains(a.target()) && !a.target().equals(context.id())) {
-                targets.add(a.target());
+        for (Assignment assignment : parentPlan) {
+            if (assignment.child().equals(context.id())) {
+                targets.add(0, assignment.target());
+            } else if (!targets.contains(assignment.target())
+                    && !assignment.target().equals(context.id())) {
+                targets.add(assignment.target());
             }
         }
         return targets.stream().distinct().toList();
@@ -63,15 +64,16 @@ final class FailoverState {
      * travel in the link handshake. Any other peer is first asked on the control channel.
      */
     Optional<String> addressOf(NodeId target) {
-        return received.stream()
-                .filter(a -> a.child().equals(context.id()) && a.target().equals(target))
+        return parentPlan.stream()
+                .filter(assignment -> assignment.child().equals(context.id())
+                        && assignment.target().equals(target))
                 .findFirst()
                 .flatMap(Assignment::dataAddress);
     }
 
     /** Recomputes the failover plans, and sends those that have changed. */
     void refresh() {
-        List<Assignment> plan = plan();
+        List<Assignment> plan = computePlan();
         if (!plan.equals(sentPlan)) {
             sentPlan = plan;
             children.ordinary().forEach(child -> sendPlanTo(child.id()));
@@ -86,13 +88,13 @@ final class FailoverState {
     private void refreshOutbound() {
         List<Assignment> targets = children.used(Children.Slot.OUTBOUND) + children.used(Children.Slot.NAT) == 0
                 ? List.of()
-                : outboundTargets();
+                : computeOutboundTargets();
         if (targets.equals(outboundTargets)) {
             return;
         }
         outboundTargets = targets;
         for (Child child : children.all()) {
-            if (child.lacksOrdinarySlot()) {
+            if (child.occupiesSpecialSlot()) {
                 assignOutbound(child);
             }
         }
@@ -100,7 +102,7 @@ final class FailoverState {
 
     private void assignOutbound(Child child) {
         List<Assignment> plan = outboundTargets.stream()
-                .max(Comparator.comparingLong(candidate -> affinity(child.id(), candidate.target())))
+                .max(Comparator.comparingLong(candidate -> rendezvousScore(child.id(), candidate.target())))
                 .map(best -> List.of(new Assignment(child.id(), best.target(), best.dataAddress())))
                 .orElse(List.of());
         if (!plan.equals(child.failoverPlan)) {
@@ -113,7 +115,7 @@ final class FailoverState {
      * Returns the possible targets of children without an ordinary slot: the parent, and the children that accept
      * children. In each assignment, {@code child} is only a placeholder.
      */
-    private List<Assignment> outboundTargets() {
+    private List<Assignment> computeOutboundTargets() {
         List<Assignment> targets = new ArrayList<>();
         NodeId parent = place.parent();
         if (parent != null) {
@@ -127,21 +129,21 @@ final class FailoverState {
         return targets;
     }
 
-    private static long affinity(NodeId child, NodeId target) {
+    private static long rendezvousScore(NodeId child, NodeId target) {
         long mixed = ((long) child.digest() << Integer.SIZE ^ target.digest()) * GOLDEN_RATIO;
         return (mixed ^ mixed >>> Integer.SIZE) * GOLDEN_RATIO;
     }
 
     void sendPlanTo(NodeId node) {
         Child child = children.get(node);
-        if (child != null && child.lacksOrdinarySlot()) {
+        if (child != null && child.occupiesSpecialSlot()) {
             assignOutbound(child);
         } else {
             context.sendOnLink(node, new AttachMessage.FailoverPlan(sentPlan));
         }
     }
 
-    private List<Assignment> plan() {
+    private List<Assignment> computePlan() {
         if (place.isRoot()) {
             Member successor = place.successor();
             if (successor == null) {

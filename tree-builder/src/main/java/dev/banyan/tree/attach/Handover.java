@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * parent, or the requester itself if the child was that parent.
  */
 final class Handover {
-    private record Pending(NodeId child, NodeId requester, AttachRequest request, long endsNanos) {}
+    private record Pending(NodeId child, NodeId requester, AttachRequest request, long deadlineNanos) {}
 
     private final AttachParts parts;
     private final AttachContext context;
@@ -36,48 +36,48 @@ final class Handover {
         if (child == null) {
             return false;
         }
-        Pending known = pending;
-        if (known != null
-                && known.requester().equals(requester)
-                && known.child().equals(child.id())) {
-            pending = new Pending(child.id(), requester, request, known.endsNanos());
+        Pending current = pending;
+        if (current != null
+                && current.requester().equals(requester)
+                && current.child().equals(child.id())) {
+            pending = new Pending(child.id(), requester, request, current.deadlineNanos());
             return true;
         }
-        if (known != null || parts.improvement.wasAskedToMove(child) || parts.search.isMoving()) {
+        if (current != null || parts.improvement.wasAskedToMove(child) || parts.search.isMoving()) {
             return false;
         }
-        long ends = context.now() + AttachSettings.HANDOVER_TIME.toNanos();
-        pending = new Pending(child.id(), requester, request, ends);
+        long deadlineNanos = context.now() + AttachSettings.HANDOVER_TIME.toNanos();
+        pending = new Pending(child.id(), requester, request, deadlineNanos);
         request.offers()
                 .ifPresentOrElse(
-                        offered -> parts.improvement.askToVacate(child, offered),
+                        newParent -> parts.improvement.askToVacate(child, newParent),
                         () -> parts.improvement.askToMove(child, requester));
         return true;
     }
 
     /** Responds to the requester that is waiting for the slot of the removed child, if there is one. */
     void childGone(NodeId child) {
-        Pending ended = pending;
-        if (ended != null && ended.child().equals(child)) {
+        Pending current = pending;
+        if (current != null && current.child().equals(child)) {
             pending = null;
-            parts.admission.answerAfterHandover(ended.requester(), ended.request());
+            parts.admission.respondAfterHandover(current.requester(), current.request());
         }
     }
 
     void tick() {
-        Pending late = pending;
-        if (late != null && context.now() >= late.endsNanos()) {
+        Pending current = pending;
+        if (current != null && context.now() >= current.deadlineNanos()) {
             pending = null;
             context.send(
-                    late.requester(),
+                    current.requester(),
                     new AttachMessage.AttachRefused(
-                            late.request().sequence(),
+                            current.request().sequence(),
                             Refusal.MOVING,
-                            parts.admission.position(late.request().child())));
+                            parts.admission.position(current.request().child())));
         }
     }
 
     long nextWakeNanos() {
-        return pending == null ? Long.MAX_VALUE : pending.endsNanos();
+        return pending == null ? Long.MAX_VALUE : pending.deadlineNanos();
     }
 }

@@ -46,8 +46,8 @@ final class IdleMode {
 
     private boolean activityOngoing;
     private long activityReportedAtNanos;
-    private long changedAtNanos;
-    private long dataAtNanos = Long.MIN_VALUE;
+    private long lastTreeChangeNanos;
+    private long lastDataActivityNanos = Long.MIN_VALUE;
     private long nextChangeReportNanos = Long.MIN_VALUE;
     private long nextDataReportNanos = Long.MIN_VALUE;
 
@@ -93,7 +93,7 @@ final class IdleMode {
 
     /** Records a change in this node's subtree, for which the whole tree needs the full rate. */
     void treeChanged() {
-        changedAtNanos = context.now();
+        lastTreeChangeNanos = context.now();
         if (place.isRoot()) {
             changePace(FULL_RATE);
         } else if (context.now() >= nextChangeReportNanos && reportToParent(new AttachMessage.Active())) {
@@ -102,7 +102,7 @@ final class IdleMode {
     }
 
     private void recordDataActivity() {
-        dataAtNanos = context.now();
+        lastDataActivityNanos = context.now();
         if (place.isRoot()) {
             changePace(announcedPace.intervalNanos() > 0 ? DATA_RATE : announcedPace);
         } else if (context.now() >= nextDataReportNanos
@@ -124,14 +124,14 @@ final class IdleMode {
     /**
      * Restores the full rate after this node has got a new parent or has become the root.
      *
-     * @param optimisation whether the node merely moved to a better position, which does not restore the full rate in
+     * @param isOptimisation whether the node merely moved to a better position, which does not restore the full rate in
      *     the rest of the tree
      */
-    void placeChanged(boolean optimisation) {
+    void placeChanged(boolean isOptimisation) {
         changePace(FULL_RATE);
         rootDuty.sendNextHeartbeatToAll();
-        reportAgain();
-        if (!optimisation) {
+        restartReporting();
+        if (!isOptimisation) {
             treeChanged();
         }
     }
@@ -140,11 +140,11 @@ final class IdleMode {
     void paceAnnounced(Pace announced) {
         changePace(announced);
         if (announced.intervalNanos() > 0) {
-            reportAgain();
+            restartReporting();
         }
     }
 
-    private void reportAgain() {
+    private void restartReporting() {
         nextChangeReportNanos = context.now();
         nextDataReportNanos = context.now();
         if (activityOngoing) {
@@ -171,11 +171,11 @@ final class IdleMode {
     /**
      * Forwards a heartbeat that has just arrived to the children for which one is due.
      *
-     * @param reattaches whether this node was cut off from the root until this heartbeat; its children may be cut off
+     * @param wasCutOff whether this node was cut off from the root until this heartbeat; its children may be cut off
      *     too, so all of them get the heartbeat
      */
-    void forwardHeartbeat(AttachMessage.RootHeartbeat heartbeat, boolean reattaches) {
-        if (reattaches) {
+    void forwardHeartbeat(AttachMessage.RootHeartbeat heartbeat, boolean wasCutOff) {
+        if (wasCutOff) {
             rootDuty.sendNextHeartbeatToAll();
         }
         rootDuty.passOnHeartbeat(heartbeat, announcedPace.intervalNanos());
@@ -255,8 +255,11 @@ final class IdleMode {
         if (context.now() >= nextChildIdleNanos) {
             announceAll();
         }
-        if (place.isRoot() && idleAfterNanos > 0 && context.now() - changedAtNanos >= idleAfterNanos) {
-            changePace(dataAtNanos > context.now() - idleAfterNanos ? DATA_RATE : new Pace(reducedIntervalNanos()));
+        if (place.isRoot() && idleAfterNanos > 0 && context.now() - lastTreeChangeNanos >= idleAfterNanos) {
+            changePace(
+                    lastDataActivityNanos > context.now() - idleAfterNanos
+                            ? DATA_RATE
+                            : new Pace(reducedIntervalNanos()));
         }
     }
 }

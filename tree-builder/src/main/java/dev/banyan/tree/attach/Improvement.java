@@ -60,8 +60,8 @@ final class Improvement {
     }
 
     /** Suspends or resumes voluntary moves. Suspending cancels a running look, unless {@link #areMovesSuspended} exempts it. */
-    void suspendMoves(boolean nowHeld) {
-        context.movesHeld = nowHeld;
+    void setMovesSuspended(boolean suspended) {
+        context.movesHeld = suspended;
         boolean voluntary =
                 parts.search.goal().filter(g -> g.urgency() == Urgency.MOVE).isPresent();
         if (areMovesSuspended() && voluntary) {
@@ -154,8 +154,8 @@ final class Improvement {
     long intervalNanos() {
         long interval =
                 Backoff.doubled(AttachSettings.IMPROVE_INTERVAL.toNanos(), Math.clamp(failedLooks, 0, DOUBLINGS_MAX));
-        long most = IMPROVE_INTERVAL_MAX.toNanos();
-        return Math.min(interval, most);
+        long maxNanos = IMPROVE_INTERVAL_MAX.toNanos();
+        return Math.min(interval, maxNanos);
     }
 
     long nextWakeNanos() {
@@ -179,8 +179,8 @@ final class Improvement {
         failedLooks += balancing ? 0 : 1;
         parts.reports.reportCoordinate();
         scheduleLook();
-        boolean savesTraffic = context.self.isMetered() && failedLooks > METERED_LOOKS;
-        if (areMovesSuspended() || savesTraffic || parts.departure.isLeaving()) {
+        boolean meteredLimitReached = context.self.isMetered() && failedLooks > METERED_LOOKS;
+        if (areMovesSuspended() || meteredLimitReached || parts.departure.isLeaving()) {
             return;
         }
         vacateOrphanSlot();

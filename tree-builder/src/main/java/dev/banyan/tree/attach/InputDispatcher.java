@@ -43,7 +43,7 @@ final class InputDispatcher {
             case Input.LinkSuspected suspected -> linkSuspected(suspected);
             case Input.LinkRecovered recovered -> linkRecovered(recovered);
             case Input.MovesHeld moves -> {
-                parts.improvement.suspendMoves(moves.held());
+                parts.improvement.setMovesSuspended(moves.held());
                 parts.sites.setPaused(moves.held());
             }
             case Input.LeaveRequested _ -> leaveRequested();
@@ -112,16 +112,16 @@ final class InputDispatcher {
      * Accepts an attach request from a link handshake if a slot is free now. Otherwise refuses the link; the peer then
      * repeats the request on the control channel to learn the reason.
      */
-    private void answerHandshakeRequest(NodeId peer, TreeMessage asked) {
-        Optional<Children.Reservation> granted =
-                asked instanceof AttachMessage.AttachRequest request && PeerMessageHandler.isValid(peer, request)
-                        ? parts.admission.reserveForHandshake(peer, request)
-                        : Optional.empty();
+    private void answerHandshakeRequest(NodeId peer, TreeMessage handshakeRequest) {
+        Optional<Children.Reservation> granted = handshakeRequest instanceof AttachMessage.AttachRequest request
+                        && PeerMessageHandler.isValid(peer, request)
+                ? parts.admission.reserveForHandshake(peer, request)
+                : Optional.empty();
         if (granted.isEmpty()) {
             context.addEffect(new Effect.RefuseLink(peer, "no child slot is free at the moment; retry"));
             return;
         }
-        long sequence = ((AttachMessage.AttachRequest) asked).sequence();
+        long sequence = ((AttachMessage.AttachRequest) handshakeRequest).sequence();
         long number = granted.get().number();
         Children.Reservation redeemed = parts.children.redeem(peer, number).orElseThrow();
         context.addEffect(new Effect.AcceptLink(peer));
@@ -140,7 +140,7 @@ final class InputDispatcher {
                         reservation.member(), reservation.attachNumber(), Optional.of(context.id()), false, false));
         parts.idle.announceToNewChild(peer);
         parts.rootDuty.greetChild(peer);
-        parts.sites.greetChild(peer);
+        parts.sites.sendSiteToNewChild(peer);
         parts.linkSurvey.markStale();
         parts.failover.refresh();
         parts.failover.sendPlanTo(peer);
@@ -224,7 +224,7 @@ final class InputDispatcher {
         Child child = parts.children.get(input.peer());
         if (child != null) {
             child.rttNanos = input.rttNanos();
-            child.leastRttNanos = Math.min(child.leastRttNanos, input.rttNanos());
+            child.minRttNanos = Math.min(child.minRttNanos, input.rttNanos());
             parts.linkSurvey.markStale();
         } else if (parts.place.hasParent(input.peer())) {
             parts.place.setParentRtt(input.rttNanos());

@@ -25,7 +25,7 @@ final class LastResort {
     /**
      * When the search was first blocked (see {@link #choose}); {@link Long#MAX_VALUE} if it has not been blocked since this node attached.
      */
-    private long blockedNanos = Long.MAX_VALUE;
+    private long blockedSinceNanos = Long.MAX_VALUE;
 
     /** Whether this node has used the last resort before, in which case it does not wait again. */
     private boolean usedBefore;
@@ -36,8 +36,8 @@ final class LastResort {
         this.place = place;
     }
 
-    void attached() {
-        blockedNanos = Long.MAX_VALUE;
+    void resetBlockedTime() {
+        blockedSinceNanos = Long.MAX_VALUE;
     }
 
     void roundEnded() {
@@ -58,19 +58,19 @@ final class LastResort {
         if (!isBlocked || !context.id().isDialable()) {
             return Optional.empty();
         }
-        blockedNanos = Math.min(blockedNanos, context.now());
-        if (!usedBefore && context.now() - blockedNanos < context.extendedNanos(context.settings.claimAfter())) {
+        blockedSinceNanos = Math.min(blockedSinceNanos, context.now());
+        if (!usedBefore && context.now() - blockedSinceNanos < context.extendedNanos(context.settings.claimAfter())) {
             return Optional.empty();
         }
         usedBefore = true;
         Optional<NodeId> nearest = redirects.keySet().stream()
-                .filter(node -> !asked.contains(node) && !isExcluded.test(node) && isAttached(node))
+                .filter(node -> !asked.contains(node) && !isExcluded.test(node) && isAttachedToAcceptableRoot(node))
                 .min(Comparator.comparingLong(table::recentRttNanos));
         nearest.ifPresent(asked::add);
         return nearest.map(Choice::ofLastResort);
     }
 
-    private boolean isAttached(NodeId node) {
+    private boolean isAttachedToAcceptableRoot(NodeId node) {
         Position position = table.position(node);
         return position != null && position.attached() && ParentChoice.hasAcceptableRoot(position, place);
     }

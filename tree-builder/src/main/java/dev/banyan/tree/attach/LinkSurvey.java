@@ -20,7 +20,7 @@ import java.util.Map;
  */
 final class LinkSurvey {
     private static final long REPORT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long MEASURE_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long MEASUREMENT_DURATION_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** Probes are spread over this time, because simultaneous probes would queue up and inflate the measurements. */
     private static final long PROBING_NANOS = Duration.ofMillis(1500).toNanos();
@@ -50,12 +50,12 @@ final class LinkSurvey {
     private final AttachParts parts;
     private final AttachContext context;
     private final Deque<NodeId> unprobed = new ArrayDeque<>();
-    private final Map<Long, Probe> awaited = new LinkedHashMap<>();
+    private final Map<Long, Probe> awaitedProbes = new LinkedHashMap<>();
     private final Map<NodeId, Long> minRttByLandmark = new LinkedHashMap<>();
     private long probeIntervalNanos;
     private long nextProbeNanos = Long.MAX_VALUE;
-    private Links current = Links.NONE;
-    private Links reported = Links.NONE;
+    private Links currentSummary = Links.NONE;
+    private Links reportedSummary = Links.NONE;
     private boolean stale;
     private long revision;
     private long nextReportNanos;
@@ -76,11 +76,11 @@ final class LinkSurvey {
 
     /** Forgets which summary was last reported, so that a new parent receives the current one. */
     void parentChanged() {
-        reported = Links.NONE;
+        reportedSummary = Links.NONE;
     }
 
     Links summary() {
-        return current;
+        return currentSummary;
     }
 
     /** Increases whenever {@link #summary} changes. */
@@ -93,16 +93,16 @@ final class LinkSurvey {
         if (stale && !context.starved) {
             stale = false;
             Links next = context.site().isLabelled() || context.self.isBehindNat() ? Links.NONE : summarize();
-            if (differsMuch(next, current)) {
-                current = next;
+            if (differsMuch(next, currentSummary)) {
+                currentSummary = next;
                 revision++;
             }
         }
         NodeId parent = parts.place.parent();
         if (parent != null && isUnreported() && context.now() >= nextReportNanos) {
-            reported = current;
+            reportedSummary = currentSummary;
             nextReportNanos = context.now() + REPORT_INTERVAL_NANOS;
-            context.sendOnLink(parent, current);
+            context.sendOnLink(parent, currentSummary);
         }
         if (context.now() >= nextProbeNanos) {
             probeNext();
@@ -119,13 +119,13 @@ final class LinkSurvey {
     }
 
     private boolean isUnreported() {
-        return !current.equals(reported);
+        return !currentSummary.equals(reportedSummary);
     }
 
     private Links summarize() {
-        LongSummaryStatistics inside = new LongSummaryStatistics();
-        long betweenNanos = Long.MAX_VALUE;
-        List<NodeId> distant = new ArrayList<>();
+        LongSummaryStatistics shortLinkRtts = new LongSummaryStatistics();
+        long minLongRttNanos = Long.MAX_VALUE;
+        List<NodeId> membersWithLongLink = new ArrayList<>();
         for (Children.Child child : parts.children.all()) {
             if (child.member.isBehindNat()) {
                 continue;
@@ -134,24 +134,27 @@ final class LinkSurvey {
                 return Links.SCATTERED;
             }
             if (child.links.insideNanos() > 0) {
-                inside.accept(child.links.insideNanos());
+                shortLinkRtts.accept(child.links.insideNanos());
             }
-            betweenNanos = Math.min(betweenNanos, child.links.betweenNanos());
-            distant.addAll(child.links.distant());
-            long rttNanos = Math.min(child.rttNanos, child.leastRttNanos);
+            minLongRttNanos = Math.min(minLongRttNanos, child.links.betweenNanos());
+            membersWithLongLink.addAll(child.links.distant());
+            long rttNanos = Math.min(child.rttNanos, child.minRttNanos);
             if (rttNanos < SiteInference.BETWEEN_NANOS_MIN) {
-                inside.accept(rttNanos);
+                shortLinkRtts.accept(rttNanos);
             } else {
-                distant.add(child.id());
+                membersWithLongLink.add(child.id());
                 boolean inSameSite = context.site().inferred() && context.site().equals(child.member.siteOrNone());
-                betweenNanos = inSameSite ? betweenNanos : Math.min(betweenNanos, rttNanos);
+                minLongRttNanos = inSameSite ? minLongRttNanos : Math.min(minLongRttNanos, rttNanos);
             }
         }
         // Report the mean of the short links, so that one busy machine does not prevent the inference.
-        long insideNanos = inside.getAverage() > SiteInference.INSIDE_NANOS_MIN ? (long) inside.getAverage() : 0;
+        long meanShortRttNanos =
+                shortLinkRtts.getAverage() > SiteInference.INSIDE_NANOS_MIN ? (long) shortLinkRtts.getAverage() : 0;
         int longLinksMax =
                 Math.min(SiteMessage.MEMBERS_MAX, LONG_LINKS_ALLOWED + parts.roster.size() / MEMBERS_PER_LONG_LINK);
-        return distant.size() > longLinksMax ? Links.SCATTERED : new Links(insideNanos, betweenNanos, distant, false);
+        return membersWithLongLink.size() > longLinksMax
+                ? Links.SCATTERED
+                : new Links(meanShortRttNanos, minLongRttNanos, membersWithLongLink, false);
     }
 
     private static boolean differsMuch(Links one, Links other) {
@@ -181,19 +184,19 @@ final class LinkSurvey {
         // Derive the delay before the first probe from the node ID. Drawing it from the shared random generator would
         // change the later random choices that shape the tree.
         nextProbeNanos = context.now() + Math.floorMod(context.id().digest() * GOLDEN_RATIO, probeIntervalNanos);
-        measureEndsNanos = context.now() + MEASURE_NANOS;
+        measureEndsNanos = context.now() + MEASUREMENT_DURATION_NANOS;
     }
 
     private void probeNext() {
         NodeId landmark = unprobed.remove();
-        awaited.put(--sequence, new Probe(landmark, context.now()));
+        awaitedProbes.put(--sequence, new Probe(landmark, context.now()));
         context.send(landmark, new AttachMessage.ProbeRequest(sequence));
         nextProbeNanos = unprobed.isEmpty() ? Long.MAX_VALUE : nextProbeNanos + probeIntervalNanos;
     }
 
     /** Records the reply if it is awaited. Returns whether it answers a landmark probe, not a parent search. */
     boolean onReply(NodeId from, AttachMessage.ProbeReply reply) {
-        Probe probe = awaited.remove(reply.sequence());
+        Probe probe = awaitedProbes.remove(reply.sequence());
         if (probe != null && probe.landmark().equals(from)) {
             minRttByLandmark.merge(from, Math.max(1, context.now() - probe.sentNanos()), Math::min);
         }
@@ -204,7 +207,7 @@ final class LinkSurvey {
         List<SiteMessage.Time> times = new ArrayList<>();
         minRttByLandmark.forEach((landmark, nanos) -> times.add(new SiteMessage.Time(landmark, nanos)));
         unprobed.clear();
-        awaited.clear();
+        awaitedProbes.clear();
         minRttByLandmark.clear();
         nextProbeNanos = Long.MAX_VALUE;
         measureEndsNanos = Long.MAX_VALUE;

@@ -61,21 +61,21 @@ final class LookCandidates {
             }
             boolean isStale = context.now() - known.positionAtNanos > staleNanos;
             long delay = isStale ? optimisticDelayNanos(rootPosition, position) : position.delayNanos();
-            long nanos = cost.nanos(delay, optimisticRttNanos(known, position), subtreeSize)
+            long costNanos = cost.nanos(delay, optimisticRttNanos(known, position), subtreeSize)
                     + cost.sitePenaltyNanos(position.site());
-            if (nanos >= boundNanos || !isUsable.test(known.node)) {
+            if (costNanos >= boundNanos || !isUsable.test(known.node)) {
                 continue;
             }
             boolean mayHelp = position.accepts(Urgency.MOVE) || !known.wasExplored(context.now());
             if (isStale) {
                 stale.add(new RankedPeer(known.node, known.positionAtNanos));
             } else if (mayHelp && position.attached()) {
-                fresh.add(new RankedPeer(known.node, nanos));
+                fresh.add(new RankedPeer(known.node, costNanos));
             }
         }
         List<NodeId> nodes = new ArrayList<>();
-        addFirst(fresh, FRESH_PEERS_MAX, nodes);
-        addFirst(stale, STALE_PEERS_MAX, nodes);
+        addSortedUpTo(fresh, FRESH_PEERS_MAX, nodes);
+        addSortedUpTo(stale, STALE_PEERS_MAX, nodes);
         return nodes;
     }
 
@@ -97,7 +97,7 @@ final class LookCandidates {
         return root == null ? 0 : optimisticRttNanos(root.coordinate(), position.coordinate()) / 2;
     }
 
-    private static void addFirst(List<RankedPeer> ranked, int limit, List<NodeId> nodes) {
+    private static void addSortedUpTo(List<RankedPeer> ranked, int limit, List<NodeId> nodes) {
         ranked.sort(Comparator.comparingLong(RankedPeer::sortKey));
         for (int i = 0; i < ranked.size() && i < limit; i++) {
             nodes.add(ranked.get(i).node());

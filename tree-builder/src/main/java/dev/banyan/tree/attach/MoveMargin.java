@@ -7,12 +7,12 @@ package dev.banyan.tree.attach;
  */
 final class MoveMargin {
     /** The minimum saving, as a multiple of the one-way spread, which is half of the round-trip spread. */
-    private static final double IMPROVE_NOISE = 2.0;
+    private static final double SPREAD_MULTIPLE = 2.0;
 
-    private static final int SMOOTHING = 8;
+    private static final int SMOOTHING_DIVISOR = 8;
 
     private final AttachSettings settings;
-    private long spreadNanos;
+    private long rttSpreadNanos;
 
     MoveMargin(AttachSettings settings) {
         this.settings = settings;
@@ -20,13 +20,13 @@ final class MoveMargin {
 
     /** Updates the smoothed spread with two successive round-trip times of the same peer. */
     void updateSpread(long beforeNanos, long latestNanos) {
-        spreadNanos += (Math.abs(latestNanos - beforeNanos) - spreadNanos) / SMOOTHING;
+        rttSpreadNanos += (Math.abs(latestNanos - beforeNanos) - rttSpreadNanos) / SMOOTHING_DIVISOR;
     }
 
     /** Returns the minimum saving for a node with the given delay from the root. */
     long minSavingNanos(long delayNanos) {
-        long part = (long) (settings.improveMargin() * delayNanos);
-        long noise = (long) (IMPROVE_NOISE * spreadNanos / 2);
-        return Math.max(settings.improveMinimum().toNanos(), Math.max(part, noise));
+        long fractionOfDelay = (long) (settings.improveMargin() * delayNanos);
+        long noise = (long) (SPREAD_MULTIPLE * rttSpreadNanos / 2);
+        return Math.max(settings.improveMinimum().toNanos(), Math.max(fractionOfDelay, noise));
     }
 }

@@ -46,13 +46,13 @@ final class NatMembers {
      * size.
      */
     List<NodeId> localPeersOf(Site site, NodeId asker) {
-        Map<Site, NodeId> oldest = new LinkedHashMap<>();
+        Map<Site, NodeId> firstBySite = new LinkedHashMap<>();
         byNetwork.getOrDefault(site.networkKey(), Collections.emptyMap()).forEach((member, memberSite) -> {
             if (!member.name().equals(asker.name())) {
-                oldest.putIfAbsent(memberSite, member);
+                firstBySite.putIfAbsent(memberSite, member);
             }
         });
-        List<NodeId> members = new ArrayList<>(oldest.values());
+        List<NodeId> members = new ArrayList<>(firstBySite.values());
         if (members.size() > LOCAL_PEERS_MAX) {
             rotation += LOCAL_PEERS_MAX;
             Collections.rotate(members, rotation);

@@ -56,7 +56,7 @@ final class OutboundChoice {
      */
     Optional<Choice> best(
             Goal goal, Collection<NodeId> answered, Predicate<NodeId> isUsable, Set<NodeId> redirected, Place place) {
-        List<Option> open = new ArrayList<>();
+        List<Option> available = new ArrayList<>();
         List<NodeId> full = new ArrayList<>();
         for (NodeId node : answered) {
             KnownPeer known = table.get(node);
@@ -66,22 +66,23 @@ final class OutboundChoice {
             Verdict verdict = ParentChoice.verdict(goal, known, Long.MIN_VALUE, place);
             // Despite its name, COSTS_MORE means that the peer is acceptable and has a free slot.
             if (verdict == Verdict.COSTS_MORE) {
-                open.add(new Option(node, costNanos(known, known.position), known.position.freeSlots()));
+                available.add(new Option(node, costNanos(known, known.position), known.position.freeSlots()));
             } else if (verdict == Verdict.FULL && !redirected.contains(node)) {
                 full.add(node);
             }
         }
         if (goal.urgency() == Urgency.MOVE) {
-            return chooseMove(open, answered, place).map(option -> new Choice(option.node()));
+            return chooseMove(available, answered, place).map(option -> new Choice(option.node()));
         }
-        if (open.isEmpty()) {
+        if (available.isEmpty()) {
             // The choice is random, so that the next round explores a different part of the tree.
             return full.isEmpty() || redirected.size() >= AttachSettings.LOOK_REDIRECTS_MAX
                     ? Optional.empty()
                     : Optional.of(new Choice(full.get(context.random.nextInt(full.size()))));
         }
-        long leastNanos = open.stream().mapToLong(Option::costNanos).min().orElseThrow();
-        return drawWeighted(open, leastNanos).map(option -> new Choice(option.node()));
+        long leastCostNanos =
+                available.stream().mapToLong(Option::costNanos).min().orElseThrow();
+        return drawWeighted(available, leastCostNanos).map(option -> new Choice(option.node()));
     }
 
     /**
@@ -90,11 +91,11 @@ final class OutboundChoice {
      * that the two parents end up balanced if all children of the current parent decide at once. If all those children
      * moved, the imbalance would merely be reversed.
      */
-    private Optional<Option> chooseMove(List<Option> open, Collection<NodeId> answered, Place place) {
-        long ownNanos = place.costNanos(cost, 1);
-        long leastNanos = Math.min(ownNanos, leastKnownNanos());
-        Optional<Option> drawn = drawWeighted(open, leastNanos);
-        if (!isNear(ownNanos, leastNanos)) {
+    private Optional<Option> chooseMove(List<Option> available, Collection<NodeId> answered, Place place) {
+        long parentCostNanos = place.costNanos(cost, 1);
+        long leastCostNanos = Math.min(parentCostNanos, leastKnownCostNanos());
+        Optional<Option> drawn = drawWeighted(available, leastCostNanos);
+        if (!isNear(parentCostNanos, leastCostNanos)) {
             return drawn;
         }
         NodeId parent = place.parent();
@@ -102,11 +103,11 @@ final class OutboundChoice {
         if (drawn.isEmpty() || known == null || known.position == null) {
             return Optional.empty();
         }
-        int ownFreeSlots = known.position.freeSlots();
-        imbalanceSeen = open.stream()
-                .anyMatch(option ->
-                        isNear(option.costNanos(), leastNanos) && option.freeSlots() - ownFreeSlots >= IMBALANCE_MIN);
-        int imbalance = drawn.get().freeSlots() - ownFreeSlots;
+        int parentFreeSlots = known.position.freeSlots();
+        imbalanceSeen = available.stream()
+                .anyMatch(option -> isNear(option.costNanos(), leastCostNanos)
+                        && option.freeSlots() - parentFreeSlots >= IMBALANCE_MIN);
+        int imbalance = drawn.get().freeSlots() - parentFreeSlots;
         long slotLimit = Math.max(
                 imbalance, context.self.isBehindNat() ? context.settings.natSlots() : context.settings.outboundSlots());
         return imbalance >= IMBALANCE_MIN && context.random.nextLong(2 * slotLimit) < imbalance
@@ -118,7 +119,7 @@ final class OutboundChoice {
      * Returns the lowest cost among all recently measured peers; behind NAT, local peers are ignored. If nearness
      * depended only on the current search, a node could keep moving between the same parents.
      */
-    private long leastKnownNanos() {
+    private long leastKnownCostNanos() {
         long least = Long.MAX_VALUE;
         for (KnownPeer known : table.all()) {
             Position position = known.position;
@@ -136,16 +137,17 @@ final class OutboundChoice {
         return cost.nanos(position, known.rttNanos, 1);
     }
 
-    private static boolean isNear(long costNanos, long leastNanos) {
-        return costNanos <= leastNanos + Math.min(leastNanos, PROPORTIONAL_ALLOWANCE_NANOS_MAX) + FIXED_ALLOWANCE_NANOS;
+    private static boolean isNear(long costNanos, long leastCostNanos) {
+        return costNanos
+                <= leastCostNanos + Math.min(leastCostNanos, PROPORTIONAL_ALLOWANCE_NANOS_MAX) + FIXED_ALLOWANCE_NANOS;
     }
 
     /** Selects a random near option, with a probability proportional to its free slots. */
-    private Optional<Option> drawWeighted(List<Option> open, long leastNanos) {
+    private Optional<Option> drawWeighted(List<Option> available, long leastCostNanos) {
         Optional<Option> drawn = Optional.empty();
         long total = 0;
-        for (Option option : open) {
-            if (isNear(option.costNanos(), leastNanos)) {
+        for (Option option : available) {
+            if (isNear(option.costNanos(), leastCostNanos)) {
                 long weight = Math.max(1, option.freeSlots());
                 total += weight;
                 drawn = context.random.nextLong(total) < weight ? Optional.of(option) : drawn;

@@ -64,7 +64,7 @@ final class ParentChoice {
     /** Returns the next request, if any. {@code redirects} maps each full peer asked so far to its children. */
     Optional<Choice> best(
             Goal goal,
-            Collection<NodeId> answered,
+            Collection<NodeId> respondedPeers,
             Predicate<NodeId> isUsable,
             Map<NodeId, List<ChildHint>> redirects,
             Set<NodeId> triedChildren,
@@ -72,16 +72,16 @@ final class ParentChoice {
             int freeSlots,
             Place place) {
         if (!context.id().isDialable()) {
-            return outbound.best(goal, answered, isUsable, redirects.keySet(), place);
+            return outbound.best(goal, respondedPeers, isUsable, redirects.keySet(), place);
         }
         if (!context.self.isBehindNat()) {
-            return cheapest(goal, answered, isUsable, redirects, triedChildren, subtreeSize, freeSlots, place);
+            return cheapest(goal, respondedPeers, isUsable, redirects, triedChildren, subtreeSize, freeSlots, place);
         }
         // Behind NAT, prefer a parent in the same network. A voluntary search ignores remote parents if this node
         // already has a local parent, or if moves are suspended.
         Optional<Choice> local = cheapest(
                 goal,
-                answered.stream().filter(this::isLocal).toList(),
+                respondedPeers.stream().filter(this::isLocal).toList(),
                 isUsable,
                 localOnly(redirects),
                 triedChildren,
@@ -92,7 +92,7 @@ final class ParentChoice {
                 ? local
                 : outbound.best(
                         goal,
-                        answered.stream().filter(node -> !isLocal(node)).toList(),
+                        respondedPeers.stream().filter(node -> !isLocal(node)).toList(),
                         isUsable,
                         redirects.keySet(),
                         place);
@@ -112,7 +112,7 @@ final class ParentChoice {
 
     private Optional<Choice> cheapest(
             Goal goal,
-            Collection<NodeId> answered,
+            Collection<NodeId> respondedPeers,
             Predicate<NodeId> isUsable,
             Map<NodeId, List<ChildHint>> redirects,
             Set<NodeId> triedChildren,
@@ -123,34 +123,34 @@ final class ParentChoice {
         CandidateTable.@Nullable KnownPeer full = null;
         long openCost = Long.MAX_VALUE;
         long fullCost = Long.MAX_VALUE;
-        for (NodeId node : answered) {
+        for (NodeId node : respondedPeers) {
             CandidateTable.KnownPeer known = table.get(node);
             if (known == null || known.position == null) {
                 continue;
             }
-            long nanos = cost.nanos(known.position, known.rttNanos, subtreeSize);
-            Verdict verdict = verdict(goal, known, nanos, place);
+            long costNanos = cost.nanos(known.position, known.rttNanos, subtreeSize);
+            Verdict verdict = verdict(goal, known, costNanos, place);
             // Test isUsable last, because it is the most expensive check.
             if (verdict == Verdict.COSTS_MORE) {
-                if (nanos < openCost && isUsable.test(node)) {
+                if (costNanos < openCost && isUsable.test(node)) {
                     open = known;
-                    openCost = nanos;
+                    openCost = costNanos;
                 }
             } else if (verdict == Verdict.FULL
-                    && nanos < fullCost
+                    && costNanos < fullCost
                     && !redirects.containsKey(node)
                     && !(goal.urgency() == Urgency.MOVE && known.wasExplored(context.now()))
                     && isUsable.test(node)) {
                 full = known;
-                fullCost = nanos;
+                fullCost = costNanos;
             }
         }
-        boolean move = goal.urgency() == Urgency.MOVE;
-        int limit = move ? AttachSettings.LOOK_REDIRECTS_MAX : JOIN_REDIRECTS_MAX;
-        boolean better =
+        boolean isMove = goal.urgency() == Urgency.MOVE;
+        int limit = isMove ? AttachSettings.LOOK_REDIRECTS_MAX : JOIN_REDIRECTS_MAX;
+        boolean prefersFull =
                 goal.urgency() != Urgency.ORPHAN && !context.starved && fullCost < openCost && redirects.size() < limit;
-        boolean explore = full != null && (open == null ? !move || redirects.size() < limit : better);
-        if (explore && full != null) {
+        boolean asksFullPeer = full != null && (open == null ? !isMove || redirects.size() < limit : prefersFull);
+        if (asksFullPeer && full != null) {
             return Optional.of(new Choice(full.node));
         }
         Optional<Choice> displacement = (goal.urgency() == Urgency.ORPHAN || context.starved) && open != null

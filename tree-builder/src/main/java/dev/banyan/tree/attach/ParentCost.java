@@ -42,11 +42,11 @@ final class ParentCost {
 
     /** Returns the cost without the penalty for another site. {@code subtreeSize} includes the node itself. */
     long nanos(long parentDelayNanos, long rttNanos, int subtreeSize) {
-        return parentDelayNanos + rttNanos / 2 + ofLinkNanos(rttNanos) / subtreeSize;
+        return parentDelayNanos + rttNanos / 2 + linkCostNanos(rttNanos) / subtreeSize;
     }
 
     /** Returns the link's weighted cost, which counts once per subtree and in addition to the delay from the root. */
-    long ofLinkNanos(long rttNanos) {
+    long linkCostNanos(long rttNanos) {
         return (long) (linkWeight * rttNanos / 2);
     }
 }

@@ -40,9 +40,9 @@ final class ParentSearch {
      *
      * @param costBoundNanos the exclusive upper bound on the {@linkplain ParentCost cost} of the new position
      * @param persistent whether the search retries after an unsuccessful round instead of ending
-     * @param onlyAdvised whether the search ends if none of the preferred peers accepts
+     * @param onlyPreferred whether the search ends if none of the preferred peers accepts
      */
-    record Goal(Cause cause, Urgency urgency, long costBoundNanos, boolean persistent, boolean onlyAdvised) {
+    record Goal(Cause cause, Urgency urgency, long costBoundNanos, boolean persistent, boolean onlyPreferred) {
         static Goal persistent(Cause cause, Urgency urgency) {
             return new Goal(cause, urgency, Long.MAX_VALUE, true, false);
         }
@@ -51,7 +51,7 @@ final class ParentSearch {
             return new Goal(cause, urgency, Long.MAX_VALUE, false, false);
         }
 
-        static Goal advised(Cause cause, Urgency urgency) {
+        static Goal preferredOnly(Cause cause, Urgency urgency) {
             return new Goal(cause, urgency, Long.MAX_VALUE, false, true);
         }
 
@@ -73,7 +73,7 @@ final class ParentSearch {
     }
 
     private static final int RETRY_DOUBLINGS_MAX = 3;
-    private static final long BLOCKED_REQUEST_TIMEOUTS = 5;
+    private static final long BLOCK_DURATION_IN_REQUEST_TIMEOUTS = 5;
     /**
      * After this many redirects in a round, a search tries only one child of each full peer, because probing all would
      * visit the whole tree. A starved node does so from the start. Once the excess reaches {@link
@@ -185,10 +185,10 @@ final class ParentSearch {
     }
 
     /** Starts a search, cancelling the previous one. */
-    void begin(Goal newGoal, Collection<NodeId> askFirst) {
+    void begin(Goal newGoal, Collection<NodeId> preferredPeers) {
         begin(
                 newGoal,
-                askFirst,
+                preferredPeers,
                 () -> newGoal.urgency() == Urgency.MOVE
                         ? peers.peersForLook(newGoal.costBoundNanos())
                         : peers.peersToProbe());
@@ -199,7 +199,7 @@ final class ParentSearch {
         begin(newGoal, List.of(), () -> candidates);
     }
 
-    private void begin(Goal newGoal, Collection<NodeId> askFirst, Supplier<List<NodeId>> candidates) {
+    private void begin(Goal newGoal, Collection<NodeId> preferredPeers, Supplier<List<NodeId>> candidates) {
         boolean continuesSearch = isPersistent() && newGoal.persistent();
         long since = startedNanos;
         cancel("superseded by a new search");
@@ -207,7 +207,7 @@ final class ParentSearch {
         goal = newGoal;
         startedNanos = continuesSearch ? since : context.now();
         round = 0;
-        preferred.addAll(askFirst);
+        preferred.addAll(preferredPeers);
         toProbe.addAll(candidates.get());
         phase = Phase.PROBING;
         nextStep();
@@ -283,17 +283,17 @@ final class ParentSearch {
     void onProbeAnswered(NodeId node) {
         answered.add(node);
         unansweredProbes.put(node, 0);
-        Goal g = goal;
+        Goal currentGoal = goal;
         CandidateTable.KnownPeer known = table.get(node);
-        if (g == null || known == null) {
+        if (currentGoal == null || known == null) {
             return;
         }
         Position position = known.position;
-        if (g.urgency() == Urgency.ORPHAN && position != null && position.accepts(Urgency.ORPHAN)) {
+        if (currentGoal.urgency() == Urgency.ORPHAN && position != null && position.accepts(Urgency.ORPHAN)) {
             probes.limitWait(context.settings.probeTimeout().toNanos() / 4);
         }
         boolean probesDone = phase == Phase.PROBING && !probes.isWaiting();
-        boolean lateFreeSlot = phase == Phase.WAITING && position != null && position.accepts(g.urgency());
+        boolean lateFreeSlot = phase == Phase.WAITING && position != null && position.accepts(currentGoal.urgency());
         if (probesDone || lateFreeSlot) {
             resume();
         }
@@ -307,11 +307,11 @@ final class ParentSearch {
     Optional<NewParent> onAccepted(NodeId from, AttachMessage.AttachAccepted accepted) {
         // A late acceptance is still valid, unless another parent is already being dialled, or the sender has become a
         // descendant of this node or is about to become one.
-        Goal wanted = goal;
+        Goal currentGoal = goal;
         boolean comesOnLink = answerFollows && from.equals(target);
-        boolean dials = phase == Phase.DIALLING || (dialsWithRequest && !comesOnLink);
+        boolean isDiallingOther = phase == Phase.DIALLING || (dialsWithRequest && !comesOnLink);
         SentRequests.Request request = requests.find(from, accepted.sequence());
-        if (wanted == null || dials || peers.isExcluded(from) || request == null) {
+        if (currentGoal == null || isDiallingOther || peers.isExcluded(from) || request == null) {
             context.send(from, new AttachMessage.AttachCancelled(accepted.reservation()));
             if (isAnswer(from, accepted.sequence())) {
                 giveUpDial("no longer needed");
@@ -326,7 +326,7 @@ final class ParentSearch {
                     accepted.dataAddress(),
                     request.rttNanos(context.now()),
                     accepted.position(),
-                    wanted,
+                    currentGoal,
                     request.reason());
             reset();
             return Optional.of(found);
@@ -358,15 +358,15 @@ final class ParentSearch {
         if (goal.urgency() == Urgency.MOVE) {
             table.markExplored(from, (long) (EXPLORED_INTERVALS * parts.improvement.intervalNanos()));
         }
-        int descended = redirects.size() - (context.starved ? 0 : FULL_PROBING_REDIRECTS);
-        boolean descends = descended > 0
+        int excessRedirects = redirects.size() - (context.starved ? 0 : FULL_PROBING_REDIRECTS);
+        boolean triesOneChild = excessRedirects > 0
                 && context.id().isDialable()
                 && !context.isBehindNatFor(redirected.position().site())
                 && goal.urgency() != Urgency.MOVE;
-        if (descends && !goal.onlyAdvised() && descended < AttachSettings.LOOK_REDIRECTS_MAX) {
+        if (triesOneChild && !goal.onlyPreferred() && excessRedirects < AttachSettings.LOOK_REDIRECTS_MAX) {
             parts.choice.chooseChildToAsk(hints, this::isUsable).ifPresent(preferred::add);
         }
-        for (ChildHint hint : descends ? List.<ChildHint>of() : hints) {
+        for (ChildHint hint : triesOneChild ? List.<ChildHint>of() : hints) {
             if (hint.child().equals(context.id()) || !isPromising(goal, from, hint)) {
                 continue;
             }
@@ -382,8 +382,8 @@ final class ParentSearch {
     }
 
     /** Whether the child is worth a probe. Always true unless the search is a look. */
-    private boolean isPromising(Goal g, NodeId parent, ChildHint hint) {
-        return g.urgency() != Urgency.MOVE || peers.isPromising(parent, hint, g.costBoundNanos());
+    private boolean isPromising(Goal currentGoal, NodeId parent, ChildHint hint) {
+        return currentGoal.urgency() != Urgency.MOVE || peers.isPromising(parent, hint, currentGoal.costBoundNanos());
     }
 
     /** Whether the refusal means that the handover of an unresponsive child's slot has timed out. */
@@ -404,8 +404,8 @@ final class ParentSearch {
         table.markExplored(from, 0);
         boolean isTemporary = refused.refusal() == AttachMessage.Refusal.NOT_ATTACHED
                 || refused.refusal() == AttachMessage.Refusal.MOVING;
-        long block = isTemporary ? RETRY_DELAY.toNanos() : blockNanos();
-        blocked.add(from, block);
+        long blockForNanos = isTemporary ? RETRY_DELAY.toNanos() : blockNanos();
+        blocked.add(from, blockForNanos);
         resume();
     }
 
@@ -428,12 +428,12 @@ final class ParentSearch {
 
     /** Completes the search when the dialled link has opened. Returns empty if the search no longer needs that link. */
     Optional<NewParent> onLinkOpened(NodeId peer) {
-        Goal g = goal;
+        Goal currentGoal = goal;
         Position position = targetPosition;
-        if (!isDialling(peer) || g == null || position == null) {
+        if (!isDialling(peer) || currentGoal == null || position == null) {
             return Optional.empty();
         }
-        NewParent found = new NewParent(peer, targetAddress, targetRttNanos, position, g, targetReason);
+        NewParent found = new NewParent(peer, targetAddress, targetRttNanos, position, currentGoal, targetReason);
         reset();
         return Optional.of(found);
     }
@@ -449,8 +449,8 @@ final class ParentSearch {
      * on the control channel, where the response states the reason.
      */
     void onLinkClosed(NodeId peer) {
-        Goal g = goal;
-        if (g != null && isDialledWithRequest(peer)) {
+        Goal currentGoal = goal;
+        if (currentGoal != null && isDialledWithRequest(peer)) {
             skipAttachNumber();
             if (parts.reconnect.isTarget(peer)) {
                 // Do not ask the former parent again, so that the targets of the failover plan are asked without delay.
@@ -458,7 +458,7 @@ final class ParentSearch {
                 return;
             }
             forgetTarget();
-            request(g, new ParentChoice.Choice(peer), PlaceReasons.ADVISED, Optional.empty());
+            request(currentGoal, new ParentChoice.Choice(peer), PlaceReasons.ADVISED, Optional.empty());
         }
     }
 
@@ -497,12 +497,12 @@ final class ParentSearch {
                 nextStep();
             }
         } else if (context.now() >= deadlineNanos) {
-            NodeId late = target;
+            NodeId timedOutPeer = target;
             if (phase == Phase.WAITING) {
                 toProbe.addAll(peers.peersToProbe());
-            } else if (late != null) {
+            } else if (timedOutPeer != null) {
                 giveUpDial("the connection attempt timed out");
-                blockAsPossiblyDead(late);
+                blockAsPossiblyDead(timedOutPeer);
             }
             resume();
         }
@@ -523,21 +523,21 @@ final class ParentSearch {
     }
 
     private void nextStep() {
-        Goal g = goal;
-        if (g == null) {
+        Goal currentGoal = goal;
+        if (currentGoal == null) {
             return;
         }
         NodeId first = nextPreferred();
         if (first != null) {
             sendProbes();
             request(
-                    g,
+                    currentGoal,
                     new ParentChoice.Choice(first),
                     PlaceReasons.ADVISED,
-                    g.urgency() == Urgency.ORPHAN ? plannedAddress(first) : Optional.empty());
+                    currentGoal.urgency() == Urgency.ORPHAN ? plannedAddress(first) : Optional.empty());
             return;
         }
-        if (g.onlyAdvised()) {
+        if (currentGoal.onlyPreferred()) {
             reset();
             return;
         }
@@ -546,7 +546,7 @@ final class ParentSearch {
             return;
         }
         Optional<ParentChoice.Choice> best = parts.choice.best(
-                g,
+                currentGoal,
                 answered,
                 this::isUsable,
                 redirects,
@@ -554,19 +554,25 @@ final class ParentSearch {
                 parts.roster.sizeWithSelf(),
                 parts.children.freeOrphanSlots(),
                 place);
-        if (best.isEmpty() && (g.persistent() || g.cause() == Cause.BETTER_ROOT)) {
+        if (best.isEmpty() && (currentGoal.persistent() || currentGoal.cause() == Cause.BETTER_ROOT)) {
             best = parts.lastResort.choose(
                     redirects, node -> isSilent(node) || undialable.contains(node), peers::isExcluded);
         }
-        if (best.isEmpty() && g.urgency() != Urgency.MOVE && parts.children.freeOrphanSlots() > 0) {
+        if (best.isEmpty() && currentGoal.urgency() != Urgency.MOVE && parts.children.freeOrphanSlots() > 0) {
             best = parts.choice.displaceSilentLeaf(redirects, triedChildren, this::isSilent, place);
         }
         if (best.isPresent()) {
             PlaceReason reason = reasons.explain(
-                    g, best.get(), answered, this::isUsable, peers::isExcluded, parts.roster.sizeWithSelf(), place);
-            request(g, best.get(), reason, Optional.empty());
+                    currentGoal,
+                    best.get(),
+                    answered,
+                    this::isUsable,
+                    peers::isExcluded,
+                    parts.roster.sizeWithSelf(),
+                    place);
+            request(currentGoal, best.get(), reason, Optional.empty());
         } else {
-            endUnsuccessfulRound(g);
+            endUnsuccessfulRound(currentGoal);
         }
     }
 
@@ -586,25 +592,25 @@ final class ParentSearch {
     }
 
     private boolean isUsable(NodeId node) {
-        return !blocked.contains(node) && !peers.isExcluded(node) && !isInOwnTree(node);
+        return !blocked.contains(node) && !peers.isExcluded(node) && !lacksBetterRoot(node);
     }
 
     /**
      * Whether this search is for a higher-ranked root's tree, and the peer has responded in this round without such a
      * root. Always false on a root, where {@link ParentChoice#hasAcceptableRoot} compares the ranks.
      */
-    private boolean isInOwnTree(NodeId node) {
+    private boolean lacksBetterRoot(NodeId node) {
         if (goal == null || goal.cause() != Cause.BETTER_ROOT || place.isRoot() || !answered.contains(node)) {
             return false;
         }
         CandidateTable.KnownPeer known = table.get(node);
-        Member own = place.root();
+        Member ownRoot = place.root();
         return known != null
                 && known.position != null
-                && own != null
+                && ownRoot != null
                 && known.position
                         .root()
-                        .filter(root -> root.rank().isBetterThan(own.rank()))
+                        .filter(root -> root.rank().isBetterThan(ownRoot.rank()))
                         .isEmpty();
     }
 
@@ -620,19 +626,20 @@ final class ParentSearch {
     }
 
     private long blockNanos() {
-        return BLOCKED_REQUEST_TIMEOUTS * context.settings.requestTimeout().toNanos();
+        return BLOCK_DURATION_IN_REQUEST_TIMEOUTS
+                * context.settings.requestTimeout().toNanos();
     }
 
     private void sendProbes() {
         Iterator<NodeId> nodes = toProbe.iterator();
-        int free = AttachSettings.PARALLEL_PROBES_MAX - probes.awaited();
-        while (nodes.hasNext() && free > 0) {
+        int probesAllowed = AttachSettings.PARALLEL_PROBES_MAX - probes.awaitedCount();
+        while (nodes.hasNext() && probesAllowed > 0) {
             NodeId node = nodes.next();
             nodes.remove();
             if (isUsable(node) || isComparedParent(node)) {
                 probes.send(node);
                 unansweredProbes.merge(node, UNANSWERED_MAX, (before, most) -> Math.min(before + 1, most));
-                free--;
+                probesAllowed--;
             }
         }
     }
@@ -643,9 +650,10 @@ final class ParentSearch {
      * @param dataAddress the peer's link address, to send the request in the link handshake and save a round trip;
      *     empty to use the control channel
      */
-    private void request(Goal g, ParentChoice.Choice wanted, PlaceReason reason, Optional<String> dataAddress) {
-        NodeId node = wanted.node();
-        Optional<NodeId> displaces = wanted.displaces();
+    private void request(
+            Goal currentGoal, ParentChoice.Choice choice, PlaceReason reason, Optional<String> dataAddress) {
+        NodeId node = choice.node();
+        Optional<NodeId> displaces = choice.displaces();
         displaces.ifPresent(triedChildren::add);
         CandidateTable.KnownPeer known = table.get(node);
         long rtt = known == null ? 0 : known.rttNanos;
@@ -665,11 +673,11 @@ final class ParentSearch {
                 context.self,
                 place.nextAttachNumber(),
                 rtt,
-                g.urgency(),
+                currentGoal.urgency(),
                 parts.roster.sizeWithSelf(),
                 displaces,
-                wanted.offers(),
-                wanted.lastResort() ? Optional.of(true) : Optional.empty());
+                choice.offers(),
+                choice.lastResort() ? Optional.of(true) : Optional.empty());
         dialsWithRequest = dataAddress.isPresent();
         if (dataAddress.isPresent()) {
             context.addEffect(new Effect.OpenLink(node, dataAddress.get(), 0, Optional.of(request)));
@@ -678,8 +686,8 @@ final class ParentSearch {
         }
     }
 
-    private void endUnsuccessfulRound(Goal g) {
-        if (!g.persistent()) {
+    private void endUnsuccessfulRound(Goal currentGoal) {
+        if (!currentGoal.persistent()) {
             reset();
             return;
         }

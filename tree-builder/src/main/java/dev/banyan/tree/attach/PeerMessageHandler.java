@@ -16,7 +16,7 @@ final class PeerMessageHandler {
     /** A longer ancestor path is treated as a cycle. Far above the expected depth of log(N). */
     private static final int PATH_LIMIT = 128;
 
-    private static final int ASSIGNMENTS_MAX = 1024;
+    private static final int FAILOVER_ASSIGNMENTS_MAX = 1024;
 
     private final AttachParts parts;
     private final AttachContext context;
@@ -88,7 +88,7 @@ final class PeerMessageHandler {
 
     private void attachRequest(NodeId from, AttachMessage.AttachRequest message) {
         if (isValid(from, message)) {
-            parts.admission.answer(from, message);
+            parts.admission.respond(from, message);
         }
     }
 
@@ -102,17 +102,17 @@ final class PeerMessageHandler {
         if (message.refusal() == Refusal.BETTER_ROOT) {
             message.position().root().ifPresent(r -> parts.claims.heardOfRoot(r, from));
         }
-        boolean lapsed = parts.search.isHandoverTimeout(from, message);
+        boolean isHandoverTimeout = parts.search.isHandoverTimeout(from, message);
         parts.search.onRefused(from, message);
-        if (lapsed) {
+        if (isHandoverTimeout) {
             parts.reachability.handoverTimedOut();
         }
     }
 
     private void rootProbe(NodeId from, AttachMessage.RootProbe message) {
-        Member known = parts.place.root();
-        if (known != null && parts.place.isAttached() && !known.id().equals(context.id())) {
-            context.send(from, new AttachMessage.RootReply(known));
+        Member knownRoot = parts.place.root();
+        if (knownRoot != null && parts.place.isAttached() && !knownRoot.id().equals(context.id())) {
+            context.send(from, new AttachMessage.RootReply(knownRoot));
         }
         parts.claims.heardOfRoot(message.root(), from);
         if (parts.place.isRoot()
@@ -143,9 +143,9 @@ final class PeerMessageHandler {
             parts.changes.orphaned(from, Cause.CYCLE, "cycle: this node is an ancestor of its parent", false);
             return;
         }
-        Optional<NodeId> before = Optional.ofNullable(parts.place.root()).map(Member::id);
+        Optional<NodeId> previousRoot = Optional.ofNullable(parts.place.root()).map(Member::id);
         parts.place.setAncestorPath(message);
-        if (!before.equals(Optional.of(message.root().id()))) {
+        if (!previousRoot.equals(Optional.of(message.root().id()))) {
             context.publish(new TreeEvent.RootChanged(message.root().id()));
         }
         parts.rootDuty.passOnAncestorPath();
@@ -191,25 +191,25 @@ final class PeerMessageHandler {
     }
 
     private void failoverPlan(NodeId from, AttachMessage.FailoverPlan message) {
-        if (parts.place.hasParent(from) && message.assignments().size() <= ASSIGNMENTS_MAX) {
-            parts.failover.received(message.assignments());
+        if (parts.place.hasParent(from) && message.assignments().size() <= FAILOVER_ASSIGNMENTS_MAX) {
+            parts.failover.setParentPlan(message.assignments());
         }
     }
 
     private void moveRequested(NodeId from, AttachMessage.MoveRequested message) {
-        if (mayFollowAdviceOf(from) && !parts.roster.contains(message.target())) {
-            parts.search.begin(Goal.advised(Cause.DISPLACED, Urgency.ORPHAN), List.of(message.target()));
+        if (mayMoveAtRequestOf(from) && !parts.roster.contains(message.target())) {
+            parts.search.begin(Goal.preferredOnly(Cause.DISPLACED, Urgency.ORPHAN), List.of(message.target()));
         }
     }
 
     private void vacateRequested(NodeId from, AttachMessage.VacateRequested message) {
-        if (mayFollowAdviceOf(from)) {
+        if (mayMoveAtRequestOf(from)) {
             parts.improvement.promised(message.promised());
             parts.search.begin(Goal.once(Cause.EXCHANGED, Urgency.ORPHAN), List.of());
         }
     }
 
-    private boolean mayFollowAdviceOf(NodeId node) {
+    private boolean mayMoveAtRequestOf(NodeId node) {
         return parts.place.hasParent(node) && !parts.search.isPersistent() && !parts.departure.isLeaving();
     }
 

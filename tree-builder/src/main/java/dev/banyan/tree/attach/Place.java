@@ -36,7 +36,7 @@ final class Place {
     private long beaconNumber;
     private long beaconAtNanos;
     private long timeoutRestartedAtNanos;
-    private long adriftAtNanos;
+    private long ancestorSearchAnnouncedAtNanos;
     private long ancestorSearchingNanos;
     /**
      * In a simulation, the source of heartbeats. If set, it overrides {@link #beaconNumber} and {@link #beaconAtNanos}.
@@ -53,10 +53,10 @@ final class Place {
     /** The interval between heartbeats while the tree is idle; 0 at the full rate. */
     private long idleIntervalNanos;
 
-    /** The value of {@link #slackNanos()} before the heartbeat rate last changed, at {@link #pacedAtNanos}. */
+    /** The value of {@link #slackNanos()} before the heartbeat rate last changed, at {@link #rateChangedAtNanos}. */
     private long formerSlackNanos;
 
-    private long pacedAtNanos = Long.MIN_VALUE;
+    private long rateChangedAtNanos = Long.MIN_VALUE;
 
     Place(AttachContext context) {
         this.context = context;
@@ -64,7 +64,7 @@ final class Place {
                 - context.settings.orphanGrace().toNanos();
         this.beaconAtNanos = never;
         this.timeoutRestartedAtNanos = never;
-        this.adriftAtNanos = never;
+        this.ancestorSearchAnnouncedAtNanos = never;
     }
 
     @Nullable
@@ -178,7 +178,7 @@ final class Place {
      */
     long slackNanos() {
         return Math.max(
-                slackNanos(idleIntervalNanos), context.now() - beaconAge() < pacedAtNanos ? formerSlackNanos : 0);
+                slackNanos(idleIntervalNanos), context.now() - beaconAge() < rateChangedAtNanos ? formerSlackNanos : 0);
     }
 
     /**
@@ -205,7 +205,7 @@ final class Place {
     /** Sets the heartbeat interval of an idle tree; 0 restores the full rate. */
     void setIdleInterval(long intervalNanos) {
         formerSlackNanos = slackNanos();
-        pacedAtNanos = context.now();
+        rateChangedAtNanos = context.now();
         idleIntervalNanos = intervalNanos;
     }
 
@@ -251,9 +251,9 @@ final class Place {
                 + Math.min(depthNanos, context.settings.beaconTimeout().toNanos() / 2);
         // A new parent gets a full timeout to prove that it has a path to the root.
         long deadline = Math.max(beaconAtNanos, timeoutRestartedAtNanos) + timeout + 1;
-        boolean ancestorSearches = adriftAtNanos > beaconAtNanos
+        boolean ancestorSearches = ancestorSearchAnnouncedAtNanos > beaconAtNanos
                 && ancestorSearchingNanos <= context.settings.orphanGrace().toNanos();
-        return ancestorSearches ? Math.max(deadline, adriftAtNanos + timeout + 1) : deadline;
+        return ancestorSearches ? Math.max(deadline, ancestorSearchAnnouncedAtNanos + timeout + 1) : deadline;
     }
 
     /** Returns the age of the last heartbeat, excluding its transit time. */
@@ -326,7 +326,7 @@ final class Place {
     }
 
     /** Records that the parent has announced its departure. */
-    void parentLeaves() {
+    void markParentLeaving() {
         parentLeaving = true;
     }
 
@@ -396,7 +396,7 @@ final class Place {
 
     /** Records that an ancestor has announced a search for a parent, which has lasted {@code searchingNanos} so far. */
     void recordAncestorSearch(long searchingNanos) {
-        adriftAtNanos = context.now();
+        ancestorSearchAnnouncedAtNanos = context.now();
         ancestorSearchingNanos = searchingNanos;
     }
 
@@ -422,7 +422,7 @@ final class Place {
         return attachNumberUnreported;
     }
 
-    void attachNumberReported() {
+    void markAttachNumberReported() {
         attachNumberUnreported = false;
     }
 

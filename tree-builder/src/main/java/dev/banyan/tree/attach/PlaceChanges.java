@@ -23,7 +23,7 @@ final class PlaceChanges {
     private long orphanedAtNanos;
     private @Nullable NodeId lostParent;
     private boolean lostParentIsDead;
-    private long nextAdriftNanos;
+    private long nextSearchAnnouncementNanos;
     private long nextForwardNanos = Long.MIN_VALUE;
 
     PlaceChanges(AttachParts parts) {
@@ -35,7 +35,7 @@ final class PlaceChanges {
     long nextWakeNanos() {
         boolean mayLoseBeacon = place.parent() != null && !parts.search.isPersistent() && !parts.departure.isLeaving();
         long beacon = mayLoseBeacon ? place.beaconLostAt() : Long.MAX_VALUE;
-        return mustAnnounceSearch() ? Math.min(beacon, nextAdriftNanos) : beacon;
+        return mustAnnounceSearch() ? Math.min(beacon, nextSearchAnnouncementNanos) : beacon;
     }
 
     void tick() {
@@ -66,13 +66,14 @@ final class PlaceChanges {
 
     private void announceSearch() {
         NodeId lost = lostParent;
-        if (lost != null && mustAnnounceSearch() && context.now() >= nextAdriftNanos) {
-            nextAdriftNanos = context.now() + context.settings.beaconInterval().toNanos();
+        if (lost != null && mustAnnounceSearch() && context.now() >= nextSearchAnnouncementNanos) {
+            nextSearchAnnouncementNanos =
+                    context.now() + context.settings.beaconInterval().toNanos();
             // While redialling the parent, report this node as the lost one. The parent may be the root, and
             // reporting the root as lost would make a successor in this subtree take over.
-            NodeId named = parts.reconnect.isTarget(lost) ? context.id() : lost;
+            NodeId reportedLost = parts.reconnect.isTarget(lost) ? context.id() : lost;
             parts.rootDuty.sendToChildren(
-                    new AttachMessage.Adrift(named, lostParentIsDead, parts.search.searchingNanos()));
+                    new AttachMessage.Adrift(reportedLost, lostParentIsDead, parts.search.searchingNanos()));
         }
     }
 
@@ -93,9 +94,9 @@ final class PlaceChanges {
      * Starts a search after the path to the root was lost, unless this node is leaving. The search first redials the
      * parent if {@link Reconnect} asks for that, and then tries the targets of the failover plan.
      */
-    void orphaned(NodeId parent, Cause cause, String detail, boolean gone) {
-        nextAdriftNanos = context.now();
-        lostParentIsDead = gone;
+    void orphaned(NodeId parent, Cause cause, String detail, boolean parentIsDead) {
+        nextSearchAnnouncementNanos = context.now();
+        lostParentIsDead = parentIsDead;
         if (parent.equals(lostParent) && parts.search.isPersistent()) {
             // The loss is already known, for example if a silent link now closes. The running search continues.
             return;
@@ -117,7 +118,7 @@ final class PlaceChanges {
      * parent keeps the link open until this node has moved or a timeout expires.
      */
     void parentLeaves() {
-        place.parentLeaves();
+        place.markParentLeaving();
         if (!parts.search.isPersistent()) {
             parts.search.begin(Goal.persistent(Cause.PARENT_LEFT, Urgency.ORPHAN), parts.failover.targets());
         }
@@ -145,17 +146,17 @@ final class PlaceChanges {
     void attachedTo(NewParent found) {
         long costNanos = parts.cost.nanos(found.position(), found.rttNanos(), parts.roster.sizeWithSelf());
         Optional<NodeId> oldRoot = Optional.ofNullable(place.root()).map(Member::id);
-        NodeId old = leaveParent("moved to " + found.node());
+        NodeId oldParent = leaveParent("moved to " + found.node());
         place.setParent(found.node(), found.dataAddress(), found.rttNanos(), found.position());
         parts.rootDuty.stop();
         parts.idle.placeChanged(isOptimisation(found.goal().cause()));
         parts.reports.reportAll();
         parts.linkSurvey.parentChanged();
         parts.improvement.resetInterval();
-        parts.lastResort.attached();
+        parts.lastResort.resetBlockedTime();
         parts.reachability.attachedToParent();
         publishParentChanged(
-                old,
+                oldParent,
                 Optional.of(found.node()),
                 found.goal().cause(),
                 found.rttNanos(),
@@ -174,16 +175,16 @@ final class PlaceChanges {
     /**
      * Makes this node the root.
      *
-     * @param other the former root, if this node replaces it because this node ranks higher; otherwise empty
+     * @param replacedRoot the former root, if this node replaces it because this node ranks higher; otherwise empty
      */
-    void becomeRoot(Cause cause, PlaceReason.Basis basis, Optional<NodeId> other) {
+    void becomeRoot(Cause cause, PlaceReason.Basis basis, Optional<NodeId> replacedRoot) {
         parts.search.cancel("this node is now the root");
-        NodeId old = leaveParent("this node is now the root");
+        NodeId oldParent = leaveParent("this node is now the root");
         parts.claims.cancelDecision();
         Member oldRoot = place.root();
         place.becomeRoot();
         parts.roster.dropRecordsToReport();
-        publishParentChanged(old, Optional.empty(), cause, 0, Optional.of(new PlaceReason(basis, other)));
+        publishParentChanged(oldParent, Optional.empty(), cause, 0, Optional.of(new PlaceReason(basis, replacedRoot)));
         context.publish(new TreeEvent.RootChanged(context.id()));
         parts.rootDuty.passOnAncestorPath();
         parts.rootDuty.start();
@@ -197,7 +198,7 @@ final class PlaceChanges {
     /** Handles a change of this node's rank, fan-out, site or connectivity. */
     void ownDescriptionChanged(String reason) {
         // An attach request in flight carries the old description. A persistent search is restarted below.
-        Optional<Goal> needed = parts.search.goal().filter(Goal::persistent);
+        Optional<Goal> persistentGoal = parts.search.goal().filter(Goal::persistent);
         parts.search.cancel(reason);
         if (place.isRoot()) {
             place.refreshSelfAsRoot();
@@ -205,25 +206,25 @@ final class PlaceChanges {
         } else {
             place.advanceAttachNumber();
         }
-        needed.ifPresent(goal -> parts.search.begin(goal, List.of()));
+        persistentGoal.ifPresent(goal -> parts.search.begin(goal, List.of()));
     }
 
     private @Nullable NodeId leaveParent(String reason) {
-        NodeId old = place.parent();
-        if (old != null) {
-            context.sendOnLink(old, new AttachMessage.Detached(false));
-            context.addEffect(new Effect.CloseLink(old, reason));
+        NodeId oldParent = place.parent();
+        if (oldParent != null) {
+            context.sendOnLink(oldParent, new AttachMessage.Detached(false));
+            context.addEffect(new Effect.CloseLink(oldParent, reason));
         }
-        return old;
+        return oldParent;
     }
 
     private void publishParentChanged(
-            @Nullable NodeId old, Optional<NodeId> to, Cause cause, long rttNanos, Optional<PlaceReason> reason) {
-        NodeId before = old != null ? old : lostParent;
-        long detached = old == null && lostParent != null ? context.now() - orphanedAtNanos : 0;
+            @Nullable NodeId oldParent, Optional<NodeId> to, Cause cause, long rttNanos, Optional<PlaceReason> reason) {
+        NodeId before = oldParent != null ? oldParent : lostParent;
+        long detachedNanos = oldParent == null && lostParent != null ? context.now() - orphanedAtNanos : 0;
         lostParent = null;
         context.publish(new TreeEvent.ParentChanged(
-                Optional.ofNullable(before), to, cause, rttNanos, place.delayNanos(), detached, reason));
+                Optional.ofNullable(before), to, cause, rttNanos, place.delayNanos(), detachedNanos, reason));
     }
 
     /** Removes a child and closes its link. If the child is alive, it searches for another parent. */

@@ -48,24 +48,24 @@ final class PlaceReasons {
             CandidateTable.KnownPeer known = table.get(node);
             if (known != null && known.position != null && !node.equals(chosen.node())) {
                 long delay = known.position.delayNanos();
-                long nanos = cost.nanos(known.position, known.rttNanos, subtreeSize);
-                Verdict verdict = ParentChoice.verdict(goal, known, nanos, place);
-                others.add(option(node, verdict, delay, known.rttNanos, nanos));
+                long costNanos = cost.nanos(known.position, known.rttNanos, subtreeSize);
+                Verdict verdict = ParentChoice.verdict(goal, known, costNanos, place);
+                others.add(option(node, verdict, delay, known.rttNanos, costNanos));
             }
         }
         NodeId parent = place.parent();
         if (goal.urgency() == Urgency.MOVE && parent != null) {
-            long nanos = place.costNanos(cost, subtreeSize);
-            others.add(option(parent, Verdict.FORMER, place.parentDelayNanos(), place.parentRttNanos(), nanos));
+            long costNanos = place.costNanos(cost, subtreeSize);
+            others.add(option(parent, Verdict.FORMER, place.parentDelayNanos(), place.parentRttNanos(), costNanos));
         }
         others.sort((a, b) -> isIncomparable(a) != isIncomparable(b)
                 ? Boolean.compare(isIncomparable(a), isIncomparable(b))
                 : Long.compare(a.costNanos(), b.costNanos()));
-        List<PlaceReason.Option> turnedDown = others.stream()
+        List<PlaceReason.Option> rejected = others.stream()
                 .limit(PlaceReason.TURNED_DOWN_MAX)
                 .map(option -> withCorrectedVerdict(option, isUsable, isExcluded))
                 .toList();
-        return new PlaceReason(basis(goal, chosen), chosen.displaces(), 0, turnedDown);
+        return new PlaceReason(basis(goal, chosen), chosen.displaces(), 0, rejected);
     }
 
     private static PlaceReason.Option option(

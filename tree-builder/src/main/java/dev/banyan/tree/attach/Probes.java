@@ -24,6 +24,7 @@ final class Probes {
 
     /** The sequence numbers of the unanswered probes for which the search still waits. */
     private final LinkedHashSet<Long> awaited = new LinkedHashSet<>();
+
     private long sequence;
     private long deadlineNanos;
 
@@ -60,13 +61,13 @@ final class Probes {
     }
 
     /** Returns the number of probes that the search is still waiting for. */
-    int awaited() {
+    int awaitedCount() {
         stopWaitingIfOverdue();
         return awaited.size();
     }
 
     boolean isWaiting() {
-        return awaited() > 0;
+        return awaitedCount() > 0;
     }
 
     /** Limits the remaining wait, because this node is an orphan and a probed peer has room for it. */

@@ -56,9 +56,9 @@ final class Reachability {
     private final AttachParts parts;
     private final AttachContext context;
     private final BooleanSupplier hasBeenDialled;
-    private final int preference;
+    private final int configuredPreference;
     private int missedDials;
-    private boolean demoted;
+    private boolean demotedForFailedMerge;
 
     /** A member of another tree that this root has known of since {@link #outsiderKnownSinceNanos}. */
     private @Nullable NodeId outsider;
@@ -72,7 +72,7 @@ final class Reachability {
         this.parts = parts;
         this.context = parts.context;
         this.hasBeenDialled = hasBeenDialled;
-        this.preference = context.self.rank().preference();
+        this.configuredPreference = context.self.rank().preference();
     }
 
     /** Whether the member has given up its slots and rank because it is unreachable. */
@@ -132,7 +132,7 @@ final class Reachability {
      *     the other tree
      */
     void heardOfOtherTree(NodeId member, NodeId informant) {
-        if (demoted || !context.id().isEdge() || context.self.isBehindNat()) {
+        if (demotedForFailedMerge || !context.id().isEdge() || context.self.isBehindNat()) {
             return;
         }
         parts.rootDuty.addToNextPoll(informant);
@@ -141,7 +141,7 @@ final class Reachability {
             outsider = member;
             outsiderKnownSinceNanos = context.now();
         } else if (member.equals(outsider) && apartNanos >= context.extendedNanos(MERGE_TIMEOUT)) {
-            demoted = true;
+            demotedForFailedMerge = true;
             updateRank();
             parts.changes.ownDescriptionChanged("this root cannot merge its tree with another one");
         }
@@ -153,9 +153,9 @@ final class Reachability {
 
     private void updateRank() {
         if (!hasSteppedDown(context.self)) {
-            boolean ranksLow = demoted || context.self.isBehindNat();
+            boolean ranksLow = demotedForFailedMerge || context.self.isBehindNat();
             context.self = context.self.withPreferenceAndSlots(
-                    ranksLow ? preference - DEMOTION : preference, context.self.slots());
+                    ranksLow ? configuredPreference - DEMOTION : configuredPreference, context.self.slots());
         }
     }
 

@@ -22,10 +22,10 @@ final class RootClaims {
     private long decisionNanos = Long.MAX_VALUE;
 
     private boolean decisionPostponed;
-    /** The probed root. {@link #askedAtHeartbeat} is the number of the last heartbeat received before the probe. */
-    private @Nullable Member askedRoot;
+    /** The probed root. {@link #heartbeatAtProbe} is the number of the last heartbeat received before the probe. */
+    private @Nullable Member probedRoot;
 
-    private long askedAtHeartbeat;
+    private long heartbeatAtProbe;
     /** The last root whose process was reported dead. Members that have not detected this yet still name it. */
     private @Nullable NodeId deadRoot;
     /** The leaving root that this node has replaced. It still ranks higher, and some members continue to name it. */
@@ -49,22 +49,22 @@ final class RootClaims {
      * Handles the loss of the root. If this node is the successor, it takes over immediately if the root is known to be
      * dead. Otherwise it probes the root, and takes over if the probe times out.
      */
-    void rootLost(boolean rootIsGone) {
+    void rootLost(boolean rootIsDead) {
         Member root = place.root();
-        if (rootIsGone && root != null) {
+        if (rootIsDead && root != null) {
             deadRoot = root.id();
         }
         if (!place.isSuccessor()) {
             return;
         }
-        if (rootIsGone) {
-            succeedRoot(Cause.PARENT_LOST);
+        if (rootIsDead) {
+            takeOverAsRoot(Cause.PARENT_LOST);
         } else {
             probeLostRoot();
         }
     }
 
-    private void succeedRoot(Cause cause) {
+    private void takeOverAsRoot(Cause cause) {
         if (context.id().isDialable()) {
             parts.changes.becomeRoot(cause, Basis.HEIR, Optional.empty());
         }
@@ -74,8 +74,8 @@ final class RootClaims {
         Member root = place.root();
         if (root != null && decisionNanos == Long.MAX_VALUE) {
             decisionNanos = context.now() + context.extendedNanos(context.settings.probeTimeout());
-            askedRoot = root;
-            askedAtHeartbeat = place.beaconNumber();
+            probedRoot = root;
+            heartbeatAtProbe = place.beaconNumber();
             context.send(root.id(), new AttachMessage.ProbeRequest(0));
         }
     }
@@ -102,7 +102,7 @@ final class RootClaims {
         } else if (context.now() >= decisionNanos) {
             cancelDecision();
             if (place.isSuccessor() && isRootStillSilent()) {
-                succeedRoot(Cause.BEACON_LOST);
+                takeOverAsRoot(Cause.BEACON_LOST);
             }
         }
     }
@@ -113,7 +113,7 @@ final class RootClaims {
      */
     private boolean isRootStillSilent() {
         Member root = place.root();
-        return root != null && root.equals(askedRoot) && place.beaconNumber() <= askedAtHeartbeat;
+        return root != null && root.equals(probedRoot) && place.beaconNumber() <= heartbeatAtProbe;
     }
 
     /**
@@ -124,7 +124,7 @@ final class RootClaims {
         Member root = place.root();
         if (root != null && from.equals(root.id()) && !parts.departure.isLeaving()) {
             abdicatedRoot = from;
-            succeedRoot(Cause.PARENT_LEFT);
+            takeOverAsRoot(Cause.PARENT_LEFT);
         }
     }
 
@@ -176,9 +176,9 @@ final class RootClaims {
         // This node outranks the named root. An orphan waits, because that root may be about to yield to a better one.
         // After claimAfter the orphan must become the root, because a tree refuses a child that outranks its root.
         boolean joining = parts.search.hasCause(Cause.JOINED);
-        boolean settled = place.isAttached() && !isFollowingBetterThanSelf();
+        boolean attachedUnderWorseRoot = place.isAttached() && !isFollowingBetterThanSelf();
         boolean searchFailed = parts.search.isPersistent() && isLongSearch();
-        if (!place.isRoot() && !parts.departure.isLeaving() && (joining || settled || searchFailed)) {
+        if (!place.isRoot() && !parts.departure.isLeaving() && (joining || attachedUnderWorseRoot || searchFailed)) {
             parts.changes.becomeRoot(Cause.BETTER_ROOT, Basis.RANK, Optional.of(root.id()));
         }
         if (place.isRoot() && !root.id().equals(from)) {
@@ -206,12 +206,12 @@ final class RootClaims {
                 || !context.id().isDialable()) {
             return;
         }
-        for (NodeId older : parts.rootDuty.contacts()) { // oldest first
-            if (older.equals(context.id())) {
+        for (NodeId contact : parts.rootDuty.contacts()) { // oldest first
+            if (contact.equals(context.id())) {
                 parts.changes.becomeRoot(Cause.PARENT_LOST, Basis.OLDEST, Optional.empty());
                 return;
             }
-            if (!parts.search.isSilent(older)) {
+            if (!parts.search.isSilent(contact)) {
                 return;
             }
         }

@@ -23,7 +23,7 @@ final class RootDuty {
     private final Place place;
     private final Children children;
     private final SubtreeMembers roster;
-    private long nextBeaconNanos = Long.MAX_VALUE;
+    private long nextHeartbeatNanos = Long.MAX_VALUE;
     private long nextPollNanos = Long.MAX_VALUE;
     private long heartbeatNumber;
     private int pollIndex;
@@ -63,17 +63,17 @@ final class RootDuty {
     /** Starts the heartbeats and polls when this node becomes the root. */
     void start() {
         heartbeatNumber = Math.max(heartbeatNumber, place.beaconNumber());
-        nextBeaconNanos = context.now();
+        nextHeartbeatNanos = context.now();
         nextPollNanos = context.now();
     }
 
     /** Makes the next call of {@link #tick} send a heartbeat, if this node is the root. */
     void makeHeartbeatDue() {
-        nextBeaconNanos = context.now();
+        nextHeartbeatNanos = context.now();
     }
 
     void stop() {
-        nextBeaconNanos = Long.MAX_VALUE;
+        nextHeartbeatNanos = Long.MAX_VALUE;
         nextPollNanos = Long.MAX_VALUE;
     }
 
@@ -81,8 +81,8 @@ final class RootDuty {
         if (!place.isRoot()) {
             return;
         }
-        if (context.now() >= nextBeaconNanos) {
-            nextBeaconNanos = context.now() + place.beaconIntervalNanos();
+        if (context.now() >= nextHeartbeatNanos) {
+            nextHeartbeatNanos = context.now() + place.beaconIntervalNanos();
             refreshSuccessor();
             passOnHeartbeat(new AttachMessage.RootHeartbeat(++heartbeatNumber, 0, 0), place.idleIntervalNanos());
         }
@@ -93,7 +93,7 @@ final class RootDuty {
     }
 
     long nextWakeNanos() {
-        return place.isRoot() ? Math.min(nextBeaconNanos, nextPollNanos) : Long.MAX_VALUE;
+        return place.isRoot() ? Math.min(nextHeartbeatNanos, nextPollNanos) : Long.MAX_VALUE;
     }
 
     void sendToChildren(AttachMessage message) {
@@ -110,9 +110,9 @@ final class RootDuty {
      */
     void passOnHeartbeat(AttachMessage.RootHeartbeat heartbeat, long intervalNanos) {
         for (Child child : children.all()) {
-            long childNanos = child.pace.intervalNanos();
-            if (childNanos <= intervalNanos
-                    || child.heartbeatAtNanos <= context.now() + intervalNanos / 2 - childNanos) {
+            long childIntervalNanos = child.pace.intervalNanos();
+            if (childIntervalNanos <= intervalNanos
+                    || child.heartbeatAtNanos <= context.now() + intervalNanos / 2 - childIntervalNanos) {
                 child.heartbeatAtNanos = context.now();
                 context.sendOnLink(child.id(), heartbeat);
             }
@@ -132,8 +132,9 @@ final class RootDuty {
         }
         if (place.isAttached()) {
             long current = place.isRoot() ? heartbeatNumber : place.beaconNumber();
-            long held = place.isRoot() ? 0 : place.beaconAge();
-            context.sendOnLink(child, new AttachMessage.RootHeartbeat(Math.max(0, current), place.delayNanos(), held));
+            long ageNanos = place.isRoot() ? 0 : place.beaconAge();
+            context.sendOnLink(
+                    child, new AttachMessage.RootHeartbeat(Math.max(0, current), place.delayNanos(), ageNanos));
         }
     }
 

@@ -16,15 +16,15 @@ public final class RootHeartbeatStream {
     /**
      * Records a heartbeat, unless it is stale.
      *
-     * @param beaconNumber the sequence number that the root assigned
+     * @param heartbeatNumber the sequence number that the root assigned
      * @param nowNanos the time at which the heartbeat counts as having arrived at all subscribers, on their clock
      * @return whether the heartbeat is newer than the previous one
      */
-    public boolean recordIfNewer(long beaconNumber, long nowNanos) {
-        if (beaconNumber <= number) {
+    public boolean recordIfNewer(long heartbeatNumber, long nowNanos) {
+        if (heartbeatNumber <= number) {
             return false;
         }
-        number = beaconNumber;
+        number = heartbeatNumber;
         atNanos = nowNanos;
         return true;
     }

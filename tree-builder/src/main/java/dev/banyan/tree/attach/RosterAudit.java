@@ -28,7 +28,7 @@ final class RosterAudit {
         /** The time in disagreement minus the time in agreement, since the last request; never negative. */
         private long netNanos;
 
-        private int requests;
+        private int backoffDoublings;
 
         private void update(long nowNanos, boolean disagrees) {
             long elapsedNanos = nowNanos - updatedNanos;
@@ -38,7 +38,7 @@ final class RosterAudit {
                 netNanos -= elapsedNanos;
             } else {
                 netNanos = 0;
-                requests = 0;
+                backoffDoublings = 0;
             }
             isOngoing = disagrees;
             updatedNanos = nowNanos;
@@ -60,23 +60,23 @@ final class RosterAudit {
         wakeNanos = Long.MAX_VALUE;
         for (Child child : children.all()) {
             // A reported size of 0 means unknown, which counts as agreement.
-            int known = child.reportedSize == 0 ? 0 : roster.size(child.id());
+            int sizeInRoster = child.reportedSize == 0 ? 0 : roster.size(child.id());
             Dispute dispute = child.dispute;
-            dispute.update(context.now(), known != child.reportedSize);
+            dispute.update(context.now(), sizeInRoster != child.reportedSize);
             if (!dispute.isOngoing) {
                 continue;
             }
-            if (dispute.netNanos >= limitNanos(dispute)) {
-                context.sendOnLink(child.id(), new AttachMessage.ReportAgain(known));
-                dispute.requests = Math.min(DOUBLINGS_MAX, dispute.requests + 1);
+            if (dispute.netNanos >= requestThresholdNanos(dispute)) {
+                context.sendOnLink(child.id(), new AttachMessage.ReportAgain(sizeInRoster));
+                dispute.backoffDoublings = Math.min(DOUBLINGS_MAX, dispute.backoffDoublings + 1);
                 dispute.netNanos = 0;
             }
-            wakeNanos = Math.min(wakeNanos, context.now() + limitNanos(dispute) - dispute.netNanos);
+            wakeNanos = Math.min(wakeNanos, context.now() + requestThresholdNanos(dispute) - dispute.netNanos);
         }
     }
 
-    private long limitNanos(Dispute dispute) {
-        return Backoff.doubled(GRACE_PERIODS * roster.graceNanos(), dispute.requests);
+    private long requestThresholdNanos(Dispute dispute) {
+        return Backoff.doubled(GRACE_PERIODS * roster.graceNanos(), dispute.backoffDoublings);
     }
 
     long nextWakeNanos() {

@@ -32,25 +32,25 @@ final class SearchPeers {
         if (context.starved) {
             return peersWhileStarved();
         }
-        int width = AttachSettings.PARALLEL_PROBES_MAX;
-        LinkedHashSet<NodeId> sources = new LinkedHashSet<>();
-        parts.improvement.promised().ifPresent(sources::add);
-        sources.addAll(parts.table.nearest(Math.max(1, width - 2)));
+        int parallelProbes = AttachSettings.PARALLEL_PROBES_MAX;
+        LinkedHashSet<NodeId> candidates = new LinkedHashSet<>();
+        parts.improvement.promised().ifPresent(candidates::add);
+        candidates.addAll(parts.table.nearest(Math.max(1, parallelProbes - 2)));
         Member root = parts.place.root();
         if (root != null) {
-            sources.add(root.id());
+            candidates.add(root.id());
         }
         List<NodeId> path = parts.place.pathToParent();
-        for (int i = path.size() - 2; i >= 0 && sources.size() < 2 * width; i--) {
-            sources.add(path.get(i));
+        for (int i = path.size() - 2; i >= 0 && candidates.size() < 2 * parallelProbes; i--) {
+            candidates.add(path.get(i));
         }
-        parts.rootDuty.rendezvous().ifPresent(sources::add);
+        parts.rootDuty.rendezvous().ifPresent(candidates::add);
         Member successor = parts.place.successor();
         if (successor != null) {
-            sources.add(successor.id());
+            candidates.add(successor.id());
         }
-        addContacts(sources);
-        return new ArrayList<>(sources);
+        addContacts(candidates);
+        return new ArrayList<>(candidates);
     }
 
     /**
@@ -60,17 +60,17 @@ final class SearchPeers {
     private List<NodeId> peersWhileStarved() {
         List<NodeId> contacts = new ArrayList<>(parts.rootDuty.contacts());
         contacts.removeIf(this::isExcluded);
-        LinkedHashSet<NodeId> sources = new LinkedHashSet<>();
-        contacts.stream().filter(c -> !parts.search.hasProbed(c)).limit(1).forEach(sources::add);
-        oldestResponsive().ifPresent(sources::add);
+        LinkedHashSet<NodeId> candidates = new LinkedHashSet<>();
+        contacts.stream().filter(c -> !parts.search.hasProbed(c)).limit(1).forEach(candidates::add);
+        oldestResponsive().ifPresent(candidates::add);
         Member root = parts.place.root();
         if (root != null && !parts.search.hasProbed(root.id())) {
-            sources.add(root.id());
+            candidates.add(root.id());
         }
         for (int i = 0; i < STARVED_CONTACTS && !contacts.isEmpty(); i++) {
-            sources.add(contacts.remove(context.random.nextInt(contacts.size())));
+            candidates.add(contacts.remove(context.random.nextInt(contacts.size())));
         }
-        return new ArrayList<>(sources);
+        return new ArrayList<>(candidates);
     }
 
     /** Returns the oldest contact that has responded in this search. */
@@ -96,9 +96,9 @@ final class SearchPeers {
             Optional.ofNullable(parts.place.root()).ifPresent(root -> peers.add(root.id()));
             return new ArrayList<>(peers);
         }
-        LinkedHashSet<NodeId> prospects = new LinkedHashSet<>();
-        parts.improvement.promised().ifPresent(prospects::add);
-        prospects.addAll(parts.lookCandidates.select(
+        LinkedHashSet<NodeId> candidates = new LinkedHashSet<>();
+        parts.improvement.promised().ifPresent(candidates::add);
+        candidates.addAll(parts.lookCandidates.select(
                 boundNanos,
                 parts.roster.sizeWithSelf(),
                 2 * parts.improvement.intervalNanos(),
@@ -106,29 +106,29 @@ final class SearchPeers {
                 node -> !isExcluded(node)));
         List<NodeId> contacts = parts.rootDuty.contacts();
         for (int i = 0; i < LOOK_CONTACTS && !contacts.isEmpty(); i++) {
-            prospects.add(contacts.get(context.random.nextInt(contacts.size())));
+            candidates.add(contacts.get(context.random.nextInt(contacts.size())));
         }
         List<NodeId> path = parts.place.pathToParent();
         for (int i = path.size() - 2; i >= 0; i--) {
             if (parts.table.get(path.get(i)) == null) {
-                prospects.add(path.get(i));
+                candidates.add(path.get(i));
                 break;
             }
         }
-        return new ArrayList<>(prospects);
+        return new ArrayList<>(candidates);
     }
 
     /**
      * Adds the oldest contacts, because the oldest responsive member becomes the root if the tree has none, and random ones to
      * discover new candidates.
      */
-    private void addContacts(Set<NodeId> sources) {
+    private void addContacts(Set<NodeId> candidates) {
         List<NodeId> contacts = parts.rootDuty.contacts();
         int wanted = Math.min(contacts.size(), AttachSettings.PARALLEL_PROBES_MAX / 2);
-        contacts.stream().filter(c -> !parts.search.hasProbed(c)).limit(wanted).forEach(sources::add);
-        oldestResponsive().ifPresent(sources::add);
+        contacts.stream().filter(c -> !parts.search.hasProbed(c)).limit(wanted).forEach(candidates::add);
+        oldestResponsive().ifPresent(candidates::add);
         for (int i = 0; i < wanted; i++) {
-            sources.add(contacts.get(context.random.nextInt(contacts.size())));
+            candidates.add(contacts.get(context.random.nextInt(contacts.size())));
         }
     }
 
@@ -136,15 +136,15 @@ final class SearchPeers {
     private List<NodeId> outboundCandidates() {
         List<NodeId> others = new ArrayList<>(parts.rootDuty.contacts());
         others.removeIf(this::isExcluded);
-        List<NodeId> prospects = new ArrayList<>();
-        while (prospects.size() < OUTBOUND_CONTACTS && !others.isEmpty()) {
-            prospects.add(others.remove(context.random.nextInt(others.size())));
+        List<NodeId> candidates = new ArrayList<>();
+        while (candidates.size() < OUTBOUND_CONTACTS && !others.isEmpty()) {
+            candidates.add(others.remove(context.random.nextInt(others.size())));
         }
         NodeId parent = parts.place.parent();
-        if (parent != null && !prospects.isEmpty()) {
-            prospects.add(0, parent);
+        if (parent != null && !candidates.isEmpty()) {
+            candidates.add(0, parent);
         }
-        return prospects;
+        return candidates;
     }
 
     /** Whether a full peer's child is worth a probe: it may cost less than the bound, or be displaceable. */

@@ -22,14 +22,14 @@ final class SentRequests {
         }
     }
 
-    private final TreeMap<Long, Request> bySequence = new TreeMap<>();
+    private final TreeMap<Long, Request> requestsByNumber = new TreeMap<>();
     private long lastNumber;
 
     /** Records a request and returns its sequence number. Evicts the oldest request if there are too many. */
     long add(NodeId node, long nowNanos, long knownRttNanos, PlaceReason reason) {
-        bySequence.put(++lastNumber, new Request(node, nowNanos, knownRttNanos, reason));
-        if (bySequence.size() > REMEMBERED_MAX) {
-            bySequence.pollFirstEntry();
+        requestsByNumber.put(++lastNumber, new Request(node, nowNanos, knownRttNanos, reason));
+        if (requestsByNumber.size() > REMEMBERED_MAX) {
+            requestsByNumber.pollFirstEntry();
         }
         return lastNumber;
     }
@@ -37,7 +37,7 @@ final class SentRequests {
     /** Returns the request that a response refers to; null if it went to another node or has been forgotten. */
     @Nullable
     Request find(NodeId from, long number) {
-        Request request = bySequence.get(number);
+        Request request = requestsByNumber.get(number);
         return request != null && request.node().equals(from) ? request : null;
     }
 
@@ -46,6 +46,6 @@ final class SentRequests {
     }
 
     void forgetAll() {
-        bySequence.clear();
+        requestsByNumber.clear();
     }
 }

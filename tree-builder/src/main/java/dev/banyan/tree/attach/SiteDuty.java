@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SiteDuty {
     /** The shortest interval between rounds. It leaves enough time for the measurements that a round requests. */
-    private static final long ROUND_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final long INTERVAL_MIN_NANOS = Duration.ofSeconds(3).toNanos();
 
     /** A round visits all members, so the interval is multiplied by the tree's size divided by this, if above 1. */
     private static final int MEMBERS_PER_STEP = 5000;
@@ -40,7 +40,8 @@ final class SiteDuty {
 
     /** The last seen sum of the roster's and the link survey's revisions; -1 forces new rounds. */
     private long seenRevision = -1;
-    private int rounds;
+
+    private int roundsSinceRestart;
     private long nextRoundNanos = Long.MAX_VALUE;
 
     SiteDuty(AttachParts parts) {
@@ -51,7 +52,7 @@ final class SiteDuty {
     /** Applies a change of the configured site label. A node that had no label and still has none keeps its site. */
     void labelChanged(Site site) {
         if (site.isLabelled() || context.site().isLabelled()) {
-            changeSite(site.isLabelled() ? site : unlabelledSite());
+            setAndReportSite(site.isLabelled() ? site : unlabelledSite());
         }
     }
 
@@ -84,7 +85,7 @@ final class SiteDuty {
                         context.id().name()));
     }
 
-    private void changeSite(Site site) {
+    private void setAndReportSite(Site site) {
         if (setSite(site) && !parts.place.isRoot()) {
             parts.changes.ownDescriptionChanged("this node is in another site");
         }
@@ -104,7 +105,7 @@ final class SiteDuty {
     }
 
     /** Sends a new child this node's site, which may have changed since the child was accepted. */
-    void greetChild(NodeId child) {
+    void sendSiteToNewChild(NodeId child) {
         if (!context.site().isNone()) {
             context.sendOnLink(child, new SiteMessage.ParentSite(context.site()));
         }
@@ -124,47 +125,48 @@ final class SiteDuty {
     }
 
     /** Handles a message from above or from {@code child}, and ignores it if it comes from the wrong direction. */
-    private void handle(SiteMessage message, boolean fromAbove, Children.@Nullable Child child) {
+    private void handle(SiteMessage message, boolean fromParentOrSelf, Children.@Nullable Child child) {
         switch (message) {
-            case SiteMessage.ParentSite parent -> onParentSite(fromAbove, parent.site());
-            case SiteMessage.Advise advise -> onAdvise(fromAbove, advise);
-            case SiteMessage.Assign assign -> onAssign(fromAbove, assign);
-            case SiteMessage.Measure measure -> onMeasure(fromAbove, measure);
+            case SiteMessage.ParentSite parent -> onParentSite(fromParentOrSelf, parent.site());
+            case SiteMessage.Advise advise -> onAdvise(fromParentOrSelf, advise);
+            case SiteMessage.Assign assign -> onAssign(fromParentOrSelf, assign);
+            case SiteMessage.Measure measure -> onMeasure(fromParentOrSelf, measure);
             case SiteMessage.Links links -> onLinks(child, links);
             case SiteMessage.Measured measured -> onMeasured(child, measured);
         }
     }
 
-    private void onParentSite(boolean fromAbove, Site site) {
-        if (fromAbove) {
+    private void onParentSite(boolean fromParentOrSelf, Site site) {
+        if (fromParentOrSelf) {
             parts.place.parentSite(site);
             if (context.site().isNatSite() && site.isNatSite()) {
-                changeSite(site);
+                setAndReportSite(site);
             }
         }
     }
 
-    private void onAdvise(boolean fromAbove, SiteMessage.Advise message) {
-        if (fromAbove
+    private void onAdvise(boolean fromParentOrSelf, SiteMessage.Advise message) {
+        if (fromParentOrSelf
                 && passDown(List.of(message.member()), _ -> message)
                 && !message.parents().isEmpty()) {
             parts.improvement.followAdvice(message.parents());
         }
     }
 
-    private void onAssign(boolean fromAbove, SiteMessage.Assign message) {
+    private void onAssign(boolean fromParentOrSelf, SiteMessage.Assign message) {
         boolean isForThisNode =
-                fromAbove && passDown(message.members(), below -> new SiteMessage.Assign(below, message.site()));
+                fromParentOrSelf && passDown(message.members(), below -> new SiteMessage.Assign(below, message.site()));
         if (isForThisNode
                 && !context.site().isLabelled()
                 && !message.site().isLabelled()
                 && !context.self.isBehindNat()) {
-            changeSite(message.site());
+            setAndReportSite(message.site());
         }
     }
 
-    private void onMeasure(boolean fromAbove, SiteMessage.Measure message) {
-        if (fromAbove && passDown(message.members(), below -> new SiteMessage.Measure(below, message.landmarks()))) {
+    private void onMeasure(boolean fromParentOrSelf, SiteMessage.Measure message) {
+        if (fromParentOrSelf
+                && passDown(message.members(), below -> new SiteMessage.Measure(below, message.landmarks()))) {
             parts.linkSurvey.measure(message.landmarks());
         }
     }
@@ -207,20 +209,20 @@ final class SiteDuty {
             restartRounds();
         }
         if (context.now() >= nextWakeNanos()) {
-            rounds++;
+            roundsSinceRestart++;
             nextRoundNanos = runRound() ? context.now() + intervalNanos() : Long.MAX_VALUE;
         }
     }
 
     /** Resets the interval between rounds to its minimum. */
     private void restartRounds() {
-        rounds = 0;
+        roundsSinceRestart = 0;
         nextRoundNanos = Math.min(nextRoundNanos, context.now() + intervalNanos());
     }
 
     private long intervalNanos() {
-        int doublings = Math.min(DOUBLINGS_MAX, Math.max(0, rounds - ROUNDS_BEFORE_BACKOFF));
-        return Backoff.doubled(ROUND_NANOS * Math.max(1, parts.roster.size() / MEMBERS_PER_STEP), doublings);
+        int doublings = Math.min(DOUBLINGS_MAX, Math.max(0, roundsSinceRestart - ROUNDS_BEFORE_BACKOFF));
+        return Backoff.doubled(INTERVAL_MIN_NANOS * Math.max(1, parts.roster.size() / MEMBERS_PER_STEP), doublings);
     }
 
     /** Runs one round of inference and advice. Returns whether another round is needed. */
@@ -247,12 +249,12 @@ final class SiteDuty {
                 tree.add(member, parent);
             }
         });
-        boolean possible = context.settings.infersSites()
+        boolean canInfer = context.settings.infersSites()
                 && !context.self.isBehindNat()
                 && tree.members().stream()
                         .allMatch(member ->
                                 member.site().filter(site -> !site.isLabelled()).isPresent());
-        if (!possible) {
+        if (!canInfer) {
             inference = new SiteInference();
             inferenceDue = false;
             return SiteInference.withdrawalMessages(tree);
@@ -266,7 +268,7 @@ final class SiteDuty {
      * Forwards a message towards the given members: each child receives a copy addressed to the members in that child's subtree.
      * Returns whether this node is itself one of the members.
      */
-    private boolean passDown(List<NodeId> members, Function<List<NodeId>, SiteMessage> message) {
+    private boolean passDown(List<NodeId> members, Function<List<NodeId>, SiteMessage> messageForMembers) {
         Map<NodeId, List<NodeId>> byChild = new LinkedHashMap<>();
         for (NodeId member : members) {
             NodeId child = parts.roster.via(member);
@@ -274,7 +276,7 @@ final class SiteDuty {
                 byChild.computeIfAbsent(child, _ -> new ArrayList<>()).add(member);
             }
         }
-        byChild.forEach((child, below) -> context.sendOnLink(child, message.apply(below)));
+        byChild.forEach((child, below) -> context.sendOnLink(child, messageForMembers.apply(below)));
         return members.contains(context.id());
     }
 }

@@ -72,7 +72,9 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
 
     /** Visits every member of the subtree with its parent, in insertion order. */
     void forEach(BiConsumer<Member, NodeId> visitor) {
-        memberRecords().forEach(c -> visitor.accept(c.member(), c.parent().orElseThrow()));
+        memberRecords()
+                .forEach(memberRecord -> visitor.accept(
+                        memberRecord.member(), memberRecord.parent().orElseThrow()));
     }
 
     @Override
@@ -91,39 +93,40 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     }
 
     @Override
-    protected void attached(MembershipRecord now, @Nullable MembershipRecord before) {
-        if (now.equals(before)) {
+    protected void attached(MembershipRecord current, @Nullable MembershipRecord previous) {
+        if (current.equals(previous)) {
             return;
         }
         revision++;
-        if (before != null && !before.member().equals(now.member())) {
-            natMembers.remove(before.member());
+        if (previous != null && !previous.member().equals(current.member())) {
+            natMembers.remove(previous.member());
             highestRanked = null;
         } else if (highestRanked != null || size() == 1) {
-            highestRanked = higherRanked(highestRanked, now.member());
+            highestRanked = higherRanked(highestRanked, current.member());
         }
-        natMembers.add(now.member());
-        context.publish(new TreeEvent.MemberAttached(now.member(), now.parent().orElseThrow()));
+        natMembers.add(current.member());
+        context.publish(
+                new TreeEvent.MemberAttached(current.member(), current.parent().orElseThrow()));
     }
 
     @Override
-    protected void memberRemoved(MembershipRecord last, RemovalCause loss) {
+    protected void memberRemoved(MembershipRecord lastRecord, RemovalCause cause) {
         revision++;
-        natMembers.remove(last.member());
-        if (last.member().equals(highestRanked)) {
+        natMembers.remove(lastRecord.member());
+        if (lastRecord.member().equals(highestRanked)) {
             highestRanked = null;
         }
-        TreeEvent.Departure departure = switch (loss) {
-            case GONE -> last.left() ? TreeEvent.Departure.LEFT : TreeEvent.Departure.GONE;
+        TreeEvent.Departure departure = switch (cause) {
+            case GONE -> lastRecord.left() ? TreeEvent.Departure.LEFT : TreeEvent.Departure.GONE;
             case EVICTED, DETACHED -> TreeEvent.Departure.LOST;
         };
-        String reason = switch (loss) {
-            case GONE -> last.left() ? "left the group" : "process exited";
+        String reason = switch (cause) {
+            case GONE -> lastRecord.left() ? "left the group" : "process exited";
             case EVICTED ->
                 "disconnected from the root for "
                         + context.settings.orphanGrace().toMillis() + " ms";
             case DETACHED -> "detached";
         };
-        context.publish(new TreeEvent.MemberDetached(last.node(), departure, reason));
+        context.publish(new TreeEvent.MemberDetached(lastRecord.node(), departure, reason));
     }
 }

@@ -31,7 +31,7 @@ final class SubtreeReports {
     private int reportedFreeSlots = NEVER_REPORTED;
     private @Nullable Coordinate reportedCoordinate;
     private boolean coordinateDue;
-    private int reportedSize;
+    private int reportedRosterSize;
 
     SubtreeReports(AttachContext context, Place place, Children children, SubtreeMembers roster, Vivaldi vivaldi) {
         this.context = context;
@@ -60,12 +60,12 @@ final class SubtreeReports {
         }
         reportedFreeSlots = children.freeOrphanSlots();
         reportedCoordinate = vivaldi.coordinate();
-        reportedSize = roster.size();
+        reportedRosterSize = roster.size();
         coordinateDue = false;
         nextReportNanos = context.now() + REPORT_INTERVAL.toNanos();
         List<MembershipRecord> records = new ArrayList<>();
         if (place.mustReportAttachNumber()) {
-            place.attachNumberReported();
+            place.markAttachNumberReported();
             // Ancestors that see a new attach number expect the whole subtree again, even if the parent is the same.
             roster.reportAll();
             records.add(new MembershipRecord(context.self, place.attachNumber(), Optional.of(parent), false, false));
@@ -78,7 +78,7 @@ final class SubtreeReports {
                         context.self.slots(),
                         reportedFreeSlots,
                         reportedCoordinate,
-                        Optional.of(reportedSize + 1)));
+                        Optional.of(reportedRosterSize + 1)));
     }
 
     long nextWakeNanos() {
@@ -89,7 +89,7 @@ final class SubtreeReports {
         return coordinateDue
                 || place.mustReportAttachNumber()
                 || roster.hasRecordsToReport()
-                || reportedSize != roster.size()
+                || reportedRosterSize != roster.size()
                 || reportedFreeSlots != children.freeOrphanSlots();
     }
 }

@@ -16,14 +16,14 @@ final class TreeSwitch {
     /** The time to wait before moving. If this node's root can reach the other tree, it merges within this time. */
     private static final Duration MOVE_DELAY = Duration.ofSeconds(8);
 
-    private static final int PROBED_MAX = 3;
+    private static final int PROBED_MEMBERS_MAX = 3;
 
     private final AttachParts parts;
     private final AttachContext context;
     private final Place place;
 
     /** The peers to probe when this node moves: the higher-ranked root, and the member that reported that root. */
-    private List<NodeId> peers = List.of();
+    private List<NodeId> peersToProbe = List.of();
 
     private @Nullable Member betterRoot;
     private long moveNanos = Long.MAX_VALUE;
@@ -38,7 +38,7 @@ final class TreeSwitch {
     void introduced(List<NodeId> members) {
         if (context.id().isEdge() && place.isAttached() && !place.isRoot()) {
             members.stream()
-                    .limit(PROBED_MAX)
+                    .limit(PROBED_MEMBERS_MAX)
                     .forEach(member -> context.send(member, new AttachMessage.ProbeRequest(0)));
         }
     }
@@ -50,7 +50,7 @@ final class TreeSwitch {
     void scheduleMove(Member root, NodeId from) {
         if (context.id().isEdge() && (betterRoot == null || root.rank().isBetterThan(betterRoot.rank()))) {
             betterRoot = root;
-            peers = root.id().equals(from) ? List.of(from) : List.of(root.id(), from);
+            peersToProbe = root.id().equals(from) ? List.of(from) : List.of(root.id(), from);
             moveNanos = context.now() + context.jittered(context.extendedNanos(MOVE_DELAY));
         }
     }
@@ -64,9 +64,9 @@ final class TreeSwitch {
         if (better == null || context.now() < moveNanos) {
             return;
         }
-        Member own = place.root();
-        boolean mayMove = own != null
-                && better.rank().isBetterThan(own.rank())
+        Member ownRoot = place.root();
+        boolean mayMove = ownRoot != null
+                && better.rank().isBetterThan(ownRoot.rank())
                 && place.isAttached()
                 && !place.isRoot()
                 && !parts.departure.isLeaving();
@@ -77,7 +77,7 @@ final class TreeSwitch {
         betterRoot = null;
         moveNanos = Long.MAX_VALUE;
         if (mayMove) {
-            parts.search.beginAmong(Goal.once(Cause.BETTER_ROOT, Urgency.JOIN), peers);
+            parts.search.beginAmong(Goal.once(Cause.BETTER_ROOT, Urgency.JOIN), peersToProbe);
         }
     }
 }

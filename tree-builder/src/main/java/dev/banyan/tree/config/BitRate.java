@@ -34,12 +34,12 @@ public record BitRate(long bitsPerSecond) {
         Matcher matcher = SYNTAX.matcher(text);
         if (matcher.matches()) {
             String prefix = matcher.group(2);
-            int thousands = prefix == null || prefix.isEmpty()
+            int powerOf1000 = prefix == null || prefix.isEmpty()
                     ? 0
                     : 1 + PREFIXES.indexOf(Character.toLowerCase(prefix.charAt(0)));
             try {
                 return new BitRate(new BigDecimal(matcher.group(1))
-                        .movePointRight(3 * thousands)
+                        .movePointRight(3 * powerOf1000)
                         .longValueExact());
             } catch (ArithmeticException e) {
                 throw new IllegalArgumentException(
@@ -55,11 +55,11 @@ public record BitRate(long bitsPerSecond) {
     @Override
     public String toString() {
         long amount = bitsPerSecond;
-        int thousands = 0;
-        while (amount != 0 && amount % 1000 == 0 && thousands < PREFIXES.length()) {
+        int powerOf1000 = 0;
+        while (amount != 0 && amount % 1000 == 0 && powerOf1000 < PREFIXES.length()) {
             amount /= 1000;
-            thousands++;
+            powerOf1000++;
         }
-        return amount + (thousands == 0 ? "" : PREFIXES.substring(thousands - 1, thousands)) + "bit";
+        return amount + (powerOf1000 == 0 ? "" : PREFIXES.substring(powerOf1000 - 1, powerOf1000)) + "bit";
     }
 }

@@ -32,11 +32,13 @@ public final class Durations {
 
     /** Returns the exact value with a unit, such as {@code 250 ms}, {@code 1.5 s}, {@code 10 min} or {@code 24 h}. */
     public static String format(Duration duration) {
-        long whole = duration.getSeconds();
-        if (duration.getNano() == 0 && whole > MINUTE_SECONDS && whole % MINUTE_SECONDS == 0) {
-            return whole % HOUR_SECONDS == 0 ? whole / HOUR_SECONDS + " h" : whole / MINUTE_SECONDS + " min";
+        long wholeSeconds = duration.getSeconds();
+        if (duration.getNano() == 0 && wholeSeconds > MINUTE_SECONDS && wholeSeconds % MINUTE_SECONDS == 0) {
+            return wholeSeconds % HOUR_SECONDS == 0
+                    ? wholeSeconds / HOUR_SECONDS + " h"
+                    : wholeSeconds / MINUTE_SECONDS + " min";
         }
-        BigDecimal seconds = BigDecimal.valueOf(whole).add(BigDecimal.valueOf(duration.getNano(), 9));
+        BigDecimal seconds = BigDecimal.valueOf(wholeSeconds).add(BigDecimal.valueOf(duration.getNano(), 9));
         return seconds.signum() != 0 && seconds.abs().compareTo(BigDecimal.ONE) < 0
                 ? seconds.movePointRight(3).stripTrailingZeros().toPlainString() + " ms"
                 : seconds.stripTrailingZeros().toPlainString() + " s";

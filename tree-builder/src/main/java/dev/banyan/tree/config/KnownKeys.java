@@ -92,10 +92,12 @@ public final class KnownKeys {
 
     private ConfigException unknownKeyError(String key, ConfigValue value) {
         boolean isOutside = !key.startsWith(root + ".");
-        Optional<String> meant = isOutside && freeForm.contains(childKey(root, key))
+        Optional<String> suggestion = isOutside && freeForm.contains(childKey(root, key))
                 ? Optional.of(childKey(root, key))
                 : mostSimilarKey(key);
-        String hint = meant.map(likely -> "; did you mean " + likely + "?").orElse("");
+        String hint = suggestion
+                .map(suggestedKey -> "; did you mean " + suggestedKey + "?")
+                .orElse("");
         String reason = isOutside
                 ? "must be inside the " + root + " section" + hint
                 : "unknown setting" + (hint.isEmpty() ? "; remove it" : hint + " If not, remove it");

@@ -44,12 +44,12 @@ public final class Section {
 
     private final Config root;
     private final String path;
-    private final BiConsumer<String, Object> advancedDefaults;
+    private final BiConsumer<String, Object> onAdvancedSetting;
 
-    private Section(Config root, String path, BiConsumer<String, Object> advancedDefaults) {
+    private Section(Config root, String path, BiConsumer<String, Object> onAdvancedSetting) {
         this.root = root;
         this.path = path;
-        this.advancedDefaults = advancedDefaults;
+        this.onAdvancedSetting = onAdvancedSetting;
     }
 
     /** The section at {@code path} of a whole configuration. */
@@ -60,16 +60,16 @@ public final class Section {
     /**
      * Returns the section at {@code path}, with a callback that is notified of each advanced setting that is read.
      *
-     * @param advancedDefaults receives the full key and the default of each advanced setting that is read from this
+     * @param onAdvancedSetting receives the full key and the default of each advanced setting that is read from this
      *     section or below it. A size is a {@link Long} of bytes, and a count is an {@link Integer}
      */
-    public static Section at(Config root, String path, BiConsumer<String, Object> advancedDefaults) {
-        return new Section(root, path, advancedDefaults);
+    public static Section at(Config root, String path, BiConsumer<String, Object> onAdvancedSetting) {
+        return new Section(root, path, onAdvancedSetting);
     }
 
     /** Returns the subsection with the given key. */
     public Section section(String key) {
-        return new Section(root, fullPath(key), advancedDefaults);
+        return new Section(root, fullPath(key), onAdvancedSetting);
     }
 
     /** Reads a positive duration. The value must have a unit. */
@@ -239,10 +239,10 @@ public final class Section {
                 _ -> true);
         SortedMap<String, List<String>> lists = new TreeMap<>();
         for (Map.Entry<String, ConfigValue> entry : named.toConfig().entrySet()) {
-            String below = key + "." + entry.getKey();
+            String entryKey = key + "." + entry.getKey();
             String name = String.join(".", ConfigUtil.splitPath(entry.getKey()));
             boolean isText = entry.getValue().valueType() == ConfigValueType.STRING;
-            if (lists.put(name, isText ? List.of(text(below)) : texts(below)) != null) {
+            if (lists.put(name, isText ? List.of(text(entryKey)) : texts(entryKey)) != null) {
                 throw invalid(key, "must name '" + name + "' once, but has it both with and without quotes");
             }
         }
@@ -283,34 +283,34 @@ public final class Section {
                 String.valueOf(invalid(key, reason).getMessage()));
     }
 
-    private <T> T read(String key, String allowed, Function<Config, T> parser, Predicate<T> isAllowed) {
-        ConfigValue value = requireValue(key, allowed);
+    private <T> T read(String key, String requirement, Function<Config, T> parser, Predicate<T> isAllowed) {
+        ConfigValue value = requireValue(key, requirement);
 
-        T read;
+        T parsed;
         try {
-            read = parser.apply(value.atKey(WRAPPER_KEY));
+            parsed = parser.apply(value.atKey(WRAPPER_KEY));
         } catch (ConfigException | ArithmeticException | IllegalArgumentException e) {
-            throw SettingError.of(value.origin(), fullPath(key), reason(allowed, value), e);
+            throw SettingError.of(value.origin(), fullPath(key), reason(requirement, value), e);
         }
-        if (!isAllowed.test(read)) {
-            throw SettingError.of(value.origin(), fullPath(key), reason(allowed, value));
+        if (!isAllowed.test(parsed)) {
+            throw SettingError.of(value.origin(), fullPath(key), reason(requirement, value));
         }
-        return read;
+        return parsed;
     }
 
-    private static String reason(String allowed, ConfigValue value) {
+    private static String reason(String requirement, ConfigValue value) {
         // HOCON reads the backslash and the t in "C:\temp" as a tab, so a control character after a drive letter
         // indicates a misread Windows path.
-        boolean hasEscapedDrive =
+        boolean isMisreadWindowsPath =
                 value.unwrapped() instanceof String text && text.matches("(?s)[A-Za-z]:.*\\p{Cntrl}.*");
-        return allowed + ", was " + SettingError.formatValue(value)
-                + (hasEscapedDrive ? "; " + WINDOWS_PATH_ADVICE : "");
+        return requirement + ", was " + SettingError.formatValue(value)
+                + (isMisreadWindowsPath ? "; " + WINDOWS_PATH_ADVICE : "");
     }
 
-    private ConfigValue requireValue(String key, String allowed) {
+    private ConfigValue requireValue(String key, String requirement) {
         ConfigValue value = find(key);
         if (value == null) {
-            throw SettingError.of(fullPath(key), allowed + ", but is not set");
+            throw SettingError.of(fullPath(key), requirement + ", but is not set");
         }
         return value;
     }
@@ -318,7 +318,7 @@ public final class Section {
     /** Returns this section if the key is set, and otherwise a section that contains only the given default. */
     private Section withDefault(String key, Object value) {
         String fullKey = fullPath(key);
-        advancedDefaults.accept(fullKey, value);
+        onAdvancedSetting.accept(fullKey, value);
         Object configured = value instanceof Duration duration ? duration.toNanos() + "ns" : value;
         return find(key) != null
                 ? this

@@ -46,8 +46,8 @@ final class SettingError {
         String text = value.valueType() == ConfigValueType.STRING
                 ? String.valueOf(value.unwrapped())
                 : value.render(ConfigRenderOptions.concise());
-        String cut = text.length() <= VALUE_LENGTH_MAX ? text : text.substring(0, VALUE_LENGTH_MAX) + "...";
-        return value.valueType() == ConfigValueType.STRING ? "'" + cut + "'" : cut;
+        String truncated = text.length() <= VALUE_LENGTH_MAX ? text : text.substring(0, VALUE_LENGTH_MAX) + "...";
+        return value.valueType() == ConfigValueType.STRING ? "'" + truncated + "'" : truncated;
     }
 
     private static String oneLine(String text) {

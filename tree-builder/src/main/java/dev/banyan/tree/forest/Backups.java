@@ -24,10 +24,10 @@ final class Backups {
         this.possibleParents = stripe.members().stream()
                 .filter(member -> stripe.room(member) > 0)
                 .toList();
-        int bound = stripe.parents().length;
-        backups = new int[bound];
-        isCutOff = new boolean[bound];
-        promisedSlots = new int[bound];
+        int indexCount = stripe.parents().length;
+        backups = new int[indexCount];
+        isCutOff = new boolean[indexCount];
+        promisedSlots = new int[indexCount];
     }
 
     /** Returns the backup parents, indexed by member; {@link Forest#NONE} for a member without a backup. */
@@ -42,11 +42,11 @@ final class Backups {
     }
 
     private void chooseForChildrenOf(int parent) {
-        boolean source = parent == stripe.source();
+        boolean isSource = parent == stripe.source();
         List<Integer> children = new ArrayList<>(stripe.children(parent));
         children.sort(Comparator.<Integer>comparingInt(child -> -stripe.subtreeSize(child))
                 .thenComparing(Comparator.naturalOrder()));
-        if (!source) {
+        if (!isSource) {
             stripe.forEachInSubtree(parent, member -> isCutOff[member] = true);
             promisedSlots[stripe.parent(parent)]--;
         }
@@ -61,7 +61,7 @@ final class Backups {
             }
         }
         Arrays.fill(promisedSlots, 0);
-        if (!source) {
+        if (!isSource) {
             stripe.forEachInSubtree(parent, member -> isCutOff[member] = false);
         }
     }

@@ -20,9 +20,9 @@ final class CompactTreeGrowth {
     private final long[] delayNanos;
     private final int[] childCounts;
     /** The attached nodes that are not full, unordered. */
-    private final int[] withRoom;
+    private final int[] availableParents;
 
-    private int withRoomCount;
+    private int availableParentCount;
     /** The nodes that have no parent yet, unordered. */
     private final int[] unattached;
 
@@ -39,7 +39,7 @@ final class CompactTreeGrowth {
         parents = new int[nodes];
         delayNanos = new long[nodes];
         childCounts = new int[nodes];
-        withRoom = new int[nodes];
+        availableParents = new int[nodes];
         unattached = new int[nodes];
         bestDelayNanos = new long[nodes];
         bestParent = new int[nodes];
@@ -69,15 +69,15 @@ final class CompactTreeGrowth {
     }
 
     private int indexOfLowestDelay() {
-        int first = 0;
+        int lowestIndex = 0;
         for (int index = 1; index < unattachedCount; index++) {
-            long soonest = bestDelayNanos[unattached[index]];
-            long least = bestDelayNanos[unattached[first]];
-            if (soonest < least || (soonest == least && unattached[index] < unattached[first])) {
-                first = index;
+            long delay = bestDelayNanos[unattached[index]];
+            long lowestDelay = bestDelayNanos[unattached[lowestIndex]];
+            if (delay < lowestDelay || (delay == lowestDelay && unattached[index] < unattached[lowestIndex])) {
+                lowestIndex = index;
             }
         }
-        return first;
+        return lowestIndex;
     }
 
     private void attach(int node, int parent) {
@@ -85,17 +85,17 @@ final class CompactTreeGrowth {
         delayNanos[node] = bestDelayNanos[node];
         if (++childCounts[parent] == fanOut) {
             int index = 0;
-            while (withRoom[index] != parent) {
+            while (availableParents[index] != parent) {
                 index++;
             }
-            withRoom[index] = withRoom[--withRoomCount];
+            availableParents[index] = availableParents[--availableParentCount];
         }
         offerAsParent(node);
     }
 
     /** Offers a newly attached node as a parent to all unattached nodes. */
     private void offerAsParent(int parent) {
-        withRoom[withRoomCount++] = parent;
+        availableParents[availableParentCount++] = parent;
         for (int index = 0; index < unattachedCount; index++) {
             considerParent(unattached[index], parent);
         }
@@ -104,8 +104,8 @@ final class CompactTreeGrowth {
     private void chooseParentAgain(int node) {
         bestDelayNanos[node] = Long.MAX_VALUE;
         bestParent[node] = NONE;
-        for (int index = 0; index < withRoomCount; index++) {
-            considerParent(node, withRoom[index]);
+        for (int index = 0; index < availableParentCount; index++) {
+            considerParent(node, availableParents[index]);
         }
     }
 
@@ -115,9 +115,10 @@ final class CompactTreeGrowth {
             throw new IllegalArgumentException("the delay from " + parent + " to " + node + " must be 0.."
                     + DELAY_NANOS_MAX + " ns, was " + delay);
         }
-        long reached = delayNanos[parent] + delay;
-        if (reached < bestDelayNanos[node] || (reached == bestDelayNanos[node] && parent < bestParent[node])) {
-            bestDelayNanos[node] = reached;
+        long delayFromSource = delayNanos[parent] + delay;
+        if (delayFromSource < bestDelayNanos[node]
+                || (delayFromSource == bestDelayNanos[node] && parent < bestParent[node])) {
+            bestDelayNanos[node] = delayFromSource;
             bestParent[node] = parent;
         }
     }

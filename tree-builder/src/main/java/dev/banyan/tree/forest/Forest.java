@@ -57,11 +57,11 @@ public final class Forest {
      * Plans incrementally for a changed roster, like {@link #tryReplan}, or from scratch if that is impossible.
      *
      * @param delays must cover the members of both rosters
-     * @param changed the new roster, which must have the same source
+     * @param newRoster the new roster, which must have the same source
      * @throws IllegalArgumentException as for {@link #plan}, and if the source has changed
      */
-    public Forest replan(DelayFunction delays, ForestRoster changed, ForestSettings settings) {
-        return tryReplan(delays, changed, settings).orElseGet(() -> plan(delays, changed, settings));
+    public Forest replan(DelayFunction delays, ForestRoster newRoster, ForestSettings settings) {
+        return tryReplan(delays, newRoster, settings).orElseGet(() -> plan(delays, newRoster, settings));
     }
 
     /**
@@ -74,40 +74,41 @@ public final class Forest {
      *     without children have been assigned other homes
      * @throws IllegalArgumentException as for {@link #replan}
      */
-    public Optional<Forest> tryReplan(DelayFunction delays, ForestRoster changed, ForestSettings settings) {
-        if (changed.source() != roster.source()) {
+    public Optional<Forest> tryReplan(DelayFunction delays, ForestRoster newRoster, ForestSettings settings) {
+        if (newRoster.source() != roster.source()) {
             throw new IllegalArgumentException("the source of a forest cannot change from " + roster.source() + " to "
-                    + changed.source() + "; plan a new forest instead");
+                    + newRoster.source() + "; plan a new forest instead");
         }
-        Homes assigner = new Homes(changed, settings.stripes());
-        Optional<int[]> kept = settings.stripes() == stripes.size() ? assigner.reassign(this) : Optional.empty();
-        if (kept.isEmpty()) {
+        Homes assigner = new Homes(newRoster, settings.stripes());
+        Optional<int[]> reassignedHomes =
+                settings.stripes() == stripes.size() ? assigner.reassign(this) : Optional.empty();
+        if (reassignedHomes.isEmpty()) {
             return Optional.empty();
         }
-        int[] newHomes = kept.get();
-        int edges = settings.stripes() * (changed.size() - 1);
+        int[] newHomes = reassignedHomes.get();
+        int edges = settings.stripes() * (newRoster.size() - 1);
         int changesPerStripe = (int) (settings.changeShare() * edges) / settings.stripes();
         List<Stripe> planned = new ArrayList<>();
         for (int s = 0; s < settings.stripes(); s++) {
             Stripe before = stripes.get(s);
-            Stripe stripe = new Stripe(delays, changed, childLimitsIn(changed, settings.stripes(), newHomes, s));
+            Stripe stripe = new Stripe(delays, newRoster, childLimitsIn(newRoster, settings.stripes(), newHomes, s));
             stripe.attachAll(stripe.copyEdgesFrom(before));
             new StripeImprovement(stripe, ChangeBudget.relativeTo(before, changesPerStripe))
                     .run(settings.improvementRounds());
             planned.add(stripe);
         }
-        return Optional.of(new Forest(changed, newHomes, planned));
+        return Optional.of(new Forest(newRoster, newHomes, planned));
     }
 
     private static int[] childLimitsIn(ForestRoster roster, int stripes, int[] homes, int stripe) {
-        int[] rooms = new int[roster.indexBound()];
+        int[] childLimits = new int[roster.indexBound()];
         roster.childLimits().forEach((member, limit) -> {
             if (homes[member] == stripe) {
-                rooms[member] = limit;
+                childLimits[member] = limit;
             }
         });
-        rooms[roster.source()] = Homes.sourceSlots(roster, stripes, stripe);
-        return rooms;
+        childLimits[roster.source()] = Homes.sourceSlots(roster, stripes, stripe);
+        return childLimits;
     }
 
     /** Returns the members and their child limits. */

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class Homes {
     private final ForestRoster roster;
-    private final int stripes;
+    private final int stripeCount;
     private final int slotsNeeded;
     private final int[] homes;
     private final long[] slotsByStripe;
@@ -23,43 +23,43 @@ final class Homes {
      *
      * @throws IllegalArgumentException if the child limits are too low for any assignment to reach all members
      */
-    Homes(ForestRoster roster, int stripes) {
+    Homes(ForestRoster roster, int stripeCount) {
         this.roster = roster;
-        this.stripes = stripes;
+        this.stripeCount = stripeCount;
         slotsNeeded = roster.size() - 1;
         homes = new int[roster.indexBound()];
-        slotsByStripe = new long[stripes];
+        slotsByStripe = new long[stripeCount];
         requireEnoughSlots();
         clear();
     }
 
     private void requireEnoughSlots() {
         int limit = roster.childLimitOf(roster.source());
-        if (slotsNeeded > 0 && limit < stripes) {
-            throw new IllegalArgumentException("the source needs a child in each of " + stripes
+        if (slotsNeeded > 0 && limit < stripeCount) {
+            throw new IllegalArgumentException("the source needs a child in each of " + stripeCount
                     + " stripes, but its child limit is " + limit + "; raise the limit or plan fewer stripes");
         }
-        long room = roster.childLimits().values().stream()
+        long totalSlots = roster.childLimits().values().stream()
                 .mapToLong(Integer::longValue)
                 .sum();
-        if (room < (long) stripes * slotsNeeded) {
-            throw new IllegalArgumentException(stripes + " stripes to " + slotsNeeded + " recipients need "
-                    + (long) stripes * slotsNeeded + " child slots, but the members have " + room
+        if (totalSlots < (long) stripeCount * slotsNeeded) {
+            throw new IllegalArgumentException(stripeCount + " stripes to " + slotsNeeded + " recipients need "
+                    + (long) stripeCount * slotsNeeded + " child slots, but the members have " + totalSlots
                     + " in total; raise their limits or plan fewer stripes");
         }
     }
 
     private void clear() {
         Arrays.fill(homes, Forest.NONE);
-        for (int stripe = 0; stripe < stripes; stripe++) {
-            slotsByStripe[stripe] = sourceSlots(roster, stripes, stripe);
+        for (int stripe = 0; stripe < stripeCount; stripe++) {
+            slotsByStripe[stripe] = sourceSlots(roster, stripeCount, stripe);
         }
     }
 
     /** Returns a stripe's even share of the source's slots. Any remainder goes to the first stripes. */
-    static int sourceSlots(ForestRoster roster, int stripes, int stripe) {
+    static int sourceSlots(ForestRoster roster, int stripeCount, int stripe) {
         int limit = roster.childLimitOf(roster.source());
-        return limit / stripes + (stripe < limit % stripes ? 1 : 0);
+        return limit / stripeCount + (stripe < limit % stripeCount ? 1 : 0);
     }
 
     /**
@@ -72,17 +72,17 @@ final class Homes {
     int[] assign(DelayFunction delays) {
         List<Integer> unassigned = new ArrayList<>(possibleParents());
         unassigned.sort(nearestTo(roster.source(), delays));
-        int first = 0;
+        int firstStripe = 0;
         while (!unassigned.isEmpty()) {
-            assignGroup(removeNearbyGroup(unassigned, delays), first++ % stripes);
+            assignGroup(removeNearbyGroup(unassigned, delays), firstStripe++ % stripeCount);
         }
-        if (stripeLackingRoom() != Forest.NONE) {
+        if (stripeLackingSlots() != Forest.NONE) {
             assignByLimitAlone();
         }
-        int stripeLackingRoom = stripeLackingRoom();
-        if (stripeLackingRoom != Forest.NONE) {
-            throw new IllegalArgumentException("the child limits cannot be divided among " + stripes
-                    + " stripes: one stripe has room for only " + slotsByStripe[stripeLackingRoom] + " of "
+        int stripeLackingSlots = stripeLackingSlots();
+        if (stripeLackingSlots != Forest.NONE) {
+            throw new IllegalArgumentException("the child limits cannot be divided among " + stripeCount
+                    + " stripes: one stripe has room for only " + slotsByStripe[stripeLackingSlots] + " of "
                     + slotsNeeded
                     + " members; raise the smallest limits or plan fewer stripes");
         }
@@ -106,9 +106,9 @@ final class Homes {
      */
     private List<Integer> removeNearbyGroup(List<Integer> unassigned, DelayFunction delays) {
         List<Integer> group = new ArrayList<>(List.of(unassigned.removeFirst()));
-        Comparator<Integer> order = nearestTo(group.getFirst(), delays);
-        while (group.size() < stripes && !unassigned.isEmpty()) {
-            Integer nearest = unassigned.stream().min(order).orElseThrow();
+        Comparator<Integer> byDistance = nearestTo(group.getFirst(), delays);
+        while (group.size() < stripeCount && !unassigned.isEmpty()) {
+            Integer nearest = unassigned.stream().min(byDistance).orElseThrow();
             unassigned.remove(/* element */ nearest);
             group.add(nearest);
         }
@@ -117,14 +117,14 @@ final class Homes {
     }
 
     /** Gives each member a different stripe, fewest slots first. Ties go in rotation from the given stripe. */
-    private void assignGroup(List<Integer> group, int first) {
-        List<Integer> order = new ArrayList<>();
-        for (int i = 0; i < stripes; i++) {
-            order.add((first + i) % stripes);
+    private void assignGroup(List<Integer> group, int firstStripe) {
+        List<Integer> stripeOrder = new ArrayList<>();
+        for (int i = 0; i < stripeCount; i++) {
+            stripeOrder.add((firstStripe + i) % stripeCount);
         }
-        order.sort(Comparator.comparingLong(stripe -> slotsByStripe[stripe]));
+        stripeOrder.sort(Comparator.comparingLong(stripe -> slotsByStripe[stripe]));
         for (int i = 0; i < group.size(); i++) {
-            setHome(group.get(i), order.get(i));
+            setHome(group.get(i), stripeOrder.get(i));
         }
     }
 
@@ -132,7 +132,7 @@ final class Homes {
         clear();
         List<Integer> members = new ArrayList<>(possibleParents());
         members.sort(Comparator.comparingInt(roster::childLimitOf).reversed());
-        members.forEach(member -> setHome(member, stripeWithLeastRoom()));
+        members.forEach(member -> setHome(member, stripeWithFewestSlots()));
     }
 
     /**
@@ -151,20 +151,20 @@ final class Homes {
                 setHome(member, home);
             }
         }
-        homeless.forEach(member -> setHome(member, stripeWithLeastRoom()));
+        homeless.forEach(member -> setHome(member, stripeWithFewestSlots()));
         for (int member : possibleParents()) {
-            int stripeWithLeastRoom = stripeWithLeastRoom();
-            if (slotsByStripe[stripeWithLeastRoom] >= slotsNeeded) {
+            int stripeWithFewestSlots = stripeWithFewestSlots();
+            if (slotsByStripe[stripeWithFewestSlots] >= slotsNeeded) {
                 break;
             }
             int home = homes[member];
             boolean childless = !before.roster().contains(member) || before.childCount(home, member) == 0;
             if (childless && slotsByStripe[home] - roster.childLimitOf(member) >= slotsNeeded) {
                 slotsByStripe[home] -= roster.childLimitOf(member);
-                setHome(member, stripeWithLeastRoom);
+                setHome(member, stripeWithFewestSlots);
             }
         }
-        return stripeLackingRoom() == Forest.NONE ? Optional.of(homes) : Optional.empty();
+        return stripeLackingSlots() == Forest.NONE ? Optional.of(homes) : Optional.empty();
     }
 
     private void setHome(int member, int stripe) {
@@ -172,18 +172,18 @@ final class Homes {
         slotsByStripe[stripe] += roster.childLimitOf(member);
     }
 
-    private int stripeWithLeastRoom() {
-        int stripeWithLeastRoom = 0;
-        for (int stripe = 1; stripe < stripes; stripe++) {
-            if (slotsByStripe[stripe] < slotsByStripe[stripeWithLeastRoom]) {
-                stripeWithLeastRoom = stripe;
+    private int stripeWithFewestSlots() {
+        int stripeWithFewestSlots = 0;
+        for (int stripe = 1; stripe < stripeCount; stripe++) {
+            if (slotsByStripe[stripe] < slotsByStripe[stripeWithFewestSlots]) {
+                stripeWithFewestSlots = stripe;
             }
         }
-        return stripeWithLeastRoom;
+        return stripeWithFewestSlots;
     }
 
-    private int stripeLackingRoom() {
-        int stripeWithLeastRoom = stripeWithLeastRoom();
-        return slotsByStripe[stripeWithLeastRoom] < slotsNeeded ? stripeWithLeastRoom : Forest.NONE;
+    private int stripeLackingSlots() {
+        int stripeWithFewestSlots = stripeWithFewestSlots();
+        return slotsByStripe[stripeWithFewestSlots] < slotsNeeded ? stripeWithFewestSlots : Forest.NONE;
     }
 }

@@ -115,15 +115,15 @@ final class Stripe {
         return delayNanos[parent] + checkedDelay(delays, parent, member);
     }
 
-    boolean isInSubtree(int member, int top) {
-        if (subtreeSizes[top] == 1) {
-            return member == top;
+    boolean isInSubtree(int member, int subtreeRoot) {
+        if (subtreeSizes[subtreeRoot] == 1) {
+            return member == subtreeRoot;
         }
         int at = member;
-        while (at != NONE && at != top) {
+        while (at != NONE && at != subtreeRoot) {
             at = parents[at];
         }
-        return at == top;
+        return at == subtreeRoot;
     }
 
     /** Returns how much moving the member below {@code parent} would change the sum of its subtree's squared delays, in ms². */
@@ -144,21 +144,21 @@ final class Stripe {
         return children;
     }
 
-    /** Visits the subtree of {@code top} in pre-order. */
-    void forEachInSubtree(int top, IntConsumer visitor) {
-        int at = top;
+    /** Visits the subtree of {@code subtreeRoot} in pre-order. */
+    void forEachInSubtree(int subtreeRoot, IntConsumer visitor) {
+        int at = subtreeRoot;
         while (at != NONE) {
             visitor.accept(at);
-            at = firstChildren[at] != NONE ? firstChildren[at] : nextAfterSubtree(at, top);
+            at = firstChildren[at] != NONE ? firstChildren[at] : nextAfterSubtree(at, subtreeRoot);
         }
     }
 
-    private int nextAfterSubtree(int member, int top) {
+    private int nextAfterSubtree(int member, int subtreeRoot) {
         int at = member;
-        while (at != top && nextSiblings[at] == NONE) {
+        while (at != subtreeRoot && nextSiblings[at] == NONE) {
             at = parents[at];
         }
-        return at == top ? NONE : nextSiblings[at];
+        return at == subtreeRoot ? NONE : nextSiblings[at];
     }
 
     void attach(int member, int parent) {
@@ -210,7 +210,7 @@ final class Stripe {
      * @return the members left without a parent, except the source
      */
     List<Integer> copyEdgesFrom(Stripe before) {
-        List<Integer> tops = new ArrayList<>();
+        List<Integer> detachedRoots = new ArrayList<>();
         boolean[] isMember = new boolean[parents.length];
         members.forEach(member -> isMember[member] = true);
         List<Integer> largestFirst = new ArrayList<>(members);
@@ -220,10 +220,10 @@ final class Stripe {
             if (parent != NONE && parent < isMember.length && isMember[parent] && freeSlots(parent) > 0) {
                 attach(member, parent);
             } else if (member != source) {
-                tops.add(member);
+                detachedRoots.add(member);
             }
         }
-        return tops;
+        return detachedRoots;
     }
 
     private int parentOrNone(int member) {
@@ -235,7 +235,7 @@ final class Stripe {
     }
 
     /** Attaches the detached subtrees with the given roots to the source's tree. */
-    void attachAll(List<Integer> tops) {
-        new StripeGrowth(this, delayNanos.length).attach(tops);
+    void attachAll(List<Integer> detachedRoots) {
+        new StripeGrowth(this, delayNanos.length).attach(detachedRoots);
     }
 }

@@ -20,21 +20,21 @@ final class StripeGrowth {
 
     private final List<Integer> secondPhase = new ArrayList<>();
     /** The members of the source's tree that have a free slot. Members that have become full are removed lazily. */
-    private List<Integer> withRoom = new ArrayList<>();
+    private List<Integer> availableParents = new ArrayList<>();
 
     // Both indexed by the root of an unattached piece.
     private final long[] bestDelayNanos;
     private final int[] bestParent;
 
-    StripeGrowth(Stripe stripe, int indexBound) {
+    StripeGrowth(Stripe stripe, int memberIndexBound) {
         this.stripe = stripe;
-        bestDelayNanos = new long[indexBound];
-        bestParent = new int[indexBound];
+        bestDelayNanos = new long[memberIndexBound];
+        bestParent = new int[memberIndexBound];
     }
 
-    void attach(List<Integer> tops) {
-        for (int top : tops) {
-            (freeSlotsInSubtree(top) > 0 ? unattached : secondPhase).add(top);
+    void attach(List<Integer> pieceRoots) {
+        for (int pieceRoot : pieceRoots) {
+            (freeSlotsInSubtree(pieceRoot) > 0 ? unattached : secondPhase).add(pieceRoot);
         }
         Arrays.fill(bestDelayNanos, Long.MAX_VALUE);
         Arrays.fill(bestParent, NONE);
@@ -45,65 +45,67 @@ final class StripeGrowth {
         attachRemaining();
     }
 
-    private int freeSlotsInSubtree(int top) {
-        int[] spare = new int[1];
-        stripe.forEachInSubtree(top, member -> spare[0] += stripe.freeSlots(member));
-        return spare[0];
+    private int freeSlotsInSubtree(int pieceRoot) {
+        int[] freeSlots = new int[1];
+        stripe.forEachInSubtree(pieceRoot, member -> freeSlots[0] += stripe.freeSlots(member));
+        return freeSlots[0];
     }
 
     private void attachRemaining() {
         while (!unattached.isEmpty()) {
             int index = indexOfLowestDelay();
-            int top = unattached.get(index);
-            if (bestParent[top] == NONE) {
-                makeRoom(top);
-            } else if (stripe.freeSlots(bestParent[top]) <= 0) {
-                chooseParentAgain(top);
+            int pieceRoot = unattached.get(index);
+            if (bestParent[pieceRoot] == NONE) {
+                makeRoom(pieceRoot);
+            } else if (stripe.freeSlots(bestParent[pieceRoot]) <= 0) {
+                chooseParentAgain(pieceRoot);
             } else {
                 unattached.set(index, unattached.getLast());
                 unattached.removeLast();
-                stripe.attach(top, bestParent[top]);
-                offerAsParents(top);
+                stripe.attach(pieceRoot, bestParent[pieceRoot]);
+                offerAsParents(pieceRoot);
             }
         }
     }
 
     private int indexOfLowestDelay() {
-        int first = 0;
+        int lowestIndex = 0;
         for (int index = 1; index < unattached.size(); index++) {
-            int top = unattached.get(index);
-            int best = unattached.get(first);
-            if (bestDelayNanos[top] < bestDelayNanos[best]
-                    || (bestDelayNanos[top] == bestDelayNanos[best] && top < best)) {
-                first = index;
+            int pieceRoot = unattached.get(index);
+            int lowestRoot = unattached.get(lowestIndex);
+            if (bestDelayNanos[pieceRoot] < bestDelayNanos[lowestRoot]
+                    || (bestDelayNanos[pieceRoot] == bestDelayNanos[lowestRoot] && pieceRoot < lowestRoot)) {
+                lowestIndex = index;
             }
         }
-        return first;
+        return lowestIndex;
     }
 
     /** Offers the members of a newly attached piece as parents to the unattached pieces. */
-    private void offerAsParents(int top) {
-        stripe.forEachInSubtree(top, member -> {
+    private void offerAsParents(int pieceRoot) {
+        stripe.forEachInSubtree(pieceRoot, member -> {
             if (stripe.freeSlots(member) > 0) {
-                withRoom.add(member);
+                availableParents.add(member);
                 unattached.forEach(other -> considerParent(other, member));
             }
         });
     }
 
-    private void chooseParentAgain(int top) {
-        withRoom = new ArrayList<>(
-                withRoom.stream().filter(member -> stripe.freeSlots(member) > 0).toList());
-        bestDelayNanos[top] = Long.MAX_VALUE;
-        bestParent[top] = NONE;
-        withRoom.forEach(member -> considerParent(top, member));
+    private void chooseParentAgain(int pieceRoot) {
+        availableParents = new ArrayList<>(availableParents.stream()
+                .filter(member -> stripe.freeSlots(member) > 0)
+                .toList());
+        bestDelayNanos[pieceRoot] = Long.MAX_VALUE;
+        bestParent[pieceRoot] = NONE;
+        availableParents.forEach(member -> considerParent(pieceRoot, member));
     }
 
-    private void considerParent(int top, int parent) {
-        long reached = stripe.delayViaNanos(top, parent);
-        if (reached < bestDelayNanos[top] || (reached == bestDelayNanos[top] && parent < bestParent[top])) {
-            bestDelayNanos[top] = reached;
-            bestParent[top] = parent;
+    private void considerParent(int pieceRoot, int parent) {
+        long delayFromSource = stripe.delayViaNanos(pieceRoot, parent);
+        if (delayFromSource < bestDelayNanos[pieceRoot]
+                || (delayFromSource == bestDelayNanos[pieceRoot] && parent < bestParent[pieceRoot])) {
+            bestDelayNanos[pieceRoot] = delayFromSource;
+            bestParent[pieceRoot] = parent;
         }
     }
 
@@ -111,26 +113,27 @@ final class StripeGrowth {
      * Frees a slot when all attached members are full: a leaf yields its position to a piece with free slots, and is
      * reattached in the second phase. The piece gets the lowest possible delay, so that it is attached next.
      */
-    private void makeRoom(int top) {
-        int best = NONE;
+    private void makeRoom(int pieceRoot) {
+        int bestLeaf = NONE;
         for (int member : stripe.members()) {
-            boolean leaf = member != stripe.source()
+            boolean isAttachedLeaf = member != stripe.source()
                     && stripe.childCount(member) == 0
                     && stripe.isInSubtree(member, stripe.source());
-            if (leaf
-                    && (best == NONE
-                            || stripe.delayViaNanos(top, stripe.parent(member))
-                                    < stripe.delayViaNanos(top, stripe.parent(best)))) {
-                best = member;
+            if (isAttachedLeaf
+                    && (bestLeaf == NONE
+                            || stripe.delayViaNanos(pieceRoot, stripe.parent(member))
+                                    < stripe.delayViaNanos(pieceRoot, stripe.parent(bestLeaf)))) {
+                bestLeaf = member;
             }
         }
-        if (best == NONE || freeSlotsInSubtree(top) <= 0) {
-            throw new IllegalStateException("no room for member " + top + " although the room was counted before");
+        if (bestLeaf == NONE || freeSlotsInSubtree(pieceRoot) <= 0) {
+            throw new IllegalStateException(
+                    "no room for member " + pieceRoot + " although the room was counted before");
         }
-        int parent = stripe.parent(best);
-        stripe.detach(best);
-        secondPhase.add(best);
-        bestParent[top] = parent;
-        bestDelayNanos[top] = Long.MIN_VALUE;
+        int parent = stripe.parent(bestLeaf);
+        stripe.detach(bestLeaf);
+        secondPhase.add(bestLeaf);
+        bestParent[pieceRoot] = parent;
+        bestDelayNanos[pieceRoot] = Long.MIN_VALUE;
     }
 }

@@ -19,6 +19,7 @@ final class StripeImprovement {
 
     /** The best change's effect on the sum of the squared delays, in ms² per changed edge; negative is a gain. */
     private double bestCost;
+
     private int bestMember;
     private int bestParent;
     private int bestSwapPartner;
@@ -80,32 +81,39 @@ final class StripeImprovement {
             if (member == stripe.source() || newParent == parent || stripe.isInSubtree(newParent, member)) {
                 continue;
             }
-            int price = budget.price(member, parent, newParent);
+            int changedEdges = budget.price(member, parent, newParent);
             double cost = stripe.costOfMove(member, newParent);
             if (stripe.freeSlots(newParent) > 0) {
-                keepIfBest(member, newParent, NONE, cost, price, mayUseBudget);
+                keepIfBest(member, newParent, NONE, cost, changedEdges, mayUseBudget);
             } else if (cost < bestCost) {
                 // A swap with a child of a full parent usually increases that child's delay, so consider it only if the
                 // member's move alone beats the best change so far.
                 stripe.forEachChild(
-                        newParent, child -> considerSwap(member, newParent, child, cost, price, mayUseBudget));
+                        newParent, child -> considerSwap(member, newParent, child, cost, changedEdges, mayUseBudget));
             }
         }
     }
 
-    private void considerSwap(int member, int newParent, int child, double cost, int price, boolean mayUseBudget) {
+    private void considerSwap(
+            int member, int newParent, int child, double cost, int changedEdges, boolean mayUseBudget) {
         if (!stripe.isInSubtree(member, child)) {
             int parent = stripe.parent(member);
-            double together = cost + stripe.costOfMove(child, parent);
+            double swapCost = cost + stripe.costOfMove(child, parent);
             keepIfBest(
-                    member, newParent, child, together, price + budget.price(child, newParent, parent), mayUseBudget);
+                    member,
+                    newParent,
+                    child,
+                    swapCost,
+                    changedEdges + budget.price(child, newParent, parent),
+                    mayUseBudget);
         }
     }
 
-    private void keepIfBest(int member, int parent, int swapPartner, double cost, int price, boolean mayUseBudget) {
-        double perChange = cost / Math.max(1, price);
-        if (perChange < bestCost && (mayUseBudget ? budget.allows(price) : price <= 0)) {
-            bestCost = perChange;
+    private void keepIfBest(
+            int member, int parent, int swapPartner, double cost, int changedEdges, boolean mayUseBudget) {
+        double costPerEdge = cost / Math.max(1, changedEdges);
+        if (costPerEdge < bestCost && (mayUseBudget ? budget.allows(changedEdges) : changedEdges <= 0)) {
+            bestCost = costPerEdge;
             bestMember = member;
             bestParent = parent;
             bestSwapPartner = swapPartner;
@@ -117,14 +125,14 @@ final class StripeImprovement {
             return;
         }
         int parent = stripe.parent(bestMember);
-        int price = budget.price(bestMember, parent, bestParent);
+        int changedEdges = budget.price(bestMember, parent, bestParent);
         stripe.detach(bestMember);
         if (bestSwapPartner != NONE) {
-            price += budget.price(bestSwapPartner, bestParent, parent);
+            changedEdges += budget.price(bestSwapPartner, bestParent, parent);
             stripe.detach(bestSwapPartner);
             stripe.attach(bestSwapPartner, parent);
         }
         stripe.attach(bestMember, bestParent);
-        budget.pay(price);
+        budget.pay(changedEdges);
     }
 }

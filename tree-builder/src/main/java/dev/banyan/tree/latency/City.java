@@ -11,7 +11,7 @@ package dev.banyan.tree.latency;
 public record City(String name, String country, double latitude, double longitude) {
     private static final double EARTH_RADIUS_KM = 6371.0;
     /** The speed of light in fibre, which has a refractive index of about 1.5. */
-    private static final double KM_PER_MILLI = 200.0;
+    private static final double FIBRE_KM_PER_MILLISECOND = 200.0;
     /** Cables are longer than great circles by this factor. */
     private static final double DETOUR_FACTOR = 1.4;
     /** The delay that the two hosts' access links together add to a round trip. */
@@ -45,7 +45,7 @@ public record City(String name, String country, double latitude, double longitud
      * shorter.
      */
     public long estimateRttNanos(City other) {
-        double millis = 2 * distanceKm(other) / KM_PER_MILLI * DETOUR_FACTOR + ACCESS_RTT_MILLIS;
+        double millis = 2 * distanceKm(other) / FIBRE_KM_PER_MILLISECOND * DETOUR_FACTOR + ACCESS_RTT_MILLIS;
         return (long) (millis * 1e6);
     }
 }

@@ -41,16 +41,16 @@ public final class CityTable {
             throw new IllegalArgumentException(source + ", line 1: must be '" + HEADER + "'");
         }
         List<City> cities = new ArrayList<>();
-        Map<String, Integer> lineOf = new TreeMap<>();
+        Map<String, Integer> lineByCity = new TreeMap<>();
         for (int i = 1; i < lines.size(); i++) {
             if (lines.get(i).isBlank()) {
                 continue;
             }
             City city = parseCity(source + ", line " + (i + 1), lines.get(i));
-            Integer before = lineOf.put(city.name(), i + 1);
-            if (before != null) {
+            Integer earlierLine = lineByCity.put(city.name(), i + 1);
+            if (earlierLine != null) {
                 throw new IllegalArgumentException(source + ", line " + (i + 1) + ": city '" + city.name()
-                        + "' already appears in line " + before);
+                        + "' already appears in line " + earlierLine);
             }
             cities.add(city);
         }

@@ -9,15 +9,15 @@ import java.util.function.IntConsumer;
  * uses 12 bytes per pair of routers.
  */
 final class DomainPaths {
-    private static final int NONE = -1;
+    private static final int NO_PATH = -1;
 
     /** A pair of links, one in each direction, between the routers with the indices {@code a} and {@code b}. */
     record Edge(int a, int b, int delayNanos) {}
 
-    private final int size;
+    private final int routerCount;
     private final int[] delayNanos;
     private final int[] nextHop;
-    private final int[] link;
+    private final int[] linkNumber;
 
     /**
      * Computes the shortest paths.
@@ -25,13 +25,13 @@ final class DomainPaths {
      * @param edges must connect all routers, with at most one edge per pair. The links of edge i are numbered {@code
      *     firstLink + 2 * i} and {@code firstLink + 2 * i + 1}
      */
-    DomainPaths(int size, List<Edge> edges, int firstLink) {
-        this.size = size;
-        this.delayNanos = new int[size * size];
-        this.nextHop = new int[size * size];
-        this.link = new int[size * size];
-        Arrays.fill(nextHop, NONE);
-        for (int i = 0; i < size; i++) {
+    DomainPaths(int routerCount, List<Edge> edges, int firstLink) {
+        this.routerCount = routerCount;
+        this.delayNanos = new int[routerCount * routerCount];
+        this.nextHop = new int[routerCount * routerCount];
+        this.linkNumber = new int[routerCount * routerCount];
+        Arrays.fill(nextHop, NO_PATH);
+        for (int i = 0; i < routerCount; i++) {
             nextHop[cell(i, i)] = i;
         }
         for (int i = 0; i < edges.size(); i++) {
@@ -39,7 +39,7 @@ final class DomainPaths {
             addLink(edge.a(), edge.b(), edge.delayNanos(), firstLink + 2 * i);
             addLink(edge.b(), edge.a(), edge.delayNanos(), firstLink + 2 * i + 1);
         }
-        for (int via = 0; via < size; via++) {
+        for (int via = 0; via < routerCount; via++) {
             relaxThrough(via);
         }
     }
@@ -47,22 +47,22 @@ final class DomainPaths {
     private void addLink(int from, int to, int nanos, int number) {
         delayNanos[cell(from, to)] = nanos;
         nextHop[cell(from, to)] = to;
-        link[cell(from, to)] = number;
+        linkNumber[cell(from, to)] = number;
     }
 
     /** One step of Floyd-Warshall: reroutes each path through the given router if that shortens it. */
     private void relaxThrough(int via) {
-        for (int from = 0; from < size; from++) {
-            if (nextHop[cell(from, via)] == NONE || from == via) {
+        for (int from = 0; from < routerCount; from++) {
+            if (nextHop[cell(from, via)] == NO_PATH || from == via) {
                 continue;
             }
-            for (int to = 0; to < size; to++) {
-                if (nextHop[cell(via, to)] == NONE) {
+            for (int to = 0; to < routerCount; to++) {
+                if (nextHop[cell(via, to)] == NO_PATH) {
                     continue;
                 }
                 int viaNanos = delayNanos[cell(from, via)] + delayNanos[cell(via, to)];
                 int cell = cell(from, to);
-                if (nextHop[cell] == NONE || viaNanos < delayNanos[cell]) {
+                if (nextHop[cell] == NO_PATH || viaNanos < delayNanos[cell]) {
                     delayNanos[cell] = viaNanos;
                     nextHop[cell] = nextHop[cell(from, via)];
                 }
@@ -78,12 +78,12 @@ final class DomainPaths {
         int at = from;
         while (at != to) {
             int next = nextHop[cell(at, to)];
-            visitor.accept(link[cell(at, next)]);
+            visitor.accept(linkNumber[cell(at, next)]);
             at = next;
         }
     }
 
     private int cell(int from, int to) {
-        return from * size + to;
+        return from * routerCount + to;
     }
 }

@@ -14,17 +14,17 @@ public final class FalseAlarms {
     static final Duration RESET_AFTER = Duration.ofMinutes(1);
 
     private int factor = 1;
-    private long lastNanos;
+    private long lastAlarmNanos;
 
     /** Records a false alarm. */
     public void add(long nowNanos) {
         factor = Math.min(FACTOR_MAX, 2 * factor);
-        lastNanos = nowNanos;
+        lastAlarmNanos = nowNanos;
     }
 
     /** Resets the multiplier if a minute has passed since the last false alarm. Call this periodically, with a monotonic time. */
     public void resetIfQuiet(long nowNanos) {
-        if (factor > 1 && nowNanos - lastNanos >= RESET_AFTER.toNanos()) {
+        if (factor > 1 && nowNanos - lastAlarmNanos >= RESET_AFTER.toNanos()) {
             factor = 1;
         }
     }

@@ -44,9 +44,9 @@ public final class LatencyMatrix {
             throw new IllegalArgumentException(
                     "must have " + size * size + " round-trip times, had " + measured.length);
         }
-        long[] both = MatrixGaps.symmetric(measured, size);
-        int filledCount = MatrixGaps.fill(both, size);
-        return new LatencyMatrix(names, both, filledCount);
+        long[] symmetric = MatrixGaps.symmetric(measured, size);
+        int filledCount = MatrixGaps.fill(symmetric, size);
+        return new LatencyMatrix(names, symmetric, filledCount);
     }
 
     /** Returns the number of points. */

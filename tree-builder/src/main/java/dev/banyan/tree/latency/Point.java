@@ -42,12 +42,12 @@ final class Point extends AbstractList<Float> implements RandomAccess {
 
     /** Returns the Euclidean distance to a point with the same number of dimensions. */
     double distance(Point other) {
-        double squares = 0;
+        double sumOfSquares = 0;
         for (int i = 0; i < seconds.length; i++) {
             double difference = (double) seconds[i] - other.seconds[i];
-            squares += difference * difference;
+            sumOfSquares += difference * difference;
         }
-        return Math.sqrt(squares);
+        return Math.sqrt(sumOfSquares);
     }
 
     /** Whether the absolute value of every component is at most {@code limit}; false if a component is NaN. */

@@ -15,7 +15,7 @@ public final class RttEstimate {
     private long[] samples = NONE;
 
     private int count;
-    private int next;
+    private int nextIndex;
     private long minNanos;
 
     /**
@@ -37,14 +37,14 @@ public final class RttEstimate {
         }
         if (count == 0) {
             count = 1;
-            next = 1 % window;
+            nextIndex = 1 % window;
             minNanos = rttNanos;
             return;
         }
         growBuffer();
-        boolean evictsMinimum = count == window && samples[next] == minNanos;
-        samples[next] = rttNanos;
-        next = next + 1 == window ? 0 : next + 1;
+        boolean evictsMinimum = count == window && samples[nextIndex] == minNanos;
+        samples[nextIndex] = rttNanos;
+        nextIndex = nextIndex + 1 == window ? 0 : nextIndex + 1;
         count = Math.min(count + 1, window);
         if (rttNanos <= minNanos) {
             minNanos = rttNanos;
@@ -57,8 +57,8 @@ public final class RttEstimate {
         if (samples.length == 0) {
             samples = new long[Math.min(window, 2)];
             samples[0] = minNanos;
-        } else if (next == samples.length) {
-            samples = Arrays.copyOf(samples, Math.min(window, 2 * next));
+        } else if (nextIndex == samples.length) {
+            samples = Arrays.copyOf(samples, Math.min(window, 2 * nextIndex));
         }
     }
 

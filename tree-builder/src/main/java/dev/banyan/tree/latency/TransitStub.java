@@ -57,20 +57,20 @@ public final class TransitStub implements Topology {
 
     private TransitStub(int members, int routers, long seed) {
         RandomGenerator random = new SplittableRandom(seed);
-        int transits = (int) Math.round(StrictMath.sqrt(routers));
-        List<DomainPaths.Edge> backboneEdges = backboneEdges(transits, random);
-        transit = new DomainPaths(transits, backboneEdges, 0);
+        int transitRouterCount = (int) Math.round(StrictMath.sqrt(routers));
+        List<DomainPaths.Edge> backboneEdges = backboneEdges(transitRouterCount, random);
+        transit = new DomainPaths(transitRouterCount, backboneEdges, 0);
         linkCount = 2 * backboneEdges.size();
         stubOfRouter = new int[routers];
-        int count = transits * STUBS_PER_TRANSIT;
-        for (int i = 0; i < count; i++) {
-            int first = transits + (int) ((long) (routers - transits) * i / count);
-            int end = transits + (int) ((long) (routers - transits) * (i + 1) / count);
-            addStub(i % transits, first, end - first, random);
+        int stubCount = transitRouterCount * STUBS_PER_TRANSIT;
+        for (int i = 0; i < stubCount; i++) {
+            int first = transitRouterCount + (int) ((long) (routers - transitRouterCount) * i / stubCount);
+            int end = transitRouterCount + (int) ((long) (routers - transitRouterCount) * (i + 1) / stubCount);
+            addStub(i % transitRouterCount, first, end - first, random);
         }
         routerOfMember = new int[members];
         for (int i = 0; i < members; i++) {
-            routerOfMember[i] = random.nextInt(transits, routers);
+            routerOfMember[i] = random.nextInt(transitRouterCount, routers);
         }
     }
 
@@ -92,12 +92,12 @@ public final class TransitStub implements Topology {
     }
 
     /** The links of the transit routers: within each domain, then between domains. */
-    private static List<DomainPaths.Edge> backboneEdges(int transits, RandomGenerator random) {
-        int domains = (int) Math.round(StrictMath.sqrt(transits));
+    private static List<DomainPaths.Edge> backboneEdges(int transitRouterCount, RandomGenerator random) {
+        int domains = (int) Math.round(StrictMath.sqrt(transitRouterCount));
         List<DomainPaths.Edge> edges = new ArrayList<>();
         int[] firstRouters = new int[domains + 1];
         for (int d = 0; d < domains; d++) {
-            firstRouters[d + 1] = transits * (d + 1) / domains;
+            firstRouters[d + 1] = transitRouterCount * (d + 1) / domains;
             int first = firstRouters[d];
             for (DomainPaths.Edge edge : randomConnectedGraph(firstRouters[d + 1] - first, IN_TRANSIT, random)) {
                 edges.add(new DomainPaths.Edge(first + edge.a(), first + edge.b(), edge.delayNanos()));

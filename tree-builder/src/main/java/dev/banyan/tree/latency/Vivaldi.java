@@ -64,10 +64,10 @@ public final class Vivaldi {
     private final RandomGenerator random;
     private final Coordinate origin;
     private final double[] point;
-    /** A ring buffer of measured minus predicted times. {@link #errors} has the relative errors of the same samples. */
+    /** A ring buffer of measured minus predicted times. {@link #relativeErrors} has the relative errors of the same samples. */
     private final double[] residuals;
 
-    private final double[] errors;
+    private final double[] relativeErrors;
     /** In access order, with the least recently measured peer first. */
     private final LinkedHashMap<NodeId, Samples> samplesByPeer = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -89,7 +89,7 @@ public final class Vivaldi {
         origin = Coordinate.origin(DIMENSIONS, seconds(HEIGHT_MIN), ERROR_MAX);
         point = new double[DIMENSIONS];
         residuals = new double[ADJUSTMENT_WINDOW];
-        errors = new double[ADJUSTMENT_WINDOW];
+        relativeErrors = new double[ADJUSTMENT_WINDOW];
         coordinate = origin;
         reset();
     }
@@ -115,11 +115,11 @@ public final class Vivaldi {
 
     /** Returns the median of |predicted - measured| / measured over the recent samples; empty if there are none. */
     public OptionalDouble relativeErrorP50() {
-        int count = Math.min(sampleCount, errors.length);
+        int count = Math.min(sampleCount, relativeErrors.length);
         if (count == 0) {
             return OptionalDouble.empty();
         }
-        double[] sorted = Arrays.copyOf(errors, count);
+        double[] sorted = Arrays.copyOf(relativeErrors, count);
         Arrays.sort(sorted);
         return OptionalDouble.of(sorted[(count - 1) / 2]);
     }
@@ -178,7 +178,7 @@ public final class Vivaldi {
     private void updateErrorAndPosition(Coordinate theirs, double rtt) {
         double predicted = coordinate.rttSeconds(theirs);
         double relativeError = Math.abs(predicted - rtt) / rtt;
-        errors[sampleCount % errors.length] = relativeError;
+        relativeErrors[sampleCount % relativeErrors.length] = relativeError;
         double weight = error / Math.max(ZERO_SECONDS, error + theirs.error());
         double gain = ERROR_GAIN * weight;
         error = Math.min(ERROR_MAX, gain * relativeError + error * (1 - gain));
@@ -186,7 +186,8 @@ public final class Vivaldi {
     }
 
     private void updateAdjustment(Coordinate theirs, double rtt) {
-        residuals[sampleCount % residuals.length] = rtt - currentCoordinate().unadjustedRttSeconds(theirs);
+        residuals[sampleCount % residuals.length] =
+                rtt - uncommittedCoordinate().unadjustedRttSeconds(theirs);
         sampleCount++;
         double sum = 0; // DoubleStream.sum is avoided, because its rounding differs between Java versions.
         for (double residual : residuals) {
@@ -197,7 +198,7 @@ public final class Vivaldi {
 
     /** Applies gravity, which keeps the coordinates of the group from drifting away from the origin. */
     private void applyGravity() {
-        double scaledDistance = currentCoordinate().rttSeconds(origin) / GRAVITY_RHO;
+        double scaledDistance = uncommittedCoordinate().rttSeconds(origin) / GRAVITY_RHO;
         applyForce(-scaledDistance * scaledDistance, origin);
     }
 
@@ -251,12 +252,12 @@ public final class Vivaldi {
         return Math.sqrt(squares);
     }
 
-    private Coordinate currentCoordinate() {
+    private Coordinate uncommittedCoordinate() {
         return new Coordinate(Point.of(point), (float) height, (float) adjustment, (float) error);
     }
 
     private void commitOrReset() {
-        Coordinate next = currentCoordinate();
+        Coordinate next = uncommittedCoordinate();
         boolean finite = Double.isFinite(next.rttSeconds(origin)) && Double.isFinite(error);
         if (finite) {
             coordinate = next;

@@ -20,7 +20,7 @@ public final class BuilderCore implements TreeProtocol {
     /** The contacts that are known to use a different protocol. */
     private final TreeSet<NodeId> foreignContacts = new TreeSet<>();
 
-    private long foreignMessages;
+    private long foreignMessageCount;
 
     /** While this member is behind NAT, its builder is suspended, so that other builders do not offer it as a parent. */
     private boolean behindNat;
@@ -36,7 +36,7 @@ public final class BuilderCore implements TreeProtocol {
 
     /** Returns the number of messages that were dropped because they belong to another builder protocol. */
     public long foreignMessages() {
-        return foreignMessages;
+        return foreignMessageCount;
     }
 
     @Override
@@ -89,7 +89,7 @@ public final class BuilderCore implements TreeProtocol {
         if (theirs.isEmpty()) {
             return passToBuilder(nowNanos, received);
         }
-        foreignMessages++;
+        foreignMessageCount++;
         return addForeign(from)
                 ? List.of(
                         foreignBuilderEvent(from, theirs.get()),

@@ -59,8 +59,8 @@ final class Improvement {
         if (state.degree() >= NaradaSettings.MAX_DEGREE) {
             // The new link would replace another, whose utility it must exceed by more than the threshold.
             member.utility -= threshold;
-            Neighbour least = routing.lowestLossLink(state.trialCutoffNanos());
-            if (least != null && member.utility > routing.lossIfDropped(least)) {
+            Neighbour replaced = routing.lowestLossLink(state.trialCutoffNanos());
+            if (replaced != null && member.utility > routing.lossIfDropped(replaced)) {
                 mesh.requestLink(member, MeshMessage.Purpose.IMPROVE);
             }
         } else if (member.utility > threshold * thresholdFactor(state.degree())) {
@@ -70,24 +70,24 @@ final class Improvement {
 
     /** Returns the factor for a new link's utility threshold: from 1 at the minimum degree to 2 at the maximum. */
     private double thresholdFactor(int degree) {
-        int least = NaradaSettings.MIN_DEGREE;
-        int span = Math.max(1, NaradaSettings.MAX_DEGREE - least);
-        return 1 + Math.max(0, degree - least) / (double) span;
+        int minDegree = NaradaSettings.MIN_DEGREE;
+        int span = Math.max(1, NaradaSettings.MAX_DEGREE - minDegree);
+        return 1 + Math.max(0, degree - minDegree) / (double) span;
     }
 
     /** Returns the utility of a link to {@code through}, which has the given route costs to the destinations. */
     private double utility(KnownMember through, KnownMember[] destinations, List<Integer> costs) {
-        int link = state.settings.linkCost(through.directMicros());
+        int linkCost = state.settings.linkCost(through.directMicros());
         double utility = 0;
         for (int i = 0; i < destinations.length; i++) {
-            int theirs = destinations[i] == through ? 0 : costs.get(i);
+            int onwardCost = destinations[i] == through ? 0 : costs.get(i);
             if (destinations[i] == state.members.self()
-                    || theirs == MeshMessage.NO_ROUTE
+                    || onwardCost == MeshMessage.NO_ROUTE
                     || !destinations[i].isLiving()) {
                 continue;
             }
             int current = destinations[i].routeCost;
-            long proposed = (long) link + theirs;
+            long proposed = (long) linkCost + onwardCost;
             if (current == MeshMessage.NO_ROUTE) {
                 utility += 1;
             } else if (proposed < current) {
@@ -113,7 +113,7 @@ final class Improvement {
     }
 
     private void probeNonNeighbours() {
-        List<KnownMember> pool = new ArrayList<>();
+        List<KnownMember> candidates = new ArrayList<>();
         for (KnownMember member : state.members.listed()) {
             boolean probeOutstanding = member.probeSentNanos != MeshState.NEVER
                     && state.now - member.probeSentNanos
@@ -123,21 +123,21 @@ final class Improvement {
                     && state.neighbour(member) == null
                     && !mesh.isRequestPending(member)
                     && !probeOutstanding) {
-                pool.add(member);
+                candidates.add(member);
             }
         }
-        for (int i = 0; i < PROBES_PER_ROUND && !pool.isEmpty(); i++) {
-            KnownMember chosen = findNearUnmeasured(pool);
+        for (int i = 0; i < PROBES_PER_ROUND && !candidates.isEmpty(); i++) {
+            KnownMember chosen = findNearUnmeasured(candidates);
             if (chosen == null) {
-                chosen = pool.get(state.random.nextInt(pool.size()));
+                chosen = candidates.get(state.random.nextInt(candidates.size()));
             }
-            pool.remove(chosen);
+            candidates.remove(chosen);
             state.probe(chosen, true);
         }
     }
 
-    private @Nullable KnownMember findNearUnmeasured(List<KnownMember> pool) {
-        for (KnownMember member : pool) {
+    private @Nullable KnownMember findNearUnmeasured(List<KnownMember> candidates) {
+        for (KnownMember member : candidates) {
             if (!member.rtt.isKnown() && state.isNear(member)) {
                 return member;
             }
@@ -149,10 +149,10 @@ final class Improvement {
         if (state.degree() <= NaradaSettings.MIN_DEGREE) {
             return;
         }
-        Neighbour least = routing.leastUsedLink(NaradaSettings.MIN_DEGREE, state.trialCutoffNanos());
+        Neighbour leastUsed = routing.leastUsedLink(NaradaSettings.MIN_DEGREE, state.trialCutoffNanos());
         double threshold = DROP_THRESHOLD * state.members.livingCount();
-        if (least != null && routing.consensusCost(least) < threshold) {
-            mesh.drop(least);
+        if (leastUsed != null && routing.consensusCost(leastUsed) < threshold) {
+            mesh.drop(leastUsed);
         }
     }
 }

@@ -97,8 +97,8 @@ final class KnownMember extends BuilderPeer {
         if (rtt.isKnown()) {
             return rtt.minNanos();
         }
-        boolean lasting = routeCost > 0 && routeCost < MeshMessage.LEAVING_PENALTY;
-        return lasting ? 2000L * delayMicros : 0;
+        boolean hasLastingRoute = routeCost > 0 && routeCost < MeshMessage.LEAVING_PENALTY;
+        return hasLastingRoute ? 2000L * delayMicros : 0;
     }
 
     /** Returns the direct one-way delay to the member in microseconds, at least 1; 0 if unknown. */

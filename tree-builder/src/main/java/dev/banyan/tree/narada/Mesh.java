@@ -12,7 +12,7 @@ final class Mesh {
     /** The members that have yet to answer a link request; at most {@link NaradaSettings#MAX_DEGREE}. */
     private final TreeMap<NodeId, KnownMember> pendingRequests = new TreeMap<>();
 
-    private long growAtNanos = MeshState.NEVER;
+    private long linkSearchDueNanos = MeshState.NEVER;
 
     Mesh(MeshState state, Routing routing) {
         this.state = state;
@@ -20,8 +20,8 @@ final class Mesh {
     }
 
     /** Schedules an immediate search for more links, which takes place if the degree is below the minimum. */
-    void growNow() {
-        growAtNanos = state.now;
+    void scheduleLinkSearch() {
+        linkSearchDueNanos = state.now;
     }
 
     /** Retries or abandons the requests that have timed out, and searches for more links when due. */
@@ -32,13 +32,13 @@ final class Mesh {
                 onRequestTimeout(member);
             }
         }
-        if (growAtNanos <= state.now) {
-            grow();
+        if (linkSearchDueNanos <= state.now) {
+            searchForLink();
         }
     }
 
     long wakeNanos() {
-        long wake = growAtNanos;
+        long wake = linkSearchDueNanos;
         for (KnownMember member : pendingRequests.values()) {
             wake = Math.min(
                     wake,
@@ -106,7 +106,7 @@ final class Mesh {
 
     /** Drops a link and notifies the neighbour. */
     void drop(Neighbour neighbour) {
-        state.counters.dropped++;
+        state.counters.linksDropped++;
         state.send(neighbour.member.id, new MeshMessage.Unlink());
         remove(neighbour);
     }
@@ -118,7 +118,7 @@ final class Mesh {
         state.offersDue = true;
         state.refreshSoon();
         if (state.degree() < NaradaSettings.MIN_DEGREE) {
-            growNow();
+            scheduleLinkSearch();
         }
     }
 
@@ -144,10 +144,10 @@ final class Mesh {
         }
     }
 
-    private void grow() {
+    private void searchForLink() {
         int missing = NaradaSettings.MIN_DEGREE - state.degree();
         if (missing <= 0 || state.leaving) {
-            growAtNanos = MeshState.NEVER;
+            linkSearchDueNanos = MeshState.NEVER;
             return;
         }
         List<NodeId> linkCandidates = linkCandidates();
@@ -163,7 +163,7 @@ final class Mesh {
         long wait = linkCandidates.isEmpty()
                 ? state.settings.refreshNanos()
                 : state.settings.queryTimeout().toNanos();
-        growAtNanos = state.now + state.jittered(wait);
+        linkSearchDueNanos = state.now + state.jittered(wait);
     }
 
     private List<NodeId> linkCandidates() {
@@ -221,21 +221,21 @@ final class Mesh {
         if (state.neighbour(member) != null) {
             return;
         }
-        boolean room = state.degree() < NaradaSettings.MAX_DEGREE
+        boolean hasRoom = state.degree() < NaradaSettings.MAX_DEGREE
                 || (requested.requestPurpose != MeshMessage.Purpose.GROW
                         && makeRoom(requested.requestPurpose, requested.utility));
-        if (!member.isLiving() || !room) {
+        if (!member.isLiving() || !hasRoom) {
             state.send(member.id, new MeshMessage.Unlink());
             return;
         }
-        state.counters.added++;
+        state.counters.linksAdded++;
         if (requested.requestPurpose == MeshMessage.Purpose.REPAIR) {
             state.counters.repairs++;
         }
         addLink(member);
-        state.members.resetLimitWarning();
+        state.members.resetLimitReported();
         if (state.degree() < NaradaSettings.MIN_DEGREE) {
-            growNow();
+            scheduleLinkSearch();
         }
     }
 
@@ -257,14 +257,14 @@ final class Mesh {
      */
     private boolean makeRoom(MeshMessage.Purpose purpose, double utility) {
         boolean improvement = purpose == MeshMessage.Purpose.IMPROVE;
-        Neighbour least = improvement
+        Neighbour linkToDrop = improvement
                 ? routing.lowestLossLink(state.trialCutoffNanos())
                 : routing.leastUsedLink(
                         purpose == MeshMessage.Purpose.REPAIR ? 0 : NaradaSettings.MIN_DEGREE, state.now);
-        if (least == null || (improvement && routing.lossIfDropped(least) >= utility)) {
+        if (linkToDrop == null || (improvement && routing.lossIfDropped(linkToDrop) >= utility)) {
             return false;
         }
-        drop(least);
+        drop(linkToDrop);
         return true;
     }
 }

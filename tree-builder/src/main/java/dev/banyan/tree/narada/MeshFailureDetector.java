@@ -50,7 +50,7 @@ final class MeshFailureDetector {
             state.counters.deaths++;
             state.members.declareDead(member);
             if (state.degree() < NaradaSettings.MIN_DEGREE) {
-                mesh.growNow();
+                mesh.scheduleLinkSearch();
             }
         }
     }

@@ -20,7 +20,7 @@ final class MeshMembers {
     private final MeshState state;
     private final TreeMap<NodeId, KnownMember> known = new TreeMap<>();
     private final KnownMember self;
-    private int living;
+    private int livingCount;
     private boolean limitReported;
 
     private KnownMember[] listed = new KnownMember[0];
@@ -40,11 +40,11 @@ final class MeshMembers {
 
     /** Returns the number of known live members, including this member. */
     int livingCount() {
-        return living;
+        return livingCount;
     }
 
     boolean isFull() {
-        return living >= state.settings.memberLimit();
+        return livingCount >= state.settings.memberLimit();
     }
 
     @Nullable
@@ -123,21 +123,21 @@ final class MeshMembers {
     }
 
     /** Applies a report that a member died or left, unless a newer sequence number of the member is known. */
-    void onGone(MeshMessage.Gone news) {
-        KnownMember member = known.get(news.member());
+    void onGone(MeshMessage.Gone report) {
+        KnownMember member = known.get(report.member());
         if (member == self) {
             // Refute the report with a higher sequence number. Sequence numbers are clock times in milliseconds, so
             // adopt the reported number only up to the current time.
-            self.sequence = Math.max(self.sequence, Math.min(news.sequence(), state.now / 1_000_000));
+            self.sequence = Math.max(self.sequence, Math.min(report.sequence(), state.now / 1_000_000));
             state.refreshSoon();
         } else if (member == null) {
             if (known.size() < 2 * state.settings.memberLimit()) {
-                member = new KnownMember(news.member(), NaradaSettings.RTT_SAMPLES);
+                member = new KnownMember(report.member(), NaradaSettings.RTT_SAMPLES);
                 known.put(member.id, member);
-                addTombstone(member, news.sequence(), news.left());
+                addTombstone(member, report.sequence(), report.left());
             }
-        } else if (member.isLiving() && news.sequence() >= member.sequence) {
-            addTombstone(member, news.sequence(), news.left());
+        } else if (member.isLiving() && report.sequence() >= member.sequence) {
+            addTombstone(member, report.sequence(), report.left());
         }
     }
 
@@ -176,7 +176,7 @@ final class MeshMembers {
     }
 
     /** Allows the next event about the member limit, because an accepted link request shows that there is room. */
-    void resetLimitWarning() {
+    void resetLimitReported() {
         limitReported = false;
     }
 
@@ -184,7 +184,7 @@ final class MeshMembers {
         member.status = KnownMember.Status.LIVING;
         member.lastAliveNanos = state.now;
         known.put(member.id, member);
-        living++;
+        livingCount++;
         membershipChanged();
     }
 
@@ -204,7 +204,7 @@ final class MeshMembers {
 
     private void addTombstone(KnownMember member, long sequence, boolean left) {
         if (member.isLiving()) {
-            living--;
+            livingCount--;
             limitReported = false;
         }
         member.status = left ? KnownMember.Status.LEFT : KnownMember.Status.DEAD;

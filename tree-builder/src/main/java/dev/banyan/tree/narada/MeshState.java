@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The state shared by the components of {@link Narada}. */
 final class MeshState extends BuilderState {
     /** The time for which changes are batched before they are sent ahead of the periodic refresh. */
-    private static final Duration UPDATE_DELAY = Duration.ofMillis(500);
+    private static final Duration EARLY_REFRESH_DELAY = Duration.ofMillis(500);
 
     /**
      * A member seeks links to this many of its nearest members, even if the links shorten no routes. Links to the
@@ -40,7 +40,7 @@ final class MeshState extends BuilderState {
     /** The time of the refresh that {@link #refreshSoon} has scheduled, or NEVER. */
     long earlyRefreshNanos = NEVER;
 
-    private int nonce;
+    private int lastProbeNonce;
 
     MeshState(NodeId self, NaradaSettings settings, RandomGenerator random) {
         super(self, random);
@@ -53,8 +53,8 @@ final class MeshState extends BuilderState {
         long malformed;
         long outdated;
         long beyondLimit;
-        long added;
-        long dropped;
+        long linksAdded;
+        long linksDropped;
         long deaths;
         long repairs;
     }
@@ -86,24 +86,24 @@ final class MeshState extends BuilderState {
         if (rttNanos == 0) {
             return false;
         }
-        int room = NEAR_LINKS;
+        int nearSlotsLeft = NEAR_LINKS;
         for (KnownMember other : members.listed()) {
             // This is called for many candidates in a row, so stop as soon as enough nearer members are found.
-            if (room == 0) {
+            if (nearSlotsLeft == 0) {
                 return false;
             }
             if (other != candidate && other != members.self() && other.isLiving()) {
                 long otherNanos = other.roundTripNanos();
-                room -= otherNanos > 0 && otherNanos < rttNanos ? 1 : 0;
+                nearSlotsLeft -= otherNanos > 0 && otherNanos < rttNanos ? 1 : 0;
             }
         }
-        return room > 0;
+        return nearSlotsLeft > 0;
     }
 
     /** Schedules an early refresh (a state update to the neighbours), after a short delay that batches changes. */
     void refreshSoon() {
         if (earlyRefreshNanos == NEVER) {
-            earlyRefreshNanos = now + UPDATE_DELAY.toNanos();
+            earlyRefreshNanos = now + EARLY_REFRESH_DELAY.toNanos();
         }
     }
 
@@ -124,7 +124,7 @@ final class MeshState extends BuilderState {
      * @param withCosts whether the reply should include the costs of the member's routes
      */
     void probe(KnownMember member, boolean withCosts) {
-        member.probeNonce = ++nonce;
+        member.probeNonce = ++lastProbeNonce;
         member.probeSentNanos = now;
         send(member.id, new MeshMessage.Probe(member.probeNonce, withCosts, members.digest()));
     }

@@ -21,7 +21,7 @@ public final class Narada implements TreeProtocol {
     private final Repair repair;
     private boolean started;
     private long nextRefreshNanos = NEVER;
-    private long lingerEndNanos = NEVER;
+    private long leaveCompletesNanos = NEVER;
 
     /**
      * Creates a member that stays idle until it receives a non-empty list of contacts.
@@ -53,7 +53,7 @@ public final class Narada implements TreeProtocol {
             case Input.LeaveRequested _ -> leave();
             default -> {} // irrelevant to this builder
         }
-        recomputeIfDue();
+        recomputeRoutesIfStale();
         if (state.offersDue && !state.leaving) {
             offerCandidates();
         }
@@ -67,7 +67,7 @@ public final class Narada implements TreeProtocol {
         }
         long wake = Math.min(nextRefreshNanos, state.earlyRefreshNanos);
         if (state.leaving) {
-            return Math.min(wake, lingerEndNanos);
+            return Math.min(wake, leaveCompletesNanos);
         }
         wake = Math.min(wake, mesh.wakeNanos());
         wake = Math.min(wake, improvement.wakeNanos());
@@ -98,7 +98,8 @@ public final class Narada implements TreeProtocol {
     /** Returns the counters since the start. */
     public NaradaStats stats() {
         MeshState.Counters c = state.counters;
-        return new NaradaStats(c.malformed, c.outdated, c.beyondLimit, c.added, c.dropped, c.deaths, c.repairs);
+        return new NaradaStats(
+                c.malformed, c.outdated, c.beyondLimit, c.linksAdded, c.linksDropped, c.deaths, c.repairs);
     }
 
     /** Offers the neighbours and then the nearest other members as candidate parents. */
@@ -121,10 +122,10 @@ public final class Narada implements TreeProtocol {
     }
 
     private boolean hasLeft() {
-        return state.leaving && state.now >= lingerEndNanos;
+        return state.leaving && state.now >= leaveCompletesNanos;
     }
 
-    private void recomputeIfDue() {
+    private void recomputeRoutesIfStale() {
         if (state.routesStale) {
             routing.recompute();
         }
@@ -139,7 +140,7 @@ public final class Narada implements TreeProtocol {
             improvement.start();
         }
         if (state.degree() < NaradaSettings.MIN_DEGREE) {
-            mesh.growNow();
+            mesh.scheduleLinkSearch();
         }
         runDueTimers();
     }
@@ -153,12 +154,12 @@ public final class Narada implements TreeProtocol {
             mesh.tick();
             improvement.tick();
         }
-        boolean regular = state.now >= nextRefreshNanos;
-        if (regular) {
+        boolean isPeriodicRefreshDue = state.now >= nextRefreshNanos;
+        if (isPeriodicRefreshDue) {
             runPeriodicTasks();
         }
-        if (regular || state.now >= state.earlyRefreshNanos) {
-            recomputeIfDue();
+        if (isPeriodicRefreshDue || state.now >= state.earlyRefreshNanos) {
+            recomputeRoutesIfStale();
             refreshes.sendToNeighbours();
         }
     }
@@ -178,12 +179,12 @@ public final class Narada implements TreeProtocol {
     }
 
     private void received(NodeId from, TreeMessage message) {
-        if (!(message instanceof MeshMessage typed) || !started || from.equals(state.self)) {
+        if (!(message instanceof MeshMessage meshMessage) || !started || from.equals(state.self)) {
             return;
         }
         // Allow twice the member limit, because a member list also names the members that have just left.
-        if (typed.isValid(2 * state.settings.memberLimit())) {
-            dispatch(from, typed);
+        if (meshMessage.isValid(2 * state.settings.memberLimit())) {
+            dispatch(from, meshMessage);
             runDueTimers();
         } else {
             state.counters.malformed++;
@@ -213,9 +214,9 @@ public final class Narada implements TreeProtocol {
         if (state.leaving) {
             return;
         }
-        recomputeIfDue();
+        recomputeRoutesIfStale();
         state.leaving = true;
-        lingerEndNanos = state.now + NaradaSettings.LEAVE_LINGER.toNanos();
+        leaveCompletesNanos = state.now + NaradaSettings.LEAVE_LINGER.toNanos();
         refreshes.sendToNeighbours();
     }
 
@@ -228,21 +229,21 @@ public final class Narada implements TreeProtocol {
     }
 
     private void onProbe(NodeId from, MeshMessage.Probe message) {
-        recomputeIfDue();
-        List<NodeId> names = new ArrayList<>();
+        recomputeRoutesIfStale();
+        List<NodeId> memberIds = new ArrayList<>();
         List<Integer> costs = new ArrayList<>();
         if (message.withCosts()) {
-            boolean same = message.digest() == state.members.digest();
+            boolean hasSameMemberList = message.digest() == state.members.digest();
             for (KnownMember member : state.members.listed()) {
-                if (!same) {
-                    names.add(member.id);
+                if (!hasSameMemberList) {
+                    memberIds.add(member.id);
                 }
                 costs.add(member.routeCost);
             }
         }
         state.send(
                 from,
-                new MeshMessage.ProbeReply(message.nonce(), state.degree(), state.members.digest(), names, costs));
+                new MeshMessage.ProbeReply(message.nonce(), state.degree(), state.members.digest(), memberIds, costs));
     }
 
     private void onProbeReply(NodeId from, MeshMessage.ProbeReply message) {
@@ -255,7 +256,7 @@ public final class Narada implements TreeProtocol {
         member.probeSentNanos = NEVER;
         state.members.heardFrom(from);
         failureDetector.onAlive(member);
-        recomputeIfDue();
+        recomputeRoutesIfStale();
         improvement.onRouteCosts(member, message);
     }
 

@@ -52,7 +52,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
 
     /**
      * The time for which routes may still pass through a leaving member, if no other route exists. A small multiple of
-     * {@code MeshState.UPDATE_DELAY}, so that the neighbours have time to find other routes.
+     * {@code MeshState.EARLY_REFRESH_DELAY}, so that the neighbours have time to find other routes.
      */
     static final Duration LEAVE_LINGER = Duration.ofSeconds(2);
 
@@ -67,12 +67,12 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
     private static final double LINK_COST_MAX = 100_000_000;
 
     /** Reads and checks the section {@code banyan.tree.narada}. */
-    public static NaradaSettings from(Section s) {
+    public static NaradaSettings from(Section section) {
         return new NaradaSettings(
-                s.intBetween(2, 1024, "member-limit"),
-                s.positiveDuration("refresh-interval", Duration.ofSeconds(5)),
-                s.positiveDuration("query-timeout", Duration.ofSeconds(1)),
-                s.positiveDuration("probe-interval", Duration.ofSeconds(4)));
+                section.intBetween(2, 1024, "member-limit"),
+                section.positiveDuration("refresh-interval", Duration.ofSeconds(5)),
+                section.positiveDuration("query-timeout", Duration.ofSeconds(1)),
+                section.positiveDuration("probe-interval", Duration.ofSeconds(4)));
     }
 
     /** Returns the cost of a link, at least 1. The scale is such that a one-way delay of 10 ms costs 10,000. */

@@ -12,6 +12,7 @@ final class Neighbour {
 
     /** The sequence number (0 if none) of the last refresh; the next field is its arrival time. */
     long sequenceHeard;
+
     long sequenceHeardNanos;
     boolean leaving;
 

@@ -43,14 +43,14 @@ final class PathVector {
         return members.length;
     }
 
-    boolean hasRoute(int position) {
-        return costs[position] != MeshMessage.NO_ROUTE;
+    boolean hasRoute(int index) {
+        return costs[index] != MeshMessage.NO_ROUTE;
     }
 
-    /** Whether {@code first} is the next hop, possibly the destination itself, of the route at {@code position}. */
-    boolean hasNextHop(int position, KnownMember first) {
-        int[] path = hops[position];
-        return hasRoute(position) && (path.length == 0 ? members[position] : members[path[0]]) == first;
+    /** Whether {@code hop} is the next hop, possibly the destination itself, of the route at {@code index}. */
+    boolean hasNextHop(int index, KnownMember hop) {
+        int[] path = hops[index];
+        return hasRoute(index) && (path.length == 0 ? members[index] : members[path[0]]) == hop;
     }
 
     /** Returns the member's index in {@link #members}, or -1 if it is absent. */

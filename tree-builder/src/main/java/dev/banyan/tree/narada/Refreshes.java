@@ -21,7 +21,7 @@ final class Refreshes {
     private final long[] sentSequences = new long[SEQUENCES_KEPT];
 
     private final long[] sentNanos = new long[SEQUENCES_KEPT];
-    private int next;
+    private int nextRingIndex;
 
     Refreshes(MeshState state, Mesh mesh) {
         this.state = state;
@@ -38,17 +38,17 @@ final class Refreshes {
             // Derived from the clock, so that it keeps increasing if this member leaves and rejoins.
             self.sequence = Math.max(self.sequence + 1, state.now / 1_000_000);
         }
-        sentSequences[next] = self.sequence;
-        sentNanos[next] = state.now;
-        next = (next + 1) % SEQUENCES_KEPT;
+        sentSequences[nextRingIndex] = self.sequence;
+        sentNanos[nextRingIndex] = state.now;
+        nextRingIndex = (nextRingIndex + 1) % SEQUENCES_KEPT;
         int digest = state.members.digest();
-        List<NodeId> names = memberIds();
+        List<NodeId> ids = memberIds();
         List<MeshMessage.Route> routes = routes();
         List<MeshMessage.Gone> gone = announceGone();
         int degree = state.degree();
         for (Neighbour neighbour : state.neighbours.values()) {
-            boolean same = neighbour.sequenceHeard != 0 && neighbour.reportedDigest == digest;
-            int hold = neighbour.sequenceHeard == 0
+            boolean hasSameMemberList = neighbour.sequenceHeard != 0 && neighbour.reportedDigest == digest;
+            int echoHoldMicros = neighbour.sequenceHeard == 0
                     ? 0
                     : (int) Math.min(Integer.MAX_VALUE, (state.now - neighbour.sequenceHeardNanos) / 1000);
             state.send(
@@ -56,11 +56,11 @@ final class Refreshes {
                     new MeshMessage.Refresh(
                             self.sequence,
                             neighbour.sequenceHeard,
-                            hold,
+                            echoHoldMicros,
                             degree,
                             state.leaving,
                             digest,
-                            same ? List.of() : names,
+                            hasSameMemberList ? List.of() : ids,
                             routes,
                             gone));
         }
@@ -122,16 +122,16 @@ final class Refreshes {
         if (refresh.digest() == state.members.digest() && size == state.members.listed().length) {
             return state.members.listed();
         }
-        PathVector before = neighbour.advertised;
-        return refresh.digest() == before.digest && size == before.size() ? before.members : null;
+        PathVector previous = neighbour.advertised;
+        return refresh.digest() == previous.digest && size == previous.size() ? previous.members : null;
     }
 
     private List<NodeId> memberIds() {
-        List<NodeId> names = new ArrayList<>();
+        List<NodeId> ids = new ArrayList<>();
         for (KnownMember member : state.members.listed()) {
-            names.add(member.id);
+            ids.add(member.id);
         }
-        return names;
+        return ids;
     }
 
     private List<MeshMessage.Route> routes() {

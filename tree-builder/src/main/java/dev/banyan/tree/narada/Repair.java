@@ -25,12 +25,12 @@ final class Repair {
     /** Called once per refresh interval. */
     void checkSuspects() {
         List<KnownMember> suspects = updateSuspects();
-        int size = suspects.size();
+        int suspectCount = suspects.size();
         while (!suspects.isEmpty()
                 && state.now - suspects.getFirst().suspectedSinceNanos >= state.settings.memberTimeoutNanos()) {
             requestRepairLink(suspects.removeFirst());
         }
-        if (!suspects.isEmpty() && isChosenToAct(size)) {
+        if (!suspects.isEmpty() && isChosenToAct(suspectCount)) {
             requestRepairLink(suspects.getFirst());
         }
         checkUnknownContacts();

@@ -27,9 +27,9 @@ final class Routing {
     void recompute() {
         state.routesStale = false;
         KnownMember[] listed = state.members.listed();
-        @Nullable KnownMember[] nextHops = new @Nullable KnownMember[listed.length];
+        @Nullable KnownMember[] previousNextHops = new @Nullable KnownMember[listed.length];
         for (int i = 0; i < listed.length; i++) {
-            nextHops[i] = nextHop(listed[i]);
+            previousNextHops[i] = nextHop(listed[i]);
         }
         for (KnownMember member : state.members.all()) {
             member.routeCost = MeshMessage.NO_ROUTE;
@@ -43,7 +43,7 @@ final class Routing {
             }
         }
         for (int i = 0; i < listed.length; i++) {
-            if (nextHops[i] != nextHop(listed[i])) {
+            if (previousNextHops[i] != nextHop(listed[i])) {
                 state.refreshSoon();
                 return;
             }
@@ -73,14 +73,14 @@ final class Routing {
         }
     }
 
-    /** @param position the route's index in the neighbour's path vector; -1 for the direct link to the neighbour */
-    private static void adoptIfCheaper(Neighbour neighbour, KnownMember to, int position, int cost) {
+    /** @param routeIndex the route's index in the neighbour's path vector; -1 for the direct link to the neighbour */
+    private static void adoptIfCheaper(Neighbour neighbour, KnownMember to, int routeIndex, int cost) {
         if (isCheaper(cost, to.routeCost)) {
-            int beyond = position < 0 ? 0 : neighbour.advertised.delaysMicros[position];
+            int delayBeyondNeighbour = routeIndex < 0 ? 0 : neighbour.advertised.delaysMicros[routeIndex];
             to.routeCost = cost;
-            to.delayMicros = Math.min(MeshMessage.MAX_COST, neighbour.linkMicros() + beyond);
+            to.delayMicros = Math.min(MeshMessage.MAX_COST, neighbour.linkMicros() + delayBeyondNeighbour);
             to.nextHop = neighbour;
-            to.indexAtNextHop = position;
+            to.indexAtNextHop = routeIndex;
         }
     }
 
@@ -89,23 +89,24 @@ final class Routing {
     }
 
     /** Returns a lower bound of {@link #costOver}, without inspecting the hops. */
-    private static int costLowerBound(Neighbour neighbour, int position) {
-        return (int) Math.min(MeshMessage.MAX_COST, (long) neighbour.advertised.costs[position] + neighbour.linkCost());
+    private static int costLowerBound(Neighbour neighbour, int routeIndex) {
+        return (int)
+                Math.min(MeshMessage.MAX_COST, (long) neighbour.advertised.costs[routeIndex] + neighbour.linkCost());
     }
 
     /** The cost over the neighbour's route with this index; {@code NO_ROUTE} if its path is rejected. */
-    private int costOver(Neighbour neighbour, int position) {
+    private int costOver(Neighbour neighbour, int routeIndex) {
         PathVector vector = neighbour.advertised;
         boolean leaving = neighbour.leaving;
-        for (int hop : vector.hops[position]) {
+        for (int hop : vector.hops[routeIndex]) {
             KnownMember through = vector.members[hop];
-            boolean lingers = state.members.isLingering(through);
-            if (through == state.members.self() || (!through.isLiving() && !lingers)) {
+            boolean leftRecently = state.members.isLingering(through);
+            if (through == state.members.self() || (!through.isLiving() && !leftRecently)) {
                 return MeshMessage.NO_ROUTE;
             }
-            leaving |= lingers;
+            leaving |= leftRecently;
         }
-        int cost = vector.costs[position];
+        int cost = vector.costs[routeIndex];
         long sum = (long) cost + neighbour.linkCost() + (leaving ? leavingPenalty(cost) : 0);
         return (int) Math.min(MeshMessage.MAX_COST, sum);
     }
@@ -156,10 +157,10 @@ final class Routing {
     boolean hasDetour(Neighbour neighbour) {
         for (Neighbour other : state.neighbours.values()) {
             if (other != neighbour && !other.leaving) {
-                int position = other.advertised.indexOf(neighbour.member);
-                if (position >= 0
-                        && other.advertised.hasRoute(position)
-                        && costOver(other, position) != MeshMessage.NO_ROUTE) {
+                int routeIndex = other.advertised.indexOf(neighbour.member);
+                if (routeIndex >= 0
+                        && other.advertised.hasRoute(routeIndex)
+                        && costOver(other, routeIndex) != MeshMessage.NO_ROUTE) {
                     return true;
                 }
             }
@@ -213,14 +214,14 @@ final class Routing {
     /**
      * Returns the neighbour with the lowest {@link #lossIfDropped} whose link may be dropped, or null.
      *
-     * @param trialCutoffNanos links that were created after this time are kept
+     * @param createdByNanos links that were created after this time are kept
      */
     @Nullable
-    Neighbour lowestLossLink(long trialCutoffNanos) {
+    Neighbour lowestLossLink(long createdByNanos) {
         Neighbour least = null;
         double leastLoss = Double.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayDrop(neighbour, NaradaSettings.MIN_DEGREE, trialCutoffNanos)) {
+            if (mayDrop(neighbour, NaradaSettings.MIN_DEGREE, createdByNanos)) {
                 double loss = lossIfDropped(neighbour);
                 if (loss < leastLoss) {
                     least = neighbour;
@@ -231,11 +232,11 @@ final class Routing {
         return least;
     }
 
-    private boolean mayDrop(Neighbour neighbour, int neighbourDegreeMin, long trialCutoffNanos) {
+    private boolean mayDrop(Neighbour neighbour, int neighbourDegreeMin, long createdByNanos) {
         return !neighbour.leaving
                 && !state.isNear(neighbour.member)
                 && neighbour.member.degree > neighbourDegreeMin
-                && neighbour.createdNanos <= trialCutoffNanos
+                && neighbour.createdNanos <= createdByNanos
                 && hasDetour(neighbour);
     }
 
@@ -243,14 +244,14 @@ final class Routing {
      * Returns the neighbour with the lowest {@link #consensusCost} whose link may be dropped, or null.
      *
      * @param neighbourDegreeMin the link is kept if the neighbour has no more than this many links
-     * @param trialCutoffNanos links that were created after this time are kept
+     * @param createdByNanos links that were created after this time are kept
      */
     @Nullable
-    Neighbour leastUsedLink(int neighbourDegreeMin, long trialCutoffNanos) {
+    Neighbour leastUsedLink(int neighbourDegreeMin, long createdByNanos) {
         Neighbour least = null;
         int leastCost = Integer.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayDrop(neighbour, neighbourDegreeMin, trialCutoffNanos)) {
+            if (mayDrop(neighbour, neighbourDegreeMin, createdByNanos)) {
                 int cost = consensusCost(neighbour);
                 if (cost < leastCost) {
                     least = neighbour;

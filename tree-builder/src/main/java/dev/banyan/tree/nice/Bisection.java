@@ -81,11 +81,11 @@ final class Bisection {
         for (int i = 0; i < size; i++) {
             order.add(i);
         }
-        int one = poleOne;
-        int two = poleTwo;
+        int firstPole = poleOne;
+        int secondPole = poleTwo;
         order.sort((a, b) -> Integer.compare(
-                cluster.distance(a, one) - cluster.distance(a, two),
-                cluster.distance(b, one) - cluster.distance(b, two)));
+                cluster.distance(a, firstPole) - cluster.distance(a, secondPole),
+                cluster.distance(b, firstPole) - cluster.distance(b, secondPole)));
         boolean[] halves = new boolean[size];
         for (int i = 0; i < size / 2; i++) {
             halves[order.get(i)] = true;

@@ -34,9 +34,10 @@ final class Cluster {
 
     /** A hash of the member list, which heartbeats carry to detect differing lists. */
     private int digest;
+
     private int selfIndex;
     private Optional<ClusterRoster> superCluster = Optional.empty();
-    private Peer[] superPeers = new Peer[0];
+    private Peer[] superClusterPeers = new Peer[0];
     /** The distances that this member last sent in a heartbeat, for detecting changes. */
     int[] sentMicros = new int[0];
     /** The heartbeat intervals since the members or the leader changed. Optional changes, such as a merge, wait for a few of them. */
@@ -54,7 +55,7 @@ final class Cluster {
     /** The beats until this leader may next ask to merge this undersized cluster. */
     int mergePauseBeats;
 
-    int mergeTries;
+    int mergeAttempts;
 
     Cluster(NiceState state, int layer, NodeId leader, long term, List<NodeId> members) {
         this.state = state;
@@ -66,11 +67,11 @@ final class Cluster {
     }
 
     /** Replaces the members, always including this member. The state of members that stay is kept. */
-    void setMembers(List<NodeId> wanted) {
-        if (!members.isEmpty() && members.equals(wanted)) {
+    void setMembers(List<NodeId> newMembers) {
+        if (!members.isEmpty() && members.equals(newMembers)) {
             return;
         }
-        List<NodeId> sorted = new ArrayList<>(wanted);
+        List<NodeId> sorted = new ArrayList<>(newMembers);
         if (!sorted.contains(state.self)) {
             sorted.add(state.self);
         }
@@ -83,20 +84,20 @@ final class Cluster {
         Peer[] newPeers = new Peer[size];
         long[] newHeard = new long[size];
         int[][] newMicros = new int[size][size];
-        int[] old = new int[size];
+        int[] oldIndex = new int[size];
         for (int i = 0; i < size; i++) {
             NodeId id = sorted.get(i);
-            old[i] = indexOf(id);
-            newPeers[i] = old[i] >= 0 ? peers[old[i]] : state.peers.getOrAdd(id);
-            newHeard[i] = old[i] >= 0 ? heardNanos[old[i]] : state.now;
+            oldIndex[i] = indexOf(id);
+            newPeers[i] = oldIndex[i] >= 0 ? peers[oldIndex[i]] : state.peers.getOrAdd(id);
+            newHeard[i] = oldIndex[i] >= 0 ? heardNanos[oldIndex[i]] : state.now;
         }
         for (int i = 0; i < size; i++) {
             for (int j = 0; j < size; j++) {
-                newMicros[i][j] = old[i] >= 0 && old[j] >= 0 ? distanceMicros[old[i]][old[j]] : 0;
+                newMicros[i][j] = oldIndex[i] >= 0 && oldIndex[j] >= 0 ? distanceMicros[oldIndex[i]][oldIndex[j]] : 0;
             }
         }
         // Reuse the list from the leader's message, so that all members of a simulated cluster share one list.
-        members = List.copyOf(sorted.equals(wanted) ? wanted : sorted);
+        members = List.copyOf(sorted.equals(newMembers) ? newMembers : sorted);
         ids = members.toArray(new NodeId[0]);
         peers = newPeers;
         heardNanos = newHeard;
@@ -110,9 +111,9 @@ final class Cluster {
 
     void add(NodeId node) {
         if (!contains(node)) {
-            List<NodeId> wanted = new ArrayList<>(members);
-            wanted.add(node);
-            setMembers(wanted);
+            List<NodeId> newMembers = new ArrayList<>(members);
+            newMembers.add(node);
+            setMembers(newMembers);
         }
     }
 
@@ -240,24 +241,24 @@ final class Cluster {
         }
         superCluster = roster;
         List<NodeId> ids = roster.map(ClusterRoster::members).orElse(List.of());
-        superPeers = new Peer[ids.size()];
-        for (int i = 0; i < superPeers.length; i++) {
-            superPeers[i] = state.peers.getOrAdd(ids.get(i));
+        superClusterPeers = new Peer[ids.size()];
+        for (int i = 0; i < superClusterPeers.length; i++) {
+            superClusterPeers[i] = state.peers.getOrAdd(ids.get(i));
         }
         state.offersDue = true;
     }
 
-    Peer[] superPeers() {
-        return superPeers;
+    Peer[] superClusterPeers() {
+        return superClusterPeers;
     }
 
     ClusterRoster roster() {
-        ClusterRoster known = roster;
-        if (known == null || known.term() != term || !known.leader().equals(leader)) {
-            known = new ClusterRoster(layer, term, leader, members);
-            roster = known;
+        ClusterRoster cached = roster;
+        if (cached == null || cached.term() != term || !cached.leader().equals(leader)) {
+            cached = new ClusterRoster(layer, term, leader, members);
+            roster = cached;
         }
-        return known;
+        return cached;
     }
 
     /** Copies this member's measurements into its row of the matrix, and returns that row. */
@@ -294,9 +295,9 @@ final class Cluster {
         if (a == b) {
             return 0;
         }
-        int known = smallestKnown(distanceMicros[a][b], distanceMicros[b][a]);
-        if (known > 0) {
-            return known;
+        int reported = smallestKnown(distanceMicros[a][b], distanceMicros[b][a]);
+        if (reported > 0) {
+            return reported;
         }
         int toA = smallestKnown(distanceMicros[selfIndex][a], distanceMicros[a][selfIndex]);
         int toB = smallestKnown(distanceMicros[selfIndex][b], distanceMicros[b][selfIndex]);

@@ -13,8 +13,8 @@ final class Distances extends AbstractList<Integer> implements RandomAccess {
     static final Distances NONE = new Distances(new int[0]);
 
     private final int[] micros;
-    private final int least;
-    private final int most;
+    private final int minOrZero;
+    private final int maxOrZero;
 
     private Distances(int[] micros) {
         this.micros = micros;
@@ -24,8 +24,8 @@ final class Distances extends AbstractList<Integer> implements RandomAccess {
             smallest = Math.min(smallest, value);
             largest = Math.max(largest, value);
         }
-        this.least = smallest;
-        this.most = largest;
+        this.minOrZero = smallest;
+        this.maxOrZero = largest;
     }
 
     /** Returns an instance with a copy of the given round-trip times. */
@@ -43,9 +43,9 @@ final class Distances extends AbstractList<Integer> implements RandomAccess {
                 : new Distances(list.stream().mapToInt(Integer::intValue).toArray());
     }
 
-    /** Whether all values are between 0 and {@code mostMicros}, inclusive. */
-    boolean areWithin(long mostMicros) {
-        return least >= 0 && most <= mostMicros;
+    /** Whether all values are between 0 and {@code maxMicros}, inclusive. */
+    boolean areWithin(long maxMicros) {
+        return minOrZero >= 0 && maxOrZero <= maxMicros;
     }
 
     /** Copies the values into an array of the same length. */

@@ -121,7 +121,7 @@ final class HeartBeats {
         for (int i = 0; i < cluster.size(); i++) {
             probeIfUnmeasured(cluster.peer(i));
         }
-        for (Peer peer : cluster.superPeers()) {
+        for (Peer peer : cluster.superClusterPeers()) {
             probeIfUnmeasured(peer);
         }
     }
@@ -139,11 +139,11 @@ final class HeartBeats {
         if (cluster.size() == 1) {
             return;
         }
-        int[] row = cluster.refreshOwnRow();
+        int[] ownDistances = cluster.refreshOwnRow();
         Distances distances = Distances.NONE;
-        if (full || distancesChanged(cluster.sentMicros, row)) {
-            cluster.sentMicros = row.clone();
-            distances = Distances.of(row);
+        if (full || distancesChanged(cluster.sentMicros, ownDistances)) {
+            cluster.sentMicros = ownDistances.clone();
+            distances = Distances.of(ownDistances);
         }
         List<NodeId> members = full ? cluster.members() : List.of();
         int sequence = state.nextSequence();
@@ -157,11 +157,11 @@ final class HeartBeats {
 
     private void send(Cluster cluster, int index, int sequence, Distances distances, List<NodeId> members) {
         Peer peer = cluster.peer(index);
-        int hold = peer.sequenceHeard < 0
+        int holdMicros = peer.sequenceHeard < 0
                 ? 0
                 : (int) Math.min(Integer.MAX_VALUE, (state.now - peer.sequenceHeardNanos) / 1000);
-        NiceMessage.Pulse pulse =
-                new NiceMessage.Pulse(cluster.layer, cluster.digest(), sequence, peer.sequenceHeard, hold, distances);
+        NiceMessage.Pulse pulse = new NiceMessage.Pulse(
+                cluster.layer, cluster.digest(), sequence, peer.sequenceHeard, holdMicros, distances);
         if (cluster.isLedBySelf()) {
             Optional<ClusterRoster> above = members.isEmpty() ? Optional.empty() : superClusterToAnnounce(cluster);
             state.send(peer.id, new NiceMessage.LeaderHeartBeat(pulse, cluster.term, members, above));
@@ -179,12 +179,12 @@ final class HeartBeats {
         return above.isPresent() || !join.isJoining(cluster.layer + 1) ? above : cluster.superCluster();
     }
 
-    private static boolean distancesChanged(int[] sent, int[] row) {
-        if (sent.length != row.length) {
+    private static boolean distancesChanged(int[] sent, int[] ownDistances) {
+        if (sent.length != ownDistances.length) {
             return true;
         }
-        for (int i = 0; i < row.length; i++) {
-            if (Math.abs(sent[i] - row[i]) > sent[i] / CHANGE_DIVISOR) {
+        for (int i = 0; i < ownDistances.length; i++) {
+            if (Math.abs(sent[i] - ownDistances[i]) > sent[i] / CHANGE_DIVISOR) {
                 return true;
             }
         }

@@ -229,17 +229,17 @@ final class Join {
         }
     }
 
-    private void sendQuery(NodeId whom, int ofLayer) {
-        if (whom.equals(state.self)) {
+    private void sendQuery(NodeId peer, int ofLayer) {
+        if (peer.equals(state.self)) {
             attemptFailed();
             return;
         }
         step = Step.ASKING;
-        asked = whom;
+        asked = peer;
         askedLayer = ofLayer;
         nonce = state.nextNonce();
         startTimeout();
-        state.send(whom, new NiceMessage.Query(nonce, ofLayer));
+        state.send(peer, new NiceMessage.Query(nonce, ofLayer));
     }
 
     private void probeAll(List<NodeId> members, int ofLayer) {
@@ -276,8 +276,8 @@ final class Join {
             stop();
             return;
         }
-        long shortest = state.queryTimeoutNanos() / 4;
-        long pause = Backoff.doubled(shortest, Math.min(failures, MAX_BACKOFF_DOUBLINGS));
+        long basePauseNanos = state.queryTimeoutNanos() / 4;
+        long pause = Backoff.doubled(basePauseNanos, Math.min(failures, MAX_BACKOFF_DOUBLINGS));
         failures++;
         step = Step.PAUSED;
         deadlineNanos = state.now + pause / 2 + (long) (state.random.nextDouble() * pause);

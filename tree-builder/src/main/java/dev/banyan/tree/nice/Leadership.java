@@ -134,9 +134,9 @@ final class Leadership {
     private void onOtherLeaderBeat(Cluster cluster, NodeId from, NiceMessage.LeaderHeartBeat beat) {
         boolean newer =
                 beat.term() > cluster.term || (beat.term() == cluster.term && from.compareTo(cluster.leader) < 0);
-        boolean wanted = !cluster.isLedBySelf()
+        boolean expectsNewLeader = !cluster.isLedBySelf()
                 && (refinement.isMovingTo(cluster.layer, from) || cluster.takeoverAtNanos != NiceState.NEVER);
-        if (refinement.hasRecentlyLeft(cluster.layer, from) || !(wanted || newer)) {
+        if (refinement.hasRecentlyLeft(cluster.layer, from) || !(expectsNewLeader || newer)) {
             state.send(from, new NiceMessage.Remove(cluster.layer));
             return;
         }
@@ -164,25 +164,25 @@ final class Leadership {
     }
 
     private boolean tryTransferToCentre(Cluster cluster) {
-        boolean settled = cluster.stableBeats >= STABLE_BEATS_MIN
+        boolean isStable = cluster.stableBeats >= STABLE_BEATS_MIN
                 && cluster.size() > 2
                 && !join.isActive()
                 && cluster.size() <= state.settings.maxRegularSize();
-        if (!settled) {
+        if (!isStable) {
             return false;
         }
         cluster.refreshOwnRow();
         if (!cluster.hasAllDistances()) {
             return false;
         }
-        int[] all = new int[cluster.size()];
-        for (int i = 0; i < all.length; i++) {
-            all[i] = i;
+        int[] allIndices = new int[cluster.size()];
+        for (int i = 0; i < allIndices.length; i++) {
+            allIndices[i] = i;
         }
-        int centre = cluster.centre(all);
-        int ownRadius = cluster.radius(cluster.selfIndex(), all);
+        int centre = cluster.centre(allIndices);
+        int ownRadius = cluster.radius(cluster.selfIndex(), allIndices);
         if (centre == cluster.selfIndex()
-                || !refinement.isGainSufficient(ownRadius, cluster.radius(centre, all), cluster)) {
+                || !refinement.isGainSufficient(ownRadius, cluster.radius(centre, allIndices), cluster)) {
             return false;
         }
         NodeId successor = cluster.members().get(centre);
@@ -224,7 +224,7 @@ final class Leadership {
             above = Optional.of(new ClusterRoster(top.layer, top.term, top.leader, top.membersWithout(state.self)));
             state.send(top.leader, new NiceMessage.Remove(top.layer));
         }
-        state.counters.transfers++;
+        state.counters.leadershipTransfers++;
         state.send(successor, new NiceMessage.LeaderTransfer(led, above));
         state.dropLayersFrom(stay ? layer + 1 : layer);
         if (stay) {

@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * other classes of this package. The protocol pauses while the tree is idle ({@link Input.IdleChanged}).
  */
 public final class Nice implements TreeProtocol {
-    private static final int FAILURES_BEFORE_FOUNDING = 3;
+    private static final int JOIN_FAILURES_BEFORE_FOUNDING = 3;
 
     /** After idling, joins are spread over this multiple of the heartbeats' spread, as they open many connections. */
     private static final int JOIN_SPREAD_FACTOR = 10;
@@ -30,9 +30,9 @@ public final class Nice implements TreeProtocol {
     private final NiceFailureDetector failureDetector;
     private final Offers offers;
     private boolean started;
-    private boolean left;
+    private boolean hasLeft;
     private long nextBeatNanos = NEVER;
-    private long graceEndsNanos = Long.MIN_VALUE;
+    private long resumeGraceEndsNanos = Long.MIN_VALUE;
     /** The cached earliest timer. Recomputing it after every message would cost more than handling most messages. */
     private long wakeNanos = NEVER;
     /** Whether {@link #wakeNanos} is still valid after the {@link Input} that is being handled. */
@@ -58,7 +58,7 @@ public final class Nice implements TreeProtocol {
 
     @Override
     public List<Effect> handle(long nowNanos, Input input) {
-        if (left) {
+        if (hasLeft) {
             return List.of();
         }
         state.now = nowNanos;
@@ -78,7 +78,7 @@ public final class Nice implements TreeProtocol {
             offers.emitIfChanged();
         }
         if (!timersUnchanged) {
-            wakeNanos = started && !left ? earliestTimer() : NEVER;
+            wakeNanos = started && !hasLeft ? earliestTimer() : NEVER;
         }
         return state.takeEffects();
     }
@@ -107,7 +107,8 @@ public final class Nice implements TreeProtocol {
     /** Returns the counters since the start. */
     public NiceStats stats() {
         NiceState.Counters c = state.counters;
-        return new NiceStats(c.malformed, c.outdated, c.splits, c.merges, c.transfers, c.takeovers, c.moves, c.walks);
+        return new NiceStats(
+                c.malformed, c.outdated, c.splits, c.merges, c.leadershipTransfers, c.takeovers, c.moves, c.walks);
     }
 
     private void contactsChanged(List<NodeId> contacts) {
@@ -141,7 +142,7 @@ public final class Nice implements TreeProtocol {
         if (!started) {
             return;
         }
-        if (state.isRendezvous() && state.layers.isEmpty() && join.failures() >= FAILURES_BEFORE_FOUNDING) {
+        if (state.isRendezvous() && state.layers.isEmpty() && join.failures() >= JOIN_FAILURES_BEFORE_FOUNDING) {
             // All others join through this member, and its own joins keep failing, so it founds a cluster.
             createFirstCluster();
         }
@@ -160,11 +161,11 @@ public final class Nice implements TreeProtocol {
         if (lateNanos > state.settings.beatNanos()) {
             state.overload.add(state.now);
         }
-        if (lateNanos > 2 * state.settings.beatNanos() || state.now < graceEndsNanos) {
+        if (lateNanos > 2 * state.settings.beatNanos() || state.now < resumeGraceEndsNanos) {
             failureDetector.restartTimeouts();
         }
         nextBeatNanos = state.now + state.jittered(state.settings.beatNanos());
-        state.peers.beat(state.layers);
+        state.peers.startBeat(state.layers);
         failureDetector.checkTimeouts();
         resize.checkSizes();
         if (state.overload.factor() == 1) {
@@ -208,7 +209,7 @@ public final class Nice implements TreeProtocol {
             case NiceMessage.JoinCluster request -> resize.onJoinCluster(from, request);
             case NiceMessage.JoinRefused refused -> onJoinRefused(from, refused);
             case NiceMessage.NotMember notice -> failureDetector.onNotMember(from, notice.layer());
-            case NiceMessage.Remove remove -> failureDetector.onRemove(from, remove.layer());
+            case NiceMessage.Remove remove -> failureDetector.onMemberLeft(from, remove.layer());
             case NiceMessage.LeaderTransfer transfer -> leadership.onLeaderTransfer(from, transfer);
             case NiceMessage.MergeRequest request -> resize.onMergeRequest(from, request);
             case NiceMessage.MergeInvite invite -> resize.onMergeInvite(from, invite);
@@ -235,7 +236,7 @@ public final class Nice implements TreeProtocol {
             long spreadNanos = state.settings.peerTimeoutBeats() * state.settings.beatNanos();
             nextBeatNanos = state.now + (long) (state.random.nextDouble() * spreadNanos);
             // Suspect no peer for a while, because peers resume at different times and have to reconnect.
-            graceEndsNanos = state.now + 2 * spreadNanos;
+            resumeGraceEndsNanos = state.now + 2 * spreadNanos;
             failureDetector.restartTimeouts();
             heartBeats.resume();
             join.resume(JOIN_SPREAD_FACTOR * spreadNanos);
@@ -245,7 +246,7 @@ public final class Nice implements TreeProtocol {
 
     private void leave() {
         leadership.leaveLayersFrom(0);
-        left = true;
+        hasLeft = true;
     }
 
     private void onProbeReply(NodeId from, NiceMessage.ProbeReply message) {

@@ -90,7 +90,7 @@ final class NiceFailureDetector {
         tick();
     }
 
-    void onRemove(NodeId from, int layer) {
+    void onMemberLeft(NodeId from, int layer) {
         state.cluster(layer).filter(cluster -> cluster.contains(from)).ifPresent(cluster -> {
             if (cluster.isLedBySelf()) {
                 resize.dropMember(cluster, from);
@@ -164,11 +164,11 @@ final class NiceFailureDetector {
             }
         }
         alive = Arrays.copyOf(alive, count);
-        int own = cluster.radius(cluster.selfIndex(), alive);
+        int ownRadius = cluster.radius(cluster.selfIndex(), alive);
         int rank = 0;
         for (int other : alive) {
             int radius = cluster.radius(other, alive);
-            if (radius < own || (radius == own && other < cluster.selfIndex())) {
+            if (radius < ownRadius || (radius == ownRadius && other < cluster.selfIndex())) {
                 rank++;
             }
         }

@@ -46,7 +46,7 @@ final class NiceState extends BuilderState {
         long outdated;
         long splits;
         long merges;
-        long transfers;
+        long leadershipTransfers;
         long takeovers;
         long moves;
         long walks;

@@ -8,8 +8,8 @@ import java.util.List;
 /** Offers as parents the live peers with a known RTT in this node's {@link Nice} clusters and top super-cluster. */
 final class Offers {
     private final NiceState state;
-    private final List<Peer> gathered = new ArrayList<>();
-    private long pass;
+    private final List<Peer> candidates = new ArrayList<>();
+    private long gatherPassNumber;
 
     Offers(NiceState state) {
         this.state = state;
@@ -18,34 +18,37 @@ final class Offers {
     void emitIfChanged() {
         state.offersDue = false;
         gather();
-        if (gathered.size() > BuilderState.CANDIDATE_LIMIT) {
-            gathered.sort(BuilderPeer.NEAREST_FIRST);
+        if (candidates.size() > BuilderState.CANDIDATE_LIMIT) {
+            candidates.sort(BuilderPeer.NEAREST_FIRST);
         }
         // There are no candidates between leaving one cluster and joining another. Keep the previous offer.
-        if (!gathered.isEmpty()) {
-            state.offer(gathered);
+        if (!candidates.isEmpty()) {
+            state.offer(candidates);
         }
     }
 
     private void gather() {
-        gathered.clear();
-        pass++;
+        candidates.clear();
+        gatherPassNumber++;
         for (Cluster cluster : state.layers) {
             for (int i = 0; i < cluster.size(); i++) {
                 gather(cluster.peer(i));
             }
         }
         if (!state.layers.isEmpty()) {
-            for (Peer peer : state.layers.get(state.topLayer()).superPeers()) {
+            for (Peer peer : state.layers.get(state.topLayer()).superClusterPeers()) {
                 gather(peer);
             }
         }
     }
 
     private void gather(Peer peer) {
-        if (peer.gatherMark != pass && peer.rtt.isKnown() && !peer.gone && !peer.id.equals(state.self)) {
-            peer.gatherMark = pass;
-            gathered.add(peer);
+        if (peer.collectedInPass != gatherPassNumber
+                && peer.rtt.isKnown()
+                && !peer.gone
+                && !peer.id.equals(state.self)) {
+            peer.collectedInPass = gatherPassNumber;
+            candidates.add(peer);
         }
     }
 }

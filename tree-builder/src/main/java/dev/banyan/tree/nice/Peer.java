@@ -20,7 +20,7 @@ final class Peer extends BuilderPeer {
     /** The heartbeat round in which this entry was last used; see {@link PeerTable}. */
     long usedBeat;
     /** The last pass of {@link Offers} that collected this peer, so that a peer in several clusters counts once. */
-    long gatherMark;
+    long collectedInPass;
 
     Peer(NodeId id, int rttSamples) {
         super(id);

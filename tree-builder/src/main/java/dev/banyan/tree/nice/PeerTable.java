@@ -13,23 +13,23 @@ final class PeerTable {
     private static final long RETENTION_BEATS = 10;
 
     private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
-    private final int rttSamples;
-    private long beat;
+    private final int rttSampleCount;
+    private long currentBeat;
     /** No entry expires before this beat. */
     private long nextExpiryBeat;
 
-    PeerTable(int rttSamples) {
-        this.rttSamples = rttSamples;
+    PeerTable(int rttSampleCount) {
+        this.rttSampleCount = rttSampleCount;
     }
 
     /** Returns the node's entry, creating it if necessary, and marks it as used. */
     Peer getOrAdd(NodeId id) {
         Peer peer = peers.get(id);
         if (peer == null) {
-            peer = new Peer(id, rttSamples);
+            peer = new Peer(id, rttSampleCount);
             peers.put(id, peer);
         }
-        peer.usedBeat = beat;
+        peer.usedBeat = currentBeat;
         return peer;
     }
 
@@ -38,24 +38,24 @@ final class PeerTable {
     }
 
     /** Marks the members of the clusters and their super-clusters as used, and removes expired entries. */
-    void beat(Iterable<Cluster> clusters) {
-        beat++;
+    void startBeat(Iterable<Cluster> clusters) {
+        currentBeat++;
         for (Cluster cluster : clusters) {
             for (int i = 0; i < cluster.size(); i++) {
-                cluster.peer(i).usedBeat = beat;
+                cluster.peer(i).usedBeat = currentBeat;
             }
-            for (Peer peer : cluster.superPeers()) {
-                peer.usedBeat = beat;
+            for (Peer peer : cluster.superClusterPeers()) {
+                peer.usedBeat = currentBeat;
             }
         }
-        if (beat >= nextExpiryBeat) {
+        if (currentBeat >= nextExpiryBeat) {
             removeExpired();
         }
     }
 
     private void removeExpired() {
-        peers.values().removeIf(peer -> peer.usedBeat < beat - RETENTION_BEATS);
-        long oldestUsedBeat = beat;
+        peers.values().removeIf(peer -> peer.usedBeat < currentBeat - RETENTION_BEATS);
+        long oldestUsedBeat = currentBeat;
         for (Peer peer : peers.values()) {
             oldestUsedBeat = Math.min(oldestUsedBeat, peer.usedBeat);
         }

@@ -28,21 +28,21 @@ final class Refinement {
     private final NiceState state;
     private int probeCursor;
     /** The alternatives at the last probe. A change of the super-cluster replaces the array and resets {@link #probeCount}. */
-    private Peer[] probed = new Peer[0];
+    private Peer[] lastAlternatives = new Peer[0];
 
     private long probeCount;
     private long beats;
     private int movingLayer = -1;
     private NodeId movingTo;
     private long movingUntilNanos;
-    private int leftLayer = -1;
-    private NodeId leftLeader;
-    private long leftUntilNanos;
+    private int formerLayer = -1;
+    private NodeId ignoredLeader;
+    private long ignoreUntilNanos;
 
     Refinement(NiceState state) {
         this.state = state;
         this.movingTo = state.self;
-        this.leftLeader = state.self;
+        this.ignoredLeader = state.self;
     }
 
     /** Probes some alternatives, and asks the nearest for admission if {@linkplain #isGainSufficient the gain} suffices. */
@@ -51,10 +51,10 @@ final class Refinement {
             return;
         }
         Cluster cluster = state.layers.get(state.topLayer());
-        Peer[] alternatives = cluster.superPeers();
+        Peer[] alternatives = cluster.superClusterPeers();
         probe(alternatives);
-        boolean settled = cluster.stableBeats >= STABLE_BEATS_MIN && cluster.size() > NiceSettings.K;
-        if (settled && !isMoving()) {
+        boolean mayLeave = cluster.stableBeats >= STABLE_BEATS_MIN && cluster.size() > NiceSettings.K;
+        if (mayLeave && !isMoving()) {
             considerMove(cluster, alternatives);
         }
     }
@@ -62,13 +62,13 @@ final class Refinement {
     /** Probes the alternatives round-robin, less often once each has been sent {@link #FAST_PROBES} probes. */
     @SuppressWarnings("ReferenceEquality") // another array starts the probes again, even if it is equal
     private void probe(Peer[] alternatives) {
-        if (alternatives != probed) {
-            probed = alternatives;
+        if (alternatives != lastAlternatives) {
+            lastAlternatives = alternatives;
             probeCount = 0;
         }
         beats++;
-        boolean known = probeCount >= (long) FAST_PROBES * alternatives.length;
-        if (known && beats % SLOW_PROBE_EVERY != 0) {
+        boolean allProbed = probeCount >= (long) FAST_PROBES * alternatives.length;
+        if (allProbed && beats % SLOW_PROBE_EVERY != 0) {
             return;
         }
         int count = Math.min(PROBES_PER_BEAT, alternatives.length);
@@ -86,7 +86,7 @@ final class Refinement {
 
     /** Whether this member has recently left the leader's cluster, and so ignores that leader's stale member lists. */
     boolean hasRecentlyLeft(int layer, NodeId leader) {
-        return layer == leftLayer && leader.equals(leftLeader) && state.now < leftUntilNanos;
+        return layer == formerLayer && leader.equals(ignoredLeader) && state.now < ignoreUntilNanos;
     }
 
     /** Handles a change of leader. If that completes a pending move, notifies the old cluster. */
@@ -95,9 +95,9 @@ final class Refinement {
             return;
         }
         movingLayer = -1;
-        leftLayer = layer;
-        leftLeader = formerLeader;
-        leftUntilNanos = state.now + IGNORE_FORMER_LEADER_BEATS * state.settings.beatNanos();
+        formerLayer = layer;
+        ignoredLeader = formerLeader;
+        ignoreUntilNanos = state.now + IGNORE_FORMER_LEADER_BEATS * state.settings.beatNanos();
         state.counters.moves++;
         for (NodeId member : formerMembers) {
             if (!member.equals(newLeader)) {
@@ -126,8 +126,8 @@ final class Refinement {
                 count++;
             }
         }
-        long leastGain = Math.max(state.settings.moveMinGain().toNanos() / 1000, count == 0 ? 0 : sum / count / 10);
-        return newMicros < currentMicros * (1 - MOVE_HYSTERESIS) && currentMicros - newMicros > leastGain;
+        long minGainMicros = Math.max(state.settings.moveMinGain().toNanos() / 1000, count == 0 ? 0 : sum / count / 10);
+        return newMicros < currentMicros * (1 - MOVE_HYSTERESIS) && currentMicros - newMicros > minGainMicros;
     }
 
     private boolean isMoving() {
@@ -142,8 +142,8 @@ final class Refinement {
         int leaderMicros = cluster.peer(leaderIndex).rttMicros();
         Peer best = cluster.peer(leaderIndex);
         for (Peer other : alternatives) {
-            boolean possible = other.rtt.isKnown() && !other.gone && !other.id.equals(state.self);
-            if (possible && !cluster.contains(other.id) && other.rttMicros() < best.rttMicros()) {
+            boolean isEligible = other.rtt.isKnown() && !other.gone && !other.id.equals(state.self);
+            if (isEligible && !cluster.contains(other.id) && other.rttMicros() < best.rttMicros()) {
                 best = other;
             }
         }

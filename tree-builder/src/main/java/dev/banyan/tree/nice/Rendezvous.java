@@ -76,7 +76,7 @@ final class Rendezvous {
         if (polled.equals(state.self)) {
             pollAnswered = true;
             register(state.self, top.layer, top.term);
-            onTopNamed(topLeader);
+            onTopLeaderNamed(topLeader);
         } else {
             pollAnswered = false;
             state.send(polled, new NiceMessage.PollRendezvous(top.layer, top.term));
@@ -97,7 +97,7 @@ final class Rendezvous {
         if (fromRendezvous || from.equals(pollTarget())) {
             pollAnswered = true;
             standInIndex = fromRendezvous ? 0 : standInIndex;
-            onTopNamed(reply.top());
+            onTopLeaderNamed(reply.top());
         } else {
             state.counters.outdated++;
         }
@@ -109,8 +109,8 @@ final class Rendezvous {
         } else if (state.leads(query.layer())) {
             answer(from, query.nonce(), state.layers.get(query.layer()));
         } else if (!state.layers.isEmpty()) {
-            int known = Math.min(query.layer(), state.topLayer());
-            redirect(from, query, state.layers.get(known).leader);
+            int knownLayer = Math.min(query.layer(), state.topLayer());
+            redirect(from, query, state.layers.get(knownLayer).leader);
         }
     }
 
@@ -153,12 +153,12 @@ final class Rendezvous {
             topLeader = node;
             registeredLayer = layer;
             registeredTerm = term;
-            long poll = state.settings.rendezvousPoll().toNanos();
-            registeredUntilNanos = state.now + poll * 2 + poll / 2;
+            long pollIntervalNanos = state.settings.rendezvousPoll().toNanos();
+            registeredUntilNanos = state.now + pollIntervalNanos * 2 + pollIntervalNanos / 2;
         }
     }
 
-    private void onTopNamed(NodeId top) {
+    private void onTopLeaderNamed(NodeId top) {
         if (!state.isTopLeader()) {
             return;
         }

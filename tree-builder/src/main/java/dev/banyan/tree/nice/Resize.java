@@ -83,11 +83,11 @@ final class Resize {
     }
 
     void onMergeInvite(NodeId from, NiceMessage.MergeInvite invite) {
-        boolean fromAbove = state.leads(invite.layer())
+        boolean isFromSuperClusterLeader = state.leads(invite.layer())
                 && state.cluster(invite.layer() + 1)
                         .filter(above -> above.leader.equals(from))
                         .isPresent();
-        if (fromAbove) {
+        if (isFromSuperClusterLeader) {
             requestMerge(state.layers.get(invite.layer()), from);
         } else {
             state.counters.outdated++;
@@ -135,8 +135,8 @@ final class Resize {
         int size = cluster.size();
         boolean isTop = cluster.layer == state.topLayer();
         if (size > state.settings.maxRegularSize()) {
-            boolean settled = cluster.stableBeats >= STABLE_BEATS_MIN && cluster.hasAllDistances();
-            if (settled || cluster.stableBeats >= FORCED_SPLIT_BEATS || size >= 6 * NiceSettings.K) {
+            boolean isReadyToSplit = cluster.stableBeats >= STABLE_BEATS_MIN && cluster.hasAllDistances();
+            if (isReadyToSplit || cluster.stableBeats >= FORCED_SPLIT_BEATS || size >= 6 * NiceSettings.K) {
                 split(cluster);
             }
         } else if (isTop && size == 1 && cluster.layer > 0) {
@@ -159,8 +159,8 @@ final class Resize {
         List<NodeId> others = membersAt(cluster, otherHalf);
         List<NodeId> own = membersAt(cluster, Bisection.indicesOfHalf(halves, ownSide));
         Optional<ClusterRoster> above = prepareSuperCluster(cluster, otherLeader);
-        ClusterRoster led = new ClusterRoster(cluster.layer, cluster.term + 1, otherLeader, others);
-        state.send(otherLeader, new NiceMessage.LeaderTransfer(List.of(led), above));
+        ClusterRoster otherCluster = new ClusterRoster(cluster.layer, cluster.term + 1, otherLeader, others);
+        state.send(otherLeader, new NiceMessage.LeaderTransfer(List.of(otherCluster), above));
         cluster.setMembers(own);
         cluster.announceSoon(0);
         state.counters.splits++;
@@ -216,7 +216,7 @@ final class Resize {
             int order = Integer.compare(rttMicrosOrMax(a), rttMicrosOrMax(b));
             return order != 0 ? order : a.id.compareTo(b.id);
         });
-        NodeId partner = byDistance.get(cluster.mergeTries++ % byDistance.size()).id;
+        NodeId partner = byDistance.get(cluster.mergeAttempts++ % byDistance.size()).id;
         cluster.mergePauseBeats = MERGE_PAUSE_BEATS;
         state.counters.merges++;
         if (above.isLedBySelf()) {

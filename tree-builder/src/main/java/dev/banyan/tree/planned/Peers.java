@@ -48,9 +48,9 @@ final class Peers {
         final RttEstimate rtt;
 
         private int nonce;
-        private long sentNanos = PlanState.NEVER;
+        private long probeSentNanos = PlanState.NEVER;
         private long measuredNanos;
-        private int unanswered;
+        private int unansweredProbes;
 
         private Peer(NodeId id, int samples) {
             super(id);
@@ -86,7 +86,7 @@ final class Peers {
 
     /** Sets the planned peers, which are never evicted, and probes those that have not been measured. */
     void setPlannedPeers(List<NodeId> nodes) {
-        planned = nodes.stream().filter(name -> !name.equals(state.self)).toList();
+        planned = nodes.stream().filter(node -> !node.equals(state.self)).toList();
         probePlanned();
         state.offersDue = true;
     }
@@ -95,8 +95,8 @@ final class Peers {
     void offerCandidates() {
         state.offersDue = false;
         List<Peer> candidates = new ArrayList<>();
-        for (NodeId name : planned) {
-            Peer peer = peers.get(name);
+        for (NodeId node : planned) {
+            Peer peer = peers.get(node);
             if (peer != null && peer.rtt.isKnown()) {
                 candidates.add(peer);
             }
@@ -124,13 +124,13 @@ final class Peers {
 
     void onReply(NodeId from, PlanMessage.ProbeReply reply) {
         Peer peer = peers.get(from);
-        if (peer == null || peer.sentNanos == PlanState.NEVER || peer.nonce != reply.nonce()) {
+        if (peer == null || peer.probeSentNanos == PlanState.NEVER || peer.nonce != reply.nonce()) {
             state.counters.outdated++;
             return;
         }
-        long rttNanos = state.now - peer.sentNanos;
-        peer.sentNanos = PlanState.NEVER;
-        peer.unanswered = 0;
+        long rttNanos = state.now - peer.probeSentNanos;
+        peer.probeSentNanos = PlanState.NEVER;
+        peer.unansweredProbes = 0;
         state.vivaldi.update(from, reply.coordinate(), rttNanos);
         recordRtt(peer, rttNanos);
     }
@@ -160,10 +160,10 @@ final class Peers {
         long timeout = PROBE_TIMEOUT.toNanos();
         List<NodeId> silent = new ArrayList<>();
         for (Peer peer : peers.values()) {
-            if (peer.sentNanos != PlanState.NEVER && state.now - peer.sentNanos >= timeout) {
-                peer.sentNanos = PlanState.NEVER;
-                peer.unanswered++;
-                if (peer.unanswered >= PROBE_ATTEMPTS) {
+            if (peer.probeSentNanos != PlanState.NEVER && state.now - peer.probeSentNanos >= timeout) {
+                peer.probeSentNanos = PlanState.NEVER;
+                peer.unansweredProbes++;
+                if (peer.unansweredProbes >= PROBE_ATTEMPTS) {
                     silent.add(peer.id);
                 } else {
                     probe(peer.id);
@@ -174,10 +174,10 @@ final class Peers {
     }
 
     private void probePlanned() {
-        for (NodeId name : planned) {
-            Peer peer = peers.get(name);
+        for (NodeId node : planned) {
+            Peer peer = peers.get(node);
             if (peer == null || !peer.rtt.isKnown()) {
-                probe(name);
+                probe(node);
             }
         }
     }
@@ -199,9 +199,9 @@ final class Peers {
             return;
         }
         Peer peer = getOrAdd(node);
-        if (peer != null && peer.sentNanos == PlanState.NEVER) {
+        if (peer != null && peer.probeSentNanos == PlanState.NEVER) {
             peer.nonce = ++nonce;
-            peer.sentNanos = state.now;
+            peer.probeSentNanos = state.now;
             state.send(node, new PlanMessage.Probe(peer.nonce));
         }
     }
@@ -225,9 +225,9 @@ final class Peers {
     }
 
     private @Nullable Peer farthestUnplanned() {
-        TreeSet<NodeId> kept = new TreeSet<>(planned);
+        TreeSet<NodeId> plannedSet = new TreeSet<>(planned);
         return peers.values().stream()
-                .filter(peer -> peer.sentNanos == PlanState.NEVER && !kept.contains(peer.id))
+                .filter(peer -> peer.probeSentNanos == PlanState.NEVER && !plannedSet.contains(peer.id))
                 .max(BuilderPeer.NEAREST_FIRST)
                 .orElse(null);
     }

@@ -21,9 +21,9 @@ record Place(Optional<NodeId> parent, List<NodeId> alternatives) {
 
     /** Returns the parent followed by the alternatives. */
     List<NodeId> candidates() {
-        List<NodeId> names = new ArrayList<>(parent.stream().toList());
-        names.addAll(alternatives);
-        return names;
+        List<NodeId> candidates = new ArrayList<>(parent.stream().toList());
+        candidates.addAll(alternatives);
+        return candidates;
     }
 
     /**

@@ -19,7 +19,8 @@ final class Placement {
     private Place place = Place.NONE;
     /** The version of the current planner's last assignment; 0 if there is none or it has timed out. */
     private long epoch;
-    private long heardNanos;
+
+    private long lastResponseNanos;
     private long nextHeartbeatNanos = PlanState.NEVER;
     private boolean refused;
 
@@ -54,7 +55,7 @@ final class Placement {
         planner = Optional.of(oldest);
         epoch = 0;
         refused = false;
-        heardNanos = state.now;
+        lastResponseNanos = state.now;
         nextHeartbeatNanos = state.now;
     }
 
@@ -80,7 +81,7 @@ final class Placement {
         }
     }
 
-    void onHeard(NodeId from) {
+    void onHeartbeatAcknowledged(NodeId from) {
         if (isPlanner(from)) {
             onPlannerResponse();
         } else {
@@ -103,7 +104,7 @@ final class Placement {
             state.counters.outdated++;
             return;
         }
-        heardNanos = state.now;
+        lastResponseNanos = state.now;
         setPlace(Place.NONE);
         if (!refused) {
             refused = true;
@@ -116,7 +117,7 @@ final class Placement {
     }
 
     private void onPlannerResponse() {
-        heardNanos = state.now;
+        lastResponseNanos = state.now;
         refused = false;
     }
 
@@ -126,6 +127,6 @@ final class Placement {
     }
 
     private long plannerTimeoutAtNanos() {
-        return heardNanos + PlannedSettings.HEARTBEAT_TIMEOUT.toNanos();
+        return lastResponseNanos + PlannedSettings.HEARTBEAT_TIMEOUT.toNanos();
     }
 }

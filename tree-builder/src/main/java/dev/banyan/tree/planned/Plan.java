@@ -51,13 +51,13 @@ final class Plan {
         }
         List<PlanRoster.Entry> fitting = membersThatFit(root.get(), roster);
         assignIndices(fitting);
-        TreeMap<Integer, Integer> limits = new TreeMap<>();
+        TreeMap<Integer, Integer> fanOuts = new TreeMap<>();
         for (PlanRoster.Entry entry : fitting) {
             int index = index(entry.id);
             predictions.put(index, entry.coordinate);
-            limits.put(index, entry.member.slots());
+            fanOuts.put(index, entry.member.slots());
         }
-        forest = computeForest(new ForestRoster(index(root.get().id), limits));
+        forest = computeForest(new ForestRoster(index(root.get().id), fanOuts));
         indexChildren(forest);
         return roster.entries().size() - fitting.size();
     }
@@ -99,14 +99,14 @@ final class Plan {
         if (root.member.slots() == 0) {
             return List.of(root);
         }
-        long room = 0;
+        long totalFanOut = 0;
         for (PlanRoster.Entry entry : roster.entries()) {
-            room += entry.member.slots();
+            totalFanOut += entry.member.slots();
         }
         List<PlanRoster.Entry> bestFirst = new ArrayList<>(roster.entries());
         bestFirst.sort(Comparator.<PlanRoster.Entry, Boolean>comparing(entry -> entry.member.slots() == 0)
                 .thenComparing(entry -> entry.member.rank()));
-        int fits = (int) Math.min(bestFirst.size(), room + 1);
+        int fits = (int) Math.min(bestFirst.size(), totalFanOut + 1);
         return bestFirst.subList(0, fits);
     }
 
@@ -114,11 +114,11 @@ final class Plan {
         TreeMap<NodeId, Integer> next = new TreeMap<>();
         List<NodeId> newcomers = new ArrayList<>();
         for (PlanRoster.Entry entry : fitting) {
-            Integer before = indices.get(entry.id);
-            if (before == null) {
+            Integer previousIndex = indices.get(entry.id);
+            if (previousIndex == null) {
                 newcomers.add(entry.id);
             } else {
-                next.put(entry.id, before);
+                next.put(entry.id, previousIndex);
             }
         }
         int free = 0;
@@ -138,9 +138,9 @@ final class Plan {
         if (forest == null || forest.roster().source() != members.source()) {
             return fresh;
         }
-        Forest kept = forest.replan(predictions, members, settings.forestSettings());
-        double bound = (1 - FRESH_PLAN_GAIN) * kept.meanDelayNanos(STRIPE);
-        return fresh.meanDelayNanos(STRIPE) < bound ? fresh : kept;
+        Forest incremental = forest.replan(predictions, members, settings.forestSettings());
+        double bound = (1 - FRESH_PLAN_GAIN) * incremental.meanDelayNanos(STRIPE);
+        return fresh.meanDelayNanos(STRIPE) < bound ? fresh : incremental;
     }
 
     private void indexChildren(Forest planned) {
@@ -162,10 +162,10 @@ final class Plan {
     }
 
     private NodeId nodeAt(int index) {
-        NodeId name = nodesByIndex.get(index);
-        if (name == null) {
+        NodeId node = nodesByIndex.get(index);
+        if (node == null) {
             throw new IllegalStateException("no member of the plan has index " + index);
         }
-        return name;
+        return node;
     }
 }

@@ -21,7 +21,7 @@ final class PlanRoster {
         final NodeId id;
         Member member;
         Coordinate coordinate;
-        long heardNanos;
+        long lastHeartbeatNanos;
         /** The place last sent to the member. {@link #placedEpoch} is the epoch of the plan that assigned it, or 0. */
         Place place = Place.NONE;
 
@@ -71,7 +71,7 @@ final class PlanRoster {
         }
         entry.member = member;
         entry.coordinate = coordinate;
-        entry.heardNanos = state.now;
+        entry.lastHeartbeatNanos = state.now;
         return isNewOrChanged;
     }
 
@@ -95,6 +95,6 @@ final class PlanRoster {
     boolean forgetSilent() {
         long timeout = PlannedSettings.HEARTBEAT_TIMEOUT.toNanos();
         return entries.values()
-                .removeIf(entry -> state.now - entry.heardNanos >= timeout && !entry.id.equals(state.self));
+                .removeIf(entry -> state.now - entry.lastHeartbeatNanos >= timeout && !entry.id.equals(state.self));
     }
 }

@@ -103,15 +103,15 @@ public final class Planned implements TreeProtocol {
 
     /** Returns the counters since the start. */
     public PlannedStats stats() {
-        PlanState.Counters c = state.counters;
+        PlanState.Counters counters = state.counters;
         return new PlannedStats(
-                c.malformed,
-                c.outdated,
-                c.implausible + state.vivaldi.rejectedCount(),
-                c.beyondLimit,
-                c.unplaced,
-                c.plans,
-                c.placesSent);
+                counters.malformed,
+                counters.outdated,
+                counters.implausible + state.vivaldi.rejectedCount(),
+                counters.beyondLimit,
+                counters.unplaced,
+                counters.plans,
+                counters.placesSent);
     }
 
     private void updateContacts(List<NodeId> contacts) {
@@ -131,11 +131,11 @@ public final class Planned implements TreeProtocol {
     }
 
     private void received(NodeId from, TreeMessage message) {
-        if (!(message instanceof PlanMessage typed) || !started || from.equals(state.self)) {
+        if (!(message instanceof PlanMessage planMessage) || !started || from.equals(state.self)) {
             return;
         }
-        if (typed.isValid(from)) {
-            dispatch(from, typed);
+        if (planMessage.isValid(from)) {
+            dispatch(from, planMessage);
         } else {
             state.counters.malformed++;
         }
@@ -143,8 +143,8 @@ public final class Planned implements TreeProtocol {
 
     private void dispatch(NodeId from, PlanMessage message) {
         switch (message) {
-            case PlanMessage.Here here -> planner.onHere(from, here);
-            case PlanMessage.Heard _ -> placement.onHeard(from);
+            case PlanMessage.Here here -> planner.onHeartbeat(from, here);
+            case PlanMessage.Heard _ -> placement.onHeartbeatAcknowledged(from);
             case PlanMessage.Placed placed -> placement.onPlaced(from, placed);
             case PlanMessage.Refused refused -> placement.onRefused(from, refused.limit());
             case PlanMessage.Bye _ -> forget(from);

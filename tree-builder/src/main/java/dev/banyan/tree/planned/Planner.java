@@ -41,8 +41,8 @@ final class Planner {
     }
 
     /** Forgets departed members, and takes or drops the planner role. A new planner first collects heartbeats. */
-    void contactsChanged(Collection<NodeId> gone) {
-        if (roster.forget(gone)) {
+    void contactsChanged(Collection<NodeId> departed) {
+        if (roster.forget(departed)) {
             planSoon();
         }
         boolean isPlanner = ownPlacement.isOwnPlanner();
@@ -57,8 +57,8 @@ final class Planner {
         }
     }
 
-    void onHere(NodeId from, PlanMessage.Here here) {
-        if (!state.vivaldi.isPlausible(here.coordinate())) {
+    void onHeartbeat(NodeId from, PlanMessage.Here heartbeat) {
+        if (!state.vivaldi.isPlausible(heartbeat.coordinate())) {
             state.counters.implausible++;
             return;
         }
@@ -66,7 +66,7 @@ final class Planner {
             refuse(from);
             return;
         }
-        if (roster.recordHeartbeat(here.member(), here.coordinate())) {
+        if (roster.recordHeartbeat(heartbeat.member(), heartbeat.coordinate())) {
             planSoon();
         }
         scheduleExpiryCheck();
@@ -74,15 +74,15 @@ final class Planner {
         if (plan == null || entry == null) {
             return;
         }
-        if (entry.placedEpoch > here.epoch()) {
+        if (entry.placedEpoch > heartbeat.epoch()) {
             sendPlace(entry);
         } else {
             state.send(from, new PlanMessage.Heard());
         }
     }
 
-    void forget(Collection<NodeId> gone) {
-        if (roster.forget(gone)) {
+    void forget(Collection<NodeId> departed) {
+        if (roster.forget(departed)) {
             planSoon();
         }
     }
@@ -99,11 +99,11 @@ final class Planner {
             }
         }
         if (plan != null && state.now >= nextPlanNanos) {
-            plan(plan);
+            replan(plan);
         }
     }
 
-    private void plan(Plan current) {
+    private void replan(Plan current) {
         roster.recordHeartbeat(state.member, state.vivaldi.coordinate());
         state.counters.unplaced = current.update(roster);
         state.counters.plans++;
@@ -111,12 +111,12 @@ final class Planner {
         lastPlanNanos = state.now;
         nextPlanNanos = state.now + REPLAN_INTERVAL.toNanos();
         for (PlanRoster.Entry entry : roster.entries()) {
-            Place next = current.placeOf(entry.id);
+            Place newPlace = current.placeOf(entry.id);
             boolean unchanged = entry.placedEpoch != 0
-                    && next.isSimilarTo(entry.place)
+                    && newPlace.isSimilarTo(entry.place)
                     && entry.place.alternatives().stream().allMatch(roster::contains);
             if (!unchanged) {
-                entry.place = next;
+                entry.place = newPlace;
                 entry.placedEpoch = epoch;
                 sendPlace(entry);
             }

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * flat, because planning for n members makes about n² lookups.
  */
 final class PredictedDelays implements DelayFunction {
-    private static final double HALF_SECOND_NANOS = 5e8;
+    private static final double RTT_SECONDS_TO_ONE_WAY_NANOS = 5e8;
     /** The longest delay that the tree planner, {@link dev.banyan.tree.forest.Forest}, accepts. */
     private static final double DELAY_NANOS_MAX = 60e9;
 
@@ -49,6 +49,6 @@ final class PredictedDelays implements DelayFunction {
         double raw = Math.sqrt(squares) + coordinates[a + dimensions] + coordinates[b + dimensions];
         double adjusted = raw + coordinates[a + dimensions + 1] + coordinates[b + dimensions + 1];
         double seconds = adjusted > 0 ? adjusted : raw;
-        return Math.round(Math.min(DELAY_NANOS_MAX, seconds * HALF_SECOND_NANOS));
+        return Math.round(Math.min(DELAY_NANOS_MAX, seconds * RTT_SECONDS_TO_ONE_WAY_NANOS));
     }
 }

@@ -49,7 +49,7 @@ public abstract class BuilderState {
      */
     public final void offer(List<? extends BuilderPeer> peers) {
         List<? extends BuilderPeer> chosen = peers.size() > CANDIDATE_LIMIT ? peers.subList(0, CANDIDATE_LIMIT) : peers;
-        if (!differsFromOffer(chosen)) {
+        if (!differsFromLastOffer(chosen)) {
             return;
         }
         offered.forEach(peer -> peer.offeredRttNanos = 0);
@@ -63,7 +63,7 @@ public abstract class BuilderState {
         effects.add(new Effect.OfferCandidates(candidates));
     }
 
-    private boolean differsFromOffer(List<? extends BuilderPeer> peers) {
+    private boolean differsFromLastOffer(List<? extends BuilderPeer> peers) {
         for (BuilderPeer peer : peers) {
             if (!peer.isOffered()
                     || Math.abs(peer.roundTripNanos() - peer.offeredRttNanos) > peer.offeredRttNanos / 10) {

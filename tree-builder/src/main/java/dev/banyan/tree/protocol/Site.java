@@ -107,13 +107,15 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
             return 0;
         }
         int distance = 1;
-        for (int end = path.length(); end > 0 && !other.hasPrefix(path, end); end = path.lastIndexOf('/', end - 1)) {
+        for (int end = path.length();
+                end > 0 && !other.startsWithLevelsOf(path, end);
+                end = path.lastIndexOf('/', end - 1)) {
             distance++;
         }
         return distance;
     }
 
-    private boolean hasPrefix(String otherPath, int end) {
+    private boolean startsWithLevelsOf(String otherPath, int end) {
         return path.regionMatches(0, otherPath, 0, end) && (path.length() == end || path.charAt(end) == '/');
     }
 

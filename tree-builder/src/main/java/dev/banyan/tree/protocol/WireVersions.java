@@ -49,8 +49,8 @@ public record WireVersions(int oldest, int newest) {
         }
         return Optional.of(
                 newest < theirs.oldest
-                        ? tooOld(self, newest, peer, theirs.oldest) + "upgrade it"
-                        : tooOld(peer, theirs.newest, self, oldest) + UPGRADE_ADVICE);
+                        ? tooOldMessage(self, newest, peer, theirs.oldest) + "upgrade it"
+                        : tooOldMessage(peer, theirs.newest, self, oldest) + UPGRADE_ADVICE);
     }
 
     /** Like {@link #incompatibility(String, WireVersions, String)}, for two nodes whose identities are known. */
@@ -62,9 +62,9 @@ public record WireVersions(int oldest, int newest) {
         return node.name() + " at " + node.address();
     }
 
-    private static String tooOld(String older, int speaks, String newer, int needs) {
-        return older + " runs a Banyan version that is too old for " + newer + " (it supports protocol " + speaks
-                + ", but " + needs + " is required): ";
+    private static String tooOldMessage(String older, int supportedVersion, String newer, int requiredVersion) {
+        return older + " runs a Banyan version that is too old for " + newer + " (it supports protocol "
+                + supportedVersion + ", but " + requiredVersion + " is required): ";
     }
 
     @Override

@@ -63,7 +63,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     private final int limit;
     private final long graceNanos;
     private final LinkedHashMap<NodeId, Entry<C>> entries = new LinkedHashMap<>();
-    private final LinkedHashMap<NodeId, LinkedHashSet<NodeId>> byParent = new LinkedHashMap<>();
+    private final LinkedHashMap<NodeId, LinkedHashSet<NodeId>> childrenByParent = new LinkedHashMap<>();
     private final LinkedHashMap<NodeId, Integer> branchSizes = new LinkedHashMap<>();
     private final LinkedHashMap<NodeId, Absence> missing = new LinkedHashMap<>();
     /** The records queued for the parent, ancestors before their descendants. */
@@ -102,14 +102,14 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      *
      * @param before the previous record; null if the member is new to this roster
      */
-    protected abstract void attached(C now, @Nullable C before);
+    protected abstract void attached(C current, @Nullable C before);
 
     /**
      * Called when a member is removed from the roster.
      *
      * @param last the member's last record; for {@link RemovalCause#GONE}, the record that reported its departure
      */
-    protected abstract void memberRemoved(C last, RemovalCause loss);
+    protected abstract void memberRemoved(C last, RemovalCause cause);
 
     /** Called when a record is rejected because the roster is full. */
     protected void refused(C memberRecord) {}
@@ -206,7 +206,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     }
 
     private Collection<NodeId> childrenOf(NodeId parent) {
-        LinkedHashSet<NodeId> children = byParent.get(parent);
+        LinkedHashSet<NodeId> children = childrenByParent.get(parent);
         return children == null ? List.of() : children;
     }
 
@@ -216,17 +216,17 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      * @param via the child that sent the report
      */
     public void apply(NodeId via, List<C> memberRecords) {
-        boolean isNew = false;
+        boolean isAnyNew = false;
         LinkedHashMap<NodeId, List<C>> byReportedParent = new LinkedHashMap<>();
         for (C memberRecord : memberRecords) {
-            isNew |= !isUnchanged(via, memberRecord);
+            isAnyNew |= !isUnchanged(via, memberRecord);
             memberRecord
                     .parent()
                     .ifPresent(parent -> byReportedParent
                             .computeIfAbsent(parent, _ -> new ArrayList<>())
                             .add(memberRecord));
         }
-        memberRecords.forEach(this::markSubtreeMissing);
+        memberRecords.forEach(this::markDescendantsMissingIfMoved);
         for (C memberRecord : memberRecords) {
             if (memberRecord.parent().isEmpty()) {
                 applyEnd(via, memberRecord);
@@ -243,7 +243,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
                 // If any record of the report is new, forward all of them, including unchanged ones. The new record of
                 // a member makes each ancestor mark that member's descendants as missing. The ancestor needs the
                 // unchanged records of those descendants to clear the marks.
-                if (applyAttachment(via, memberRecord, isNew)) {
+                if (applyAttachment(via, memberRecord, isAnyNew)) {
                     accepted.add(memberRecord.node());
                 }
             }
@@ -260,7 +260,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         return known != null && known.memberRecord().equals(memberRecord) && isInBranch(via, memberRecord.node());
     }
 
-    private void markSubtreeMissing(C memberRecord) {
+    private void markDescendantsMissingIfMoved(C memberRecord) {
         NodeId node = memberRecord.node();
         Entry<C> known = entries.get(node);
         boolean isNew =
@@ -298,18 +298,18 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             return;
         }
         if (!isRoot()) {
-            forgetSubtree(node, RemovalCause.DETACHED);
+            removeSubtree(node, RemovalCause.DETACHED);
             enqueue(memberRecord);
         } else if (memberRecord.gone()) {
             List.copyOf(childrenOf(node)).forEach(child -> markMissing(child, new Absence(nowNanos())));
-            forget(known, memberRecord, RemovalCause.GONE);
+            removeMember(known, memberRecord, RemovalCause.GONE);
         } else {
             markMissing(node, new Absence(nowNanos()));
         }
     }
 
-    /** Applies a record that begins an attachment, and returns whether it was accepted. {@code passOn} also queues it for the parent. */
-    private boolean applyAttachment(NodeId via, C memberRecord, boolean passOn) {
+    /** Applies a record that begins an attachment, and returns whether it was accepted. {@code forward} also queues it for the parent. */
+    private boolean applyAttachment(NodeId via, C memberRecord, boolean forward) {
         NodeId node = memberRecord.node();
         NodeId parent = memberRecord.parent().orElseThrow();
         // Only a child's own branch may report it as a child of this node.
@@ -333,34 +333,36 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             // Move any queued record of this member to the end of the queue, behind the record that reports the move of
             // its ancestor. In the opposite order, the parent would apply the move last and mark this member as
             // missing.
-            requeue(node);
+            moveToEndOfQueue(node);
         }
-        if (passOn) {
+        if (forward) {
             enqueue(memberRecord);
         }
         attached(memberRecord, known == null ? null : known.memberRecord());
         return true;
     }
 
-    private void put(Entry<C> now, @Nullable Entry<C> known) {
-        NodeId node = now.memberRecord().node();
-        entries.put(node, now);
-        if (known == null || !known.parent().equals(now.parent())) {
+    private void put(Entry<C> entry, @Nullable Entry<C> known) {
+        NodeId node = entry.memberRecord().node();
+        entries.put(node, entry);
+        if (known == null || !known.parent().equals(entry.parent())) {
             if (known != null) {
                 unlinkFromParent(known);
             }
-            byParent.computeIfAbsent(now.parent(), _ -> new LinkedHashSet<>()).add(node);
+            childrenByParent
+                    .computeIfAbsent(entry.parent(), _ -> new LinkedHashSet<>())
+                    .add(node);
         }
         if (known != null) {
             addToBranchSize(known.via(), -1);
         }
-        addToBranchSize(now.via(), 1);
+        addToBranchSize(entry.via(), 1);
     }
 
     private void unlinkFromParent(Entry<C> entry) {
-        LinkedHashSet<NodeId> siblings = byParent.get(entry.parent());
+        LinkedHashSet<NodeId> siblings = childrenByParent.get(entry.parent());
         if (siblings != null && siblings.remove(entry.memberRecord().node()) && siblings.isEmpty()) {
-            byParent.remove(entry.parent());
+            childrenByParent.remove(entry.parent());
         }
     }
 
@@ -386,7 +388,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         for (NodeId node : overdue) {
             Entry<C> known = entries.get(node);
             if (known != null) {
-                forgetSubtree(node, isRoot() ? RemovalCause.EVICTED : RemovalCause.DETACHED);
+                removeSubtree(node, isRoot() ? RemovalCause.EVICTED : RemovalCause.DETACHED);
                 if (!isRoot()) {
                     enqueue(known.memberRecord().asEnded());
                 }
@@ -399,13 +401,13 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         return missing.isEmpty() ? Long.MAX_VALUE : evictionNanos;
     }
 
-    private void forgetSubtree(NodeId top, RemovalCause loss) {
+    private void removeSubtree(NodeId top, RemovalCause cause) {
         List<NodeId> all = new ArrayList<>(descendants(top));
         all.add(top);
         for (NodeId node : all) {
             Entry<C> entry = entries.get(node);
             if (entry != null) {
-                forget(entry, entry.memberRecord(), loss);
+                removeMember(entry, entry.memberRecord(), cause);
                 withdraw(node);
             }
         }
@@ -422,18 +424,18 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         }
     }
 
-    private void forget(Entry<C> entry, C last, RemovalCause loss) {
+    private void removeMember(Entry<C> entry, C last, RemovalCause cause) {
         NodeId node = last.node();
         entries.remove(node);
         unlinkFromParent(entry);
         addToBranchSize(entry.via(), -1);
         missing.remove(node);
-        memberRemoved(last, loss);
+        memberRemoved(last, cause);
     }
 
     // ---- Reports to the parent
 
-    private void requeue(NodeId node) {
+    private void moveToEndOfQueue(NodeId node) {
         C queued = reportQueue.remove(node);
         if (queued != null) {
             reportQueue.put(node, queued);
@@ -475,10 +477,10 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         subtreesToReport.clear();
     }
 
-    /** Dequeues at most {@code most} membership records for a report, ancestors before their descendants. */
-    public List<C> takeRecordsToReport(int most) {
-        List<C> taken = new ArrayList<>(Math.min(most, reportQueue.size() + subtreesToReport.size()));
-        while (taken.size() < most && !subtreesToReport.isEmpty()) {
+    /** Dequeues at most {@code maxRecords} membership records for a report, ancestors before their descendants. */
+    public List<C> takeRecordsToReport(int maxRecords) {
+        List<C> taken = new ArrayList<>(Math.min(maxRecords, reportQueue.size() + subtreesToReport.size()));
+        while (taken.size() < maxRecords && !subtreesToReport.isEmpty()) {
             NodeId node = subtreesToReport.remove();
             Entry<C> entry = entries.get(node);
             if (entry != null && !missing.containsKey(node)) {
@@ -490,7 +492,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             }
         }
         Iterator<C> waiting = reportQueue.values().iterator();
-        while (taken.size() < most && waiting.hasNext()) {
+        while (taken.size() < maxRecords && waiting.hasNext()) {
             taken.add(waiting.next());
             waiting.remove();
         }

@@ -10,35 +10,35 @@ import java.util.Arrays;
 final class DatagramOrder {
     private static final long EMPTY = -1;
 
-    private long[] pairs = filled(1024);
+    private long[] pairs = emptyPairs(1024);
     private long[] arrivals = new long[1024];
     private int size;
 
     /** Records and returns the later of {@code arrival} and the pair's previous arrival time. */
     long orderedArrival(long nowNanos, int from, int to, long arrival) {
         long pair = ((long) from << 32) | to;
-        int at = find(pair);
-        if (pairs[at] == pair) {
-            arrivals[at] = Math.max(arrivals[at], arrival);
-            return arrivals[at];
+        int slot = findSlot(pair);
+        if (pairs[slot] == pair) {
+            arrivals[slot] = Math.max(arrivals[slot], arrival);
+            return arrivals[slot];
         }
         if (size * 2 >= pairs.length) {
             rebuild(nowNanos);
-            at = find(pair);
+            slot = findSlot(pair);
         }
-        pairs[at] = pair;
-        arrivals[at] = arrival;
+        pairs[slot] = pair;
+        arrivals[slot] = arrival;
         size++;
         return arrival;
     }
 
-    private int find(long pair) {
+    private int findSlot(long pair) {
         int mask = pairs.length - 1;
-        int at = (int) ((pair * 0x9E3779B97F4A7C15L) >>> 32) & mask;
-        while (pairs[at] != EMPTY && pairs[at] != pair) {
-            at = (at + 1) & mask;
+        int slot = (int) ((pair * 0x9E3779B97F4A7C15L) >>> 32) & mask;
+        while (pairs[slot] != EMPTY && pairs[slot] != pair) {
+            slot = (slot + 1) & mask;
         }
-        return at;
+        return slot;
     }
 
     private void rebuild(long nowNanos) {
@@ -51,19 +51,19 @@ final class DatagramOrder {
             }
         }
         int capacity = Math.max(1024, Integer.highestOneBit(Math.max(1, live)) * 8);
-        pairs = filled(capacity);
+        pairs = emptyPairs(capacity);
         arrivals = new long[capacity];
         size = live;
         for (int i = 0; i < oldPairs.length; i++) {
             if (oldPairs[i] != EMPTY && oldArrivals[i] >= nowNanos) {
-                int at = find(oldPairs[i]);
-                pairs[at] = oldPairs[i];
-                arrivals[at] = oldArrivals[i];
+                int slot = findSlot(oldPairs[i]);
+                pairs[slot] = oldPairs[i];
+                arrivals[slot] = oldArrivals[i];
             }
         }
     }
 
-    private static long[] filled(int length) {
+    private static long[] emptyPairs(int length) {
         long[] result = new long[length];
         Arrays.fill(result, EMPTY);
         return result;

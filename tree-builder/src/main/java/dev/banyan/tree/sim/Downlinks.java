@@ -9,7 +9,7 @@ final class Downlinks {
 
     private long[] busyUntilNanos = new long[0];
 
-    void limit(int node, long bitsPerSecond) {
+    void setLimit(int node, long bitsPerSecond) {
         if (bitsPerSecond < 0) {
             throw new IllegalArgumentException(
                     "bitsPerSecond of node " + node + " must not be negative: " + bitsPerSecond);
@@ -26,8 +26,8 @@ final class Downlinks {
         if (node >= rates.length || rates[node] == 0) {
             return nowNanos;
         }
-        long turnNanos = Math.max(nowNanos, busyUntilNanos[node]);
-        busyUntilNanos[node] = turnNanos + bytes * 8_000_000_000L / rates[node];
-        return turnNanos;
+        long startNanos = Math.max(nowNanos, busyUntilNanos[node]);
+        busyUntilNanos[node] = startNanos + bytes * 8_000_000_000L / rates[node];
+        return startNanos;
     }
 }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventQueue {
     private static final int SLOT_BITS = 24;
-    private static final int SLOT_MAX = 1 << SLOT_BITS;
-    private static final long SLOT_MASK = SLOT_MAX - 1;
+    private static final int SLOTS_MAX = 1 << SLOT_BITS;
+    private static final long SLOT_MASK = SLOTS_MAX - 1;
 
     private long[] times = new long[1024];
     /** Sequence number in the high 40 bits, slot in the low 24: comparing keys compares sequence numbers. */
@@ -25,7 +25,7 @@ final class EventQueue {
     private @Nullable Object[] messages = new @Nullable Object[1024];
     private int[] freeSlots = new int[1024];
     private int freeCount;
-    private int slotCount;
+    private int allocatedSlotCount;
 
     private final Popped popped = new Popped();
 
@@ -104,12 +104,12 @@ final class EventQueue {
         if (freeCount > 0) {
             return freeSlots[--freeCount];
         }
-        if (slotCount == SLOT_MAX) {
+        if (allocatedSlotCount == SLOTS_MAX) {
             throw new IllegalStateException(
-                    "more than " + SLOT_MAX + " events are pending: a process is flooding the simulation");
+                    "more than " + SLOTS_MAX + " events are pending: a process is flooding the simulation");
         }
-        if (slotCount == kinds.length) {
-            int capacity = Math.min(SLOT_MAX, slotCount * 2);
+        if (allocatedSlotCount == kinds.length) {
+            int capacity = Math.min(SLOTS_MAX, allocatedSlotCount * 2);
             kinds = Arrays.copyOf(kinds, capacity);
             nodes = Arrays.copyOf(nodes, capacity);
             numbers = Arrays.copyOf(numbers, capacity);
@@ -117,11 +117,11 @@ final class EventQueue {
             messages = Arrays.copyOf(messages, capacity);
             freeSlots = Arrays.copyOf(freeSlots, capacity);
         }
-        return slotCount++;
+        return allocatedSlotCount++;
     }
 
-    private void siftUp(int hole, long time, long key) {
-        int at = hole;
+    private void siftUp(int startIndex, long time, long key) {
+        int at = startIndex;
         while (at > 0) {
             int parent = (at - 1) >>> 2;
             if (!isBefore(time, key, parent)) {

@@ -21,7 +21,7 @@ final class Kernel {
     final Uplinks uplinks = new Uplinks(timeline);
     final Links links;
     final LinkSender sender;
-    final InvariantChecker checks;
+    final InvariantChecker checker;
     private @Nullable NodeState[] nodes = new @Nullable NodeState[64];
     private int nodeCount;
     private long eventCount;
@@ -33,12 +33,12 @@ final class Kernel {
             SimDelay delay,
             RandomGenerator random,
             SimCategories categories,
-            InvariantChecker checks) {
+            InvariantChecker checker) {
         this.metrics = new SimMetrics(categories, timeline);
         this.network = new Network(settings, delay, random, metrics);
         this.sender = new LinkSender(timeline, network, settings, metrics, uplinks);
         this.links = new Links(timeline, network, settings, metrics, sender, new LinkHost());
-        this.checks = checks;
+        this.checker = checker;
     }
 
     /** Whether every link message takes exactly the one-way delay; see {@link Simulation#isCalm}. */
@@ -66,7 +66,7 @@ final class Kernel {
             NodeState state = nodes[i];
             if (state != null && state.alive) {
                 for (SimLinkEnd end : state.links.sortedById()) {
-                    if (end.state == SimLinkEnd.State.OPEN && network.isBlocked(i, end.peerNode)) {
+                    if (end.state == SimLinkEnd.State.OPEN && network.isBlocked(i, end.peerNodeIndex)) {
                         return false;
                     }
                 }
@@ -98,7 +98,7 @@ final class Kernel {
         if (node >= nodes.length) {
             nodes = Arrays.copyOf(nodes, Math.max(node + 1, nodes.length * 2));
         }
-        metrics.ensureNode(node);
+        metrics.ensureCapacityFor(node);
         nodeCount = Math.max(nodeCount, node + 1);
         NodeState state = new NodeState(node, process);
         nodes[node] = state;
@@ -107,7 +107,7 @@ final class Kernel {
 
     void crash(NodeState state) {
         links.crash(state);
-        metrics.endSteady(state.index);
+        metrics.endSteadyTraffic(state.index);
         if (state.frozen) {
             frozenCount--;
         }
@@ -212,7 +212,7 @@ final class Kernel {
 
     private void deliver(NodeState state, SimEvent event) {
         eventCount++;
-        checks.begin(timeline.nowNanos(), state.index, event);
+        checker.begin(timeline.nowNanos(), state.index, event);
         try {
             handling = true;
             List<SimEffect> effects = state.process.handle(timeline.nowNanos(), event);
@@ -226,11 +226,11 @@ final class Kernel {
         } catch (SimViolation violation) {
             throw violation;
         } catch (RuntimeException e) {
-            throw checks.violation(state.index, "the process of node " + state.index + " threw " + e, e);
+            throw checker.violation(state.index, "the process of node " + state.index + " threw " + e, e);
         } finally {
             handling = false;
         }
-        checks.check(state.index);
+        checker.check(state.index);
     }
 
     private void execute(NodeState state, SimEffect effect) {
@@ -242,7 +242,7 @@ final class Kernel {
             case SimEffect.RefuseLink refuse -> links.refuse(state, refuse);
             case SimEffect.CloseLink close -> links.close(state, close);
             case SimEffect.SendSteadily send ->
-                metrics.steady.begin(state.index, metrics.category(send.message()), send);
+                metrics.steady.begin(state.index, metrics.categoryOf(send.message()), send);
         }
     }
 
@@ -252,7 +252,7 @@ final class Kernel {
             state.wakesAtInstant = 0;
         }
         if (++state.wakesAtInstant > WAKES_PER_INSTANT_MAX) {
-            throw checks.violation(
+            throw checker.violation(
                     state.index,
                     "node " + state.index + " was woken " + WAKES_PER_INSTANT_MAX
                             + " times at the same instant and requested another wake-up",
@@ -273,8 +273,8 @@ final class Kernel {
         timeline.wakeAt(state.index, state.process.nextWakeNanos());
     }
 
-    private void runAction(Runnable action, Object what) {
-        checks.begin(what);
+    private void runAction(Runnable action, Object description) {
+        checker.begin(description);
         action.run();
     }
 
@@ -320,7 +320,7 @@ final class Kernel {
     }
 
     private SimViolation misuse(NodeState state, String what) {
-        return checks.violation(state.index, "node " + state.index + " " + what, null);
+        return checker.violation(state.index, "node " + state.index + " " + what, null);
     }
 
     private static Object required(@Nullable Object part) {

@@ -68,11 +68,13 @@ final class LinkSender {
             if (first == null) {
                 return;
             }
-            boolean isFrame = first.message() instanceof LinkFrame;
+            boolean isControlFrame = first.message() instanceof LinkFrame;
             long inFlight = end.peer().inFlightBytes;
-            if (!isFrame && inFlight > 0 && inFlight + first.bytes() > buffers.windowBytes()) {
+            if (!isControlFrame && inFlight > 0 && inFlight + first.bytes() > buffers.windowBytes()) {
                 end.stalled = true;
-            } else if (isFrame || first.bytes() <= buffers.expressBytes() || uplinks.isUnlimited(end.node.index)) {
+            } else if (isControlFrame
+                    || first.bytes() <= buffers.expressBytes()
+                    || uplinks.isUnlimited(end.node.index)) {
                 sendFirst(end);
             } else {
                 end.waitsForUplink = true;
@@ -87,14 +89,14 @@ final class LinkSender {
         SimLinkEnd peer = end.peer();
         Object message = first.message();
         if (message instanceof LinkFrame frame) {
-            countFrame(node.index, frame, first.bytes());
+            countHandshakeFrame(node.index, frame, first.bytes());
             if (end.state == State.LINGERING) {
                 end.closeNow();
             }
         } else {
             metrics.linkSent(node.index, message, first.bytes());
             end.bufferedBytes -= first.bytes();
-            node.bufferedBytes -= first.bytes();
+            node.sendBufferedBytes -= first.bytes();
             long lowWater = buffers.lowWaterBytes();
             if (!end.drainScheduled && end.estimatedUnsentBytes > lowWater && end.bufferedBytes <= lowWater) {
                 end.drainScheduled = true;
@@ -103,18 +105,20 @@ final class LinkSender {
         }
         if (!peer.isCut && peer.state != State.CLOSED) {
             long now = timeline.nowNanos();
-            long turn =
-                    first.bytes() <= buffers.expressBytes() ? now : downlinks.enqueue(end.peerNode, first.bytes(), now);
-            scheduleArrival(peer, turn, message, first.bytes());
-            if (turn - now > DOWNLINK_QUEUE_NANOS) {
+            long downlinkTurnNanos = first.bytes() <= buffers.expressBytes()
+                    ? now
+                    : downlinks.enqueue(end.peerNodeIndex, first.bytes(), now);
+            scheduleArrival(peer, downlinkTurnNanos, message, first.bytes());
+            if (downlinkTurnNanos - now > DOWNLINK_QUEUE_NANOS) {
                 end.stalled = true;
                 end.resumeScheduled = true;
-                timeline.schedule(turn - DOWNLINK_QUEUE_NANOS, EventKind.LINK_RESUME, node.index, 0, end, null);
+                timeline.schedule(
+                        downlinkTurnNanos - DOWNLINK_QUEUE_NANOS, EventKind.LINK_RESUME, node.index, 0, end, null);
             }
         }
     }
 
-    private void countFrame(int node, LinkFrame frame, int bytes) {
+    private void countHandshakeFrame(int node, LinkFrame frame, int bytes) {
         if (frame instanceof LinkFrame.Welcome welcome) {
             metrics.linkSent(node, welcome.welcome(), bytes);
         } else if (frame instanceof LinkFrame.Refusal refusal) {
@@ -124,7 +128,7 @@ final class LinkSender {
 
     /** Schedules the arrival of a message at a link end, after all messages that are already in flight to that end. */
     void scheduleArrival(SimLinkEnd to, long departureNanos, Object message, int bytes) {
-        long arrival = network.linkArrival(departureNanos, to.peerNode, to.node.index);
+        long arrival = network.linkArrival(departureNanos, to.peerNodeIndex, to.node.index);
         to.lastArrivalNanos = Math.max(to.lastArrivalNanos, arrival);
         if (!(message instanceof LinkFrame)) {
             to.inFlightBytes += bytes;

@@ -23,8 +23,8 @@ final class LinkTable {
     @Nullable
     SimLinkEnd get(long id) {
         int mask = ends.length - 1;
-        for (int at = slot(id, mask); ; at = (at + 1) & mask) {
-            SimLinkEnd end = ends[at];
+        for (int index = slot(id, mask); ; index = (index + 1) & mask) {
+            SimLinkEnd end = ends[index];
             if (end == null || end.id == id) {
                 return end;
             }
@@ -47,17 +47,17 @@ final class LinkTable {
 
     void remove(SimLinkEnd end) {
         int mask = ends.length - 1;
-        int at = slot(end.id, mask);
-        while (ends[at] != end) {
-            if (ends[at] == null) {
+        int index = slot(end.id, mask);
+        while (ends[index] != end) {
+            if (ends[index] == null) {
                 return;
             }
-            at = (at + 1) & mask;
+            index = (index + 1) & mask;
         }
-        ends[at] = null;
+        ends[index] = null;
         size--;
         // Reinsert the following entries, because a probe would otherwise stop at the gap and miss them.
-        for (int next = (at + 1) & mask; ; next = (next + 1) & mask) {
+        for (int next = (index + 1) & mask; ; next = (next + 1) & mask) {
             SimLinkEnd moved = ends[next];
             if (moved == null) {
                 return;
@@ -81,11 +81,11 @@ final class LinkTable {
 
     private void insert(SimLinkEnd end) {
         int mask = ends.length - 1;
-        int at = slot(end.id, mask);
-        while (ends[at] != null) {
-            at = (at + 1) & mask;
+        int index = slot(end.id, mask);
+        while (ends[index] != null) {
+            index = (index + 1) & mask;
         }
-        ends[at] = end;
+        ends[index] = end;
     }
 
     private static int slot(long id, int mask) {

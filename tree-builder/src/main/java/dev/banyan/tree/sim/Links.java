@@ -20,7 +20,7 @@ final class Links {
     private final Network network;
     private final SimMetrics metrics;
     private final LinkSender sender;
-    private final Host host;
+    private final Host kernel;
     private final long dialTimeoutNanos;
     private final SimSettings.LinkBuffers buffers;
     private List<SimLinkEnd> endsWithHeldMessages = new ArrayList<>();
@@ -34,12 +34,18 @@ final class Links {
         SimViolation misuse(NodeState node, String what);
     }
 
-    Links(Timeline timeline, Network network, SimSettings settings, SimMetrics metrics, LinkSender sender, Host host) {
+    Links(
+            Timeline timeline,
+            Network network,
+            SimSettings settings,
+            SimMetrics metrics,
+            LinkSender sender,
+            Host kernel) {
         this.timeline = timeline;
         this.network = network;
         this.metrics = metrics;
         this.sender = sender;
-        this.host = host;
+        this.kernel = kernel;
         this.dialTimeoutNanos = settings.dialTimeout().toNanos();
         this.buffers = settings.linkBuffers();
     }
@@ -48,10 +54,10 @@ final class Links {
 
     void open(NodeState node, SimEffect.OpenLink effect) {
         if (effect.link() <= 0 || node.links.get(effect.link()) != null) {
-            throw host.misuse(node, "dials with link id " + effect.link() + ", which is not positive or in use");
+            throw kernel.misuse(node, "dials with link id " + effect.link() + ", which is not positive or in use");
         }
         if (effect.to() == node.index || effect.to() < 0) {
-            throw host.misuse(node, "dials node " + effect.to() + ", which is itself or does not exist");
+            throw kernel.misuse(node, "dials node " + effect.to() + ", which is itself or does not exist");
         }
         requireSize(node, effect.bytes(), effect.link());
         SimLinkEnd end = new SimLinkEnd(node, effect.to(), effect.link(), State.DIALLING);
@@ -68,34 +74,34 @@ final class Links {
     }
 
     void accept(NodeState node, SimEffect.AcceptLink effect) {
-        SimLinkEnd end = require(node, effect.link(), State.REQUESTED, "accepts");
+        SimLinkEnd end = requireEndInState(node, effect.link(), State.REQUESTED, "accepts");
         requireSize(node, effect.bytes(), end.id);
         end.state = State.OPEN;
         sender.write(end, new LinkFrame.Welcome(effect.welcome()), effect.bytes());
     }
 
     void refuse(NodeState node, SimEffect.RefuseLink effect) {
-        SimLinkEnd end = require(node, effect.link(), State.REQUESTED, "refuses");
+        SimLinkEnd end = requireEndInState(node, effect.link(), State.REQUESTED, "refuses");
         requireSize(node, effect.bytes(), end.id);
         end.state = State.LINGERING;
         sender.write(end, new LinkFrame.Refusal(effect.reason()), effect.bytes());
     }
 
     void send(NodeState node, SimEffect.SendOnLink effect) {
-        SimLinkEnd end = require(node, effect.link(), State.OPEN, "writes to");
+        SimLinkEnd end = requireEndInState(node, effect.link(), State.OPEN, "writes to");
         int bytes = effect.bytes();
         requireSize(node, bytes, end.id);
         if (end.bufferedBytes + bytes > buffers.sendBytes()) {
-            throw host.misuse(
+            throw kernel.misuse(
                     node,
-                    "writes " + bytes + " bytes to link " + end.id + " to node " + end.peerNode
+                    "writes " + bytes + " bytes to link " + end.id + " to node " + end.peerNodeIndex
                             + ", whose send buffer of " + buffers.sendBytes() + " bytes holds " + end.bufferedBytes
                             + "; it must wait for LinkDrained");
         }
         end.bufferedBytes += bytes;
         end.estimatedUnsentBytes += bytes;
-        node.bufferedBytes += bytes;
-        metrics.updateBufferPeak(node.index, node.bufferedBytes);
+        node.sendBufferedBytes += bytes;
+        metrics.updateBufferPeak(node.index, node.sendBufferedBytes);
         sender.write(end, effect.message(), bytes);
     }
 
@@ -117,7 +123,7 @@ final class Links {
             return;
         }
         int from = dialler.node.index;
-        int to = dialler.peerNode;
+        int to = dialler.peerNodeIndex;
         long now = timeline.nowNanos();
         if (network.isBlocked(from, to)) {
             timeline.schedule(now + DIAL_RETRY_NANOS, EventKind.DIAL, to, bytes, dialler, hello);
@@ -140,7 +146,7 @@ final class Links {
         if (end.state == State.DIALLING && !end.isCut) {
             closeGracefully(end, "timeout");
             sender.flush(end.node);
-            host.deliver(end.node, new SimEvent.LinkClosed(end.id, "timeout", false));
+            kernel.deliver(end.node, new SimEvent.LinkClosed(end.id, "timeout", false));
         }
     }
 
@@ -153,7 +159,7 @@ final class Links {
         if (end.isCut || end.state == State.CLOSED) {
             return false;
         }
-        if (end.hasHeldMessages() || network.isBlocked(end.peerNode, end.node.index)) {
+        if (end.hasHeldMessages() || network.isBlocked(end.peerNodeIndex, end.node.index)) {
             if (!end.hasHeldMessages()) {
                 endsWithHeldMessages.add(end);
             }
@@ -173,15 +179,15 @@ final class Links {
             return;
         }
         end.inFlightBytes -= bytes;
-        SimLinkEnd origin = end.peer();
-        if (origin.stalled && !origin.resumeScheduled) {
-            origin.resumeScheduled = true;
-            long at = timeline.nowNanos() + network.oneWayNanos(end.node.index, end.peerNode);
-            timeline.schedule(at, EventKind.LINK_RESUME, end.peerNode, 0, origin, null);
+        SimLinkEnd sendingEnd = end.peer();
+        if (sendingEnd.stalled && !sendingEnd.resumeScheduled) {
+            sendingEnd.resumeScheduled = true;
+            long at = timeline.nowNanos() + network.oneWayNanos(end.node.index, end.peerNodeIndex);
+            timeline.schedule(at, EventKind.LINK_RESUME, end.peerNodeIndex, 0, sendingEnd, null);
         }
         if (end.state == State.OPEN) {
             metrics.linkReceived(end.node.index, message, bytes);
-            host.deliver(end.node, new SimEvent.LinkMessage(end.id, message));
+            kernel.deliver(end.node, new SimEvent.LinkMessage(end.id, message));
         }
     }
 
@@ -191,22 +197,22 @@ final class Links {
             boolean known = end.isKnownToProcess();
             end.closeNow();
             if (known) {
-                host.deliver(node, new SimEvent.LinkClosed(end.id, fin.cause(), fin.processGone()));
+                kernel.deliver(node, new SimEvent.LinkClosed(end.id, fin.cause(), fin.processGone()));
             }
         } else if (frame instanceof LinkFrame.Hello hello && end.state == State.HALF_OPEN) {
             end.state = State.REQUESTED;
             metrics.linkReceived(node.index, hello.hello(), bytes);
-            host.deliver(node, new SimEvent.LinkRequested(end.id, end.peerNode, hello.hello()));
+            kernel.deliver(node, new SimEvent.LinkRequested(end.id, end.peerNodeIndex, hello.hello()));
         } else if (frame instanceof LinkFrame.Welcome welcome && end.state == State.DIALLING) {
             end.state = State.OPEN;
             metrics.linkReceived(node.index, welcome.welcome(), bytes);
-            host.deliver(node, new SimEvent.LinkOpened(end.id, welcome.welcome()));
+            kernel.deliver(node, new SimEvent.LinkOpened(end.id, welcome.welcome()));
         } else if (frame instanceof LinkFrame.Refusal refusal) {
-            boolean waits = end.state == State.DIALLING;
+            boolean wasDialling = end.state == State.DIALLING;
             end.closeNow();
-            if (waits) {
+            if (wasDialling) {
                 metrics.linkReceived(node.index, refusal.reason(), bytes);
-                host.deliver(node, new SimEvent.LinkRefused(end.id, refusal.reason()));
+                kernel.deliver(node, new SimEvent.LinkRefused(end.id, refusal.reason()));
             }
         }
     }
@@ -216,7 +222,7 @@ final class Links {
         end.drainScheduled = false;
         if (end.state == State.OPEN) {
             end.estimatedUnsentBytes = end.bufferedBytes;
-            host.deliver(end.node, new SimEvent.LinkDrained(end.id, end.bufferedBytes));
+            kernel.deliver(end.node, new SimEvent.LinkDrained(end.id, end.bufferedBytes));
         }
     }
 
@@ -236,7 +242,7 @@ final class Links {
     /** Closes both ends of all links between two nodes. Messages in flight are lost. */
     void cut(NodeState node, int other) {
         for (SimLinkEnd end : node.links.sortedById()) {
-            if (end.peerNode == other) {
+            if (end.peerNodeIndex == other) {
                 SimLinkEnd peer = end.peerOrNull();
                 cutEnd(end);
                 if (peer != null) {
@@ -261,7 +267,7 @@ final class Links {
     void cutArrived(SimLinkEnd end) {
         if (end.isKnownToProcess()) {
             end.closeNow();
-            host.deliver(end.node, new SimEvent.LinkClosed(end.id, "cut", false));
+            kernel.deliver(end.node, new SimEvent.LinkClosed(end.id, "cut", false));
         }
     }
 
@@ -269,10 +275,10 @@ final class Links {
     void healed() {
         List<SimLinkEnd> stillBlocked = new ArrayList<>();
         for (SimLinkEnd end : endsWithHeldMessages) {
-            if (network.isBlocked(end.peerNode, end.node.index)) {
+            if (network.isBlocked(end.peerNodeIndex, end.node.index)) {
                 stillBlocked.add(end);
             } else if (end.hasHeldMessages()) {
-                long at = timeline.nowNanos() + network.oneWayNanos(end.peerNode, end.node.index);
+                long at = timeline.nowNanos() + network.oneWayNanos(end.peerNodeIndex, end.node.index);
                 timeline.schedule(at, EventKind.LINK_RELEASE, end.node.index, 0, end, null);
             }
         }
@@ -282,7 +288,7 @@ final class Links {
     /** Removes and returns the next held message; null if there is none, or if the link is partitioned again. */
     @Nullable
     SizedMessage nextReleased(SimLinkEnd end) {
-        if (network.isBlocked(end.peerNode, end.node.index)) {
+        if (network.isBlocked(end.peerNodeIndex, end.node.index)) {
             if (end.hasHeldMessages()) {
                 endsWithHeldMessages.add(end);
             }
@@ -302,14 +308,14 @@ final class Links {
 
     private void requireSize(NodeState node, int bytes, long link) {
         if (bytes < 0 || bytes > SimEffect.MAX_BYTES) {
-            throw host.misuse(node, "sends a message of " + bytes + " bytes on link " + link);
+            throw kernel.misuse(node, "sends a message of " + bytes + " bytes on link " + link);
         }
     }
 
-    private SimLinkEnd require(NodeState node, long link, State state, String verb) {
+    private SimLinkEnd requireEndInState(NodeState node, long link, State state, String verb) {
         SimLinkEnd end = node.links.get(link);
         if (end == null || end.state != state) {
-            throw host.misuse(
+            throw kernel.misuse(
                     node,
                     verb + " link " + link + ", which is " + (end == null ? "gone or unknown" : end.state)
                             + " instead of " + state);

@@ -22,7 +22,7 @@ final class NodeState {
 
     final LinkTable links = new LinkTable();
     long nextInboundLinkId = -1; // inbound links have negative IDs, counting down
-    long bufferedBytes;
+    long sendBufferedBytes;
 
     /** The links that the process has written to while handling its current event. */
     final List<SimLinkEnd> endsToFlush = new ArrayList<>(4);

@@ -25,7 +25,7 @@ final class SimLinkEnd {
     record SizedMessage(Object message, int bytes) {}
 
     final NodeState node;
-    final int peerNode;
+    final int peerNodeIndex;
     final long id;
     State state;
     private @Nullable SimLinkEnd peer;
@@ -55,11 +55,11 @@ final class SimLinkEnd {
     /** Whether {@link Simulation#cutLink} has cut the link. All further arrivals are dropped. */
     boolean isCut;
 
-    private @Nullable ArrayDeque<SizedMessage> held;
+    private @Nullable ArrayDeque<SizedMessage> heldByPartition;
 
-    SimLinkEnd(NodeState node, int peerNode, long id, State state) {
+    SimLinkEnd(NodeState node, int peerNodeIndex, long id, State state) {
         this.node = node;
-        this.peerNode = peerNode;
+        this.peerNodeIndex = peerNodeIndex;
         this.id = id;
         this.state = state;
     }
@@ -89,26 +89,26 @@ final class SimLinkEnd {
     }
 
     boolean hasHeldMessages() {
-        return held != null && !held.isEmpty();
+        return heldByPartition != null && !heldByPartition.isEmpty();
     }
 
     void hold(Object message, int bytes) {
-        ArrayDeque<SizedMessage> queue = held;
+        ArrayDeque<SizedMessage> queue = heldByPartition;
         if (queue == null) {
             queue = new ArrayDeque<>();
-            held = queue;
+            heldByPartition = queue;
         }
         queue.add(new SizedMessage(message, bytes));
     }
 
     @Nullable
     SizedMessage pollHeld() {
-        return held == null ? null : held.poll();
+        return heldByPartition == null ? null : heldByPartition.poll();
     }
 
     void dropUnsent() {
         unsent.clear();
-        node.bufferedBytes -= bufferedBytes;
+        node.sendBufferedBytes -= bufferedBytes;
         bufferedBytes = 0;
         stalled = false;
     }
@@ -117,7 +117,7 @@ final class SimLinkEnd {
     void closeNow() {
         state = State.CLOSED;
         dropUnsent();
-        held = null;
+        heldByPartition = null;
         node.links.remove(this);
     }
 }

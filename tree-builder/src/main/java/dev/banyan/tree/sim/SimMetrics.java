@@ -56,48 +56,48 @@ public final class SimMetrics {
 
     /** Datagrams the node sent, lost ones included. */
     public long datagramsSent(int node) {
-        return at(node, DATAGRAMS_SENT);
+        return counterValue(node, DATAGRAMS_SENT);
     }
 
     /** Bytes of the datagrams the node sent, lost ones included. */
     public long datagramBytesSent(int node) {
-        return at(node, DATAGRAM_BYTES_SENT);
+        return counterValue(node, DATAGRAM_BYTES_SENT);
     }
 
     /** Bytes of the datagrams of one category the node sent, lost ones included. */
     public long datagramBytesSent(int node, int category) {
-        return at(node, offsetOf(category, CATEGORY_DATAGRAM_BYTES));
+        return counterValue(node, offsetOf(category, CATEGORY_DATAGRAM_BYTES));
     }
 
     /** Bytes of the datagrams the node received. */
     public long datagramBytesReceived(int node) {
-        return at(node, DATAGRAM_BYTES_RECEIVED);
+        return counterValue(node, DATAGRAM_BYTES_RECEIVED);
     }
 
     /** Link messages of one category the node sent. */
     public long linkMessagesSent(int node, int category) {
-        return at(node, offsetOf(category, CATEGORY_LINK_MESSAGES))
+        return counterValue(node, offsetOf(category, CATEGORY_LINK_MESSAGES))
                 + steady.messages(node, category)
                 + bypassSent.messages(node, category);
     }
 
     /** Bytes of the link messages of one category the node sent. */
     public long linkBytesSent(int node, int category) {
-        return at(node, offsetOf(category, CATEGORY_LINK_BYTES_OUT))
+        return counterValue(node, offsetOf(category, CATEGORY_LINK_BYTES_OUT))
                 + steady.bytes(node, category)
                 + bypassSent.bytes(node, category);
     }
 
     /** Bytes of the link messages of one category that were delivered to the node's process. */
     public long linkBytesReceived(int node, int category) {
-        return at(node, offsetOf(category, CATEGORY_LINK_BYTES_IN))
+        return counterValue(node, offsetOf(category, CATEGORY_LINK_BYTES_IN))
                 + steady.bytes(node, category)
                 + bypassReceived.bytes(node, category);
     }
 
     /** The peak total size of the node's send buffers, in bytes. */
     public long bufferedBytesMax(int node) {
-        return at(node, BUFFERED_BYTES_MAX);
+        return counterValue(node, BUFFERED_BYTES_MAX);
     }
 
     /** Datagrams lost randomly, over all nodes. */
@@ -115,7 +115,7 @@ public final class SimMetrics {
         return linkRetransmissions;
     }
 
-    void ensureNode(int node) {
+    void ensureCapacityFor(int node) {
         if (node < nodeCapacity) {
             return;
         }
@@ -130,7 +130,7 @@ public final class SimMetrics {
         int row = node * rowLength;
         counters[row + DATAGRAMS_SENT]++;
         counters[row + DATAGRAM_BYTES_SENT] += bytes;
-        counters[row + offsetOf(category(message), CATEGORY_DATAGRAM_BYTES)] += bytes;
+        counters[row + offsetOf(categoryOf(message), CATEGORY_DATAGRAM_BYTES)] += bytes;
     }
 
     void datagramReceived(int node, int bytes) {
@@ -147,13 +147,13 @@ public final class SimMetrics {
 
     void linkSent(int node, Object message, int bytes) {
         int row = node * rowLength;
-        int category = category(message);
+        int category = categoryOf(message);
         counters[row + offsetOf(category, CATEGORY_LINK_MESSAGES)]++;
         counters[row + offsetOf(category, CATEGORY_LINK_BYTES_OUT)] += bytes;
     }
 
     void linkReceived(int node, Object message, int bytes) {
-        counters[node * rowLength + offsetOf(category(message), CATEGORY_LINK_BYTES_IN)] += bytes;
+        counters[node * rowLength + offsetOf(categoryOf(message), CATEGORY_LINK_BYTES_IN)] += bytes;
     }
 
     void linkRetransmitted() {
@@ -161,16 +161,16 @@ public final class SimMetrics {
     }
 
     void updateBufferPeak(int node, long bytes) {
-        int at = node * rowLength + BUFFERED_BYTES_MAX;
-        counters[at] = Math.max(counters[at], bytes);
+        int index = node * rowLength + BUFFERED_BYTES_MAX;
+        counters[index] = Math.max(counters[index], bytes);
     }
 
-    int category(Object message) {
+    int categoryOf(Object message) {
         return categories.indexOf().applyAsInt(message);
     }
 
     /** Stops counting all steady traffic from and to a node whose process has ended. */
-    void endSteady(int node) {
+    void endSteadyTraffic(int node) {
         steady.end(node);
         bypassSent.end(node);
         bypassReceived.end(node);
@@ -184,7 +184,7 @@ public final class SimMetrics {
         return UNCATEGORISED_COUNTERS + category * COUNTERS_PER_CATEGORY + offsetInCategory;
     }
 
-    private long at(int node, int counter) {
+    private long counterValue(int node, int counter) {
         return node < nodeCapacity ? counters[node * rowLength + counter] : 0;
     }
 }

@@ -32,13 +32,13 @@ public final class Simulation implements SimView {
 
     /** Adds an invariant that is checked after every event. */
     public Simulation addInvariant(SimInvariant invariant) {
-        kernel.checks.add(invariant);
+        kernel.checker.add(invariant);
         return this;
     }
 
     /** Sets the command or property that reproduces this run. Every {@link SimViolation} includes it. */
     public Simulation setRerunCommand(String command) {
-        kernel.checks.setRerunCommand(command);
+        kernel.checker.setRerunCommand(command);
         return this;
     }
 
@@ -50,7 +50,7 @@ public final class Simulation implements SimView {
         if (bitsPerSecond > 0) {
             kernel.announceDisturbance();
         }
-        kernel.uplinks.limit(node, bitsPerSecond);
+        kernel.uplinks.setLimit(node, bitsPerSecond);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class Simulation implements SimView {
      */
     public void limitBandwidth(int node, long upBitsPerSecond, long downBitsPerSecond) {
         limitUplink(node, upBitsPerSecond);
-        kernel.sender.downlinks.limit(node, downBitsPerSecond);
+        kernel.sender.downlinks.setLimit(node, downBitsPerSecond);
     }
 
     /** Returns a new random generator for a node's process. Its sequence depends only on the seed and the node. */
@@ -180,12 +180,12 @@ public final class Simulation implements SimView {
      * @param rateChange the change in messages per second; negative to reduce the rate
      */
     public void addSendRate(int node, Object message, int bytes, double rateChange) {
-        kernel.metrics.bypassSent.changeRate(node, kernel.metrics.category(message), bytes, rateChange);
+        kernel.metrics.bypassSent.changeRate(node, kernel.metrics.categoryOf(message), bytes, rateChange);
     }
 
     /** Like {@link #addSendRate}, but for the node that receives the messages. */
     public void addReceiveRate(int node, Object message, int bytes, double rateChange) {
-        kernel.metrics.bypassReceived.changeRate(node, kernel.metrics.category(message), bytes, rateChange);
+        kernel.metrics.bypassReceived.changeRate(node, kernel.metrics.categoryOf(message), bytes, rateChange);
     }
 
     /** Reads {@link SimProcess#nextWakeNanos} again, after the scenario has changed a process outside an event. */
@@ -248,7 +248,7 @@ public final class Simulation implements SimView {
 
     /** A hash over (time, node, kind) of all events, crashes, freezes and thaws so far, to compare two runs. */
     public long traceHash() {
-        return kernel.checks.traceHash();
+        return kernel.checker.traceHash();
     }
 
     /** The seed of the run. */
@@ -310,7 +310,7 @@ public final class Simulation implements SimView {
     @Override
     public long bufferedBytes(int node) {
         NodeState state = kernel.node(node);
-        return state == null ? 0 : state.bufferedBytes;
+        return state == null ? 0 : state.sendBufferedBytes;
     }
 
     @Override
@@ -320,9 +320,9 @@ public final class Simulation implements SimView {
 
     /** Adds a fault to the trace and checks the invariants, which the fault may have broken. */
     private void recordFault(int node, String fault, int code) {
-        kernel.checks.begin(fault);
-        kernel.checks.addToTrace(nowNanos(), node, TraceHash.FAULT_CODE_BASE + code);
-        kernel.checks.check(node);
+        kernel.checker.begin(fault);
+        kernel.checker.addToTrace(nowNanos(), node, TraceHash.FAULT_CODE_BASE + code);
+        kernel.checker.check(node);
     }
 
     private void requireOutsideProcess() {

@@ -11,8 +11,8 @@ final class SteadyTraffic {
 
     private final Timeline timeline;
     private int[] categories;
-    private int[] bytesEach;
-    private double[] perSecond;
+    private int[] bytesPerMessage;
+    private double[] messagesPerSecond;
     private long[] sinceNanos;
     /** The number of messages counted for each node before its current rate took effect. */
     private double[] pastMessages;
@@ -22,8 +22,8 @@ final class SteadyTraffic {
     SteadyTraffic(Timeline timeline, int nodes) {
         this.timeline = timeline;
         categories = new int[nodes];
-        bytesEach = new int[nodes];
-        perSecond = new double[nodes];
+        bytesPerMessage = new int[nodes];
+        messagesPerSecond = new double[nodes];
         sinceNanos = new long[nodes];
         pastMessages = new double[nodes];
         pastBytes = new double[nodes];
@@ -31,8 +31,8 @@ final class SteadyTraffic {
 
     void resize(int nodes) {
         categories = Arrays.copyOf(categories, nodes);
-        bytesEach = Arrays.copyOf(bytesEach, nodes);
-        perSecond = Arrays.copyOf(perSecond, nodes);
+        bytesPerMessage = Arrays.copyOf(bytesPerMessage, nodes);
+        messagesPerSecond = Arrays.copyOf(messagesPerSecond, nodes);
         sinceNanos = Arrays.copyOf(sinceNanos, nodes);
         pastMessages = Arrays.copyOf(pastMessages, nodes);
         pastBytes = Arrays.copyOf(pastBytes, nodes);
@@ -42,24 +42,24 @@ final class SteadyTraffic {
     void begin(int node, int category, SimEffect.SendSteadily flow) {
         end(node);
         categories[node] = category;
-        bytesEach[node] = flow.bytes();
-        perSecond[node] = flow.perSecond();
+        bytesPerMessage[node] = flow.bytes();
+        messagesPerSecond[node] = flow.perSecond();
     }
 
     /** Adds {@code rateChange}, which may be negative, to the flow's rate, and replaces its category and message size. */
     void changeRate(int node, int category, int bytes, double rateChange) {
-        double rate = perSecond[node] + rateChange;
+        double rate = messagesPerSecond[node] + rateChange;
         end(node);
         categories[node] = category;
-        bytesEach[node] = bytes;
-        perSecond[node] = rate;
+        bytesPerMessage[node] = bytes;
+        messagesPerSecond[node] = rate;
     }
 
     void end(int node) {
         double messages = messagesAtCurrentRate(node);
         pastMessages[node] += messages;
-        pastBytes[node] += messages * bytesEach[node];
-        perSecond[node] = 0;
+        pastBytes[node] += messages * bytesPerMessage[node];
+        messagesPerSecond[node] = 0;
         sinceNanos[node] = timeline.nowNanos();
     }
 
@@ -69,7 +69,7 @@ final class SteadyTraffic {
 
     long bytes(int node, int category) {
         return hasCategory(node, category)
-                ? Math.round(pastBytes[node] + messagesAtCurrentRate(node) * bytesEach[node])
+                ? Math.round(pastBytes[node] + messagesAtCurrentRate(node) * bytesPerMessage[node])
                 : 0;
     }
 
@@ -78,6 +78,6 @@ final class SteadyTraffic {
     }
 
     private double messagesAtCurrentRate(int node) {
-        return perSecond[node] * (timeline.nowNanos() - sinceNanos[node]) / SECOND_NANOS;
+        return messagesPerSecond[node] * (timeline.nowNanos() - sinceNanos[node]) / SECOND_NANOS;
     }
 }

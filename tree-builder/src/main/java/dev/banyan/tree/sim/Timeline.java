@@ -17,8 +17,9 @@ final class Timeline {
         nowNanos = Math.max(nowNanos, nanos);
     }
 
-    void schedule(long at, EventKind kind, int node, long number, @Nullable Object subject, @Nullable Object message) {
-        events.push(Math.max(at, nowNanos), sequence++, kind, node, number, subject, message);
+    void schedule(
+            long atNanos, EventKind kind, int node, long number, @Nullable Object subject, @Nullable Object message) {
+        events.push(Math.max(atNanos, nowNanos), sequence++, kind, node, number, subject, message);
     }
 
     /** Sets the node's single wake-up. A time in the past means now. */
@@ -27,9 +28,9 @@ final class Timeline {
             wakes.remove(node);
             return;
         }
-        long at = Math.max(nanos, nowNanos);
-        if (!wakes.isAt(node, at)) {
-            wakes.put(node, at, sequence++);
+        long atNanos = Math.max(nanos, nowNanos);
+        if (!wakes.isScheduledAt(node, atNanos)) {
+            wakes.put(node, atNanos, sequence++);
         }
     }
 

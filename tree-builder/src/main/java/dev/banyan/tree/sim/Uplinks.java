@@ -14,7 +14,7 @@ final class Uplinks {
         this.timeline = timeline;
     }
 
-    void limit(int node, long bitsPerSecond) {
+    void setLimit(int node, long bitsPerSecond) {
         if (bitsPerSecond < 0) {
             throw new IllegalArgumentException(
                     "bitsPerSecond of node " + node + " must not be negative: " + bitsPerSecond);

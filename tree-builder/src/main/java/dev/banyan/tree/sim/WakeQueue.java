@@ -18,7 +18,7 @@ final class WakeQueue {
     private long[] sequences = new long[64];
     private int size;
 
-    private int[] position = filled(64);
+    private int[] heapIndexByNode = filledWithAbsent(64);
     /** The actual due time of each node; {@link #ABSENT} if the node has no wake-up. */
     private long[] dueTimes = new long[64];
 
@@ -56,17 +56,17 @@ final class WakeQueue {
     }
 
     /** Whether the node's wake-up is already scheduled for this time. */
-    boolean isAt(int node, long time) {
+    boolean isScheduledAt(int node, long time) {
         return node < dueTimes.length && dueTimes[node] == time;
     }
 
     void put(int node, long time, long sequence) {
-        ensureNode(node);
-        int at = position[node];
+        ensureNodeCapacity(node);
+        int at = heapIndexByNode[node];
         dueTimes[node] = time;
         dueSequences[node] = sequence;
         if (at == ABSENT) {
-            ensureSize();
+            ensureHeapCapacity();
             siftUp(size++, node, time, sequence);
         } else if (time < times[at]) {
             siftUp(at, node, time, sequence);
@@ -74,11 +74,11 @@ final class WakeQueue {
     }
 
     void remove(int node) {
-        if (node >= position.length || position[node] == ABSENT) {
+        if (node >= heapIndexByNode.length || heapIndexByNode[node] == ABSENT) {
             return;
         }
-        int at = position[node];
-        position[node] = ABSENT;
+        int at = heapIndexByNode[node];
+        heapIndexByNode[node] = ABSENT;
         dueTimes[node] = ABSENT;
         size--;
         if (at < size) {
@@ -131,14 +131,14 @@ final class WakeQueue {
         nodes[at] = node;
         times[at] = time;
         sequences[at] = sequence;
-        position[node] = at;
+        heapIndexByNode[node] = at;
     }
 
     private boolean isBefore(long time, long sequence, int index) {
         return time < times[index] || (time == times[index] && sequence < sequences[index]);
     }
 
-    private void ensureSize() {
+    private void ensureHeapCapacity() {
         if (size == nodes.length) {
             nodes = Arrays.copyOf(nodes, size * 2);
             times = Arrays.copyOf(times, size * 2);
@@ -146,20 +146,20 @@ final class WakeQueue {
         }
     }
 
-    private void ensureNode(int node) {
-        if (node < position.length) {
+    private void ensureNodeCapacity(int node) {
+        if (node < heapIndexByNode.length) {
             return;
         }
-        int old = position.length;
+        int old = heapIndexByNode.length;
         int capacity = Math.max(node + 1, old * 2);
-        position = Arrays.copyOf(position, capacity);
-        Arrays.fill(position, old, capacity, ABSENT);
+        heapIndexByNode = Arrays.copyOf(heapIndexByNode, capacity);
+        Arrays.fill(heapIndexByNode, old, capacity, ABSENT);
         dueTimes = Arrays.copyOf(dueTimes, capacity);
         Arrays.fill(dueTimes, old, capacity, ABSENT);
         dueSequences = Arrays.copyOf(dueSequences, capacity);
     }
 
-    private static int[] filled(int length) {
+    private static int[] filledWithAbsent(int length) {
         int[] result = new int[length];
         Arrays.fill(result, ABSENT);
         return result;

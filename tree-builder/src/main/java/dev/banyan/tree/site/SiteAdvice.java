@@ -40,7 +40,7 @@ public final class SiteAdvice {
     /** The possible parents in one site or region; see {@link Site#scopes}. */
     private static final class Scope {
         final List<PossibleParent> parents = new ArrayList<>();
-        final PriorityQueue<PossibleParent> open =
+        final PriorityQueue<PossibleParent> withFreeSlots =
                 new PriorityQueue<>(Comparator.<PossibleParent>comparingInt(parent -> parent.depth)
                         .thenComparingInt(parent -> parent.visitOrder));
 
@@ -51,10 +51,10 @@ public final class SiteAdvice {
          * round-robin order, and the advised member must displace a child.
          */
         PossibleParent takeSlot() {
-            while (!open.isEmpty() && open.element().freeSlots <= 0) {
-                open.remove();
+            while (!withFreeSlots.isEmpty() && withFreeSlots.element().freeSlots <= 0) {
+                withFreeSlots.remove();
             }
-            PossibleParent parent = open.isEmpty() ? nextInRotation() : open.element();
+            PossibleParent parent = withFreeSlots.isEmpty() ? nextInRotation() : withFreeSlots.element();
             parent.freeSlots--;
             return parent;
         }
@@ -112,17 +112,17 @@ public final class SiteAdvice {
 
     private void visitPart(Member top, int depth) {
         Site site = top.siteOrNone();
-        List<String> keys = site.scopes();
-        ArrayDeque<Visit> open = new ArrayDeque<>(List.of(new Visit(top, site, depth)));
-        while (!open.isEmpty()) {
-            Visit at = open.remove();
+        List<String> scopeKeys = site.scopes();
+        ArrayDeque<Visit> toVisit = new ArrayDeque<>(List.of(new Visit(top, site, depth)));
+        while (!toVisit.isEmpty()) {
+            Visit at = toVisit.remove();
             int freeSlots = at.member().slots();
             for (Member child : tree.childrenOf(at.member())) {
                 freeSlots -= child.id().isDialable() && !child.isBehindNatFor(site) ? 1 : 0;
                 // Skip the subtree of a child whose version has no sites: it neither follows nor forwards advice.
                 if (child.site().isPresent()) {
                     boolean inside = site.distanceTo(child.siteOrNone()) == 0;
-                    (inside ? open : child.id().isDialable() ? pendingTops : outboundLeaves)
+                    (inside ? toVisit : child.id().isDialable() ? pendingTops : outboundLeaves)
                             .add(new Visit(child, site, at.depth() + 1));
                 }
             }
@@ -130,16 +130,16 @@ public final class SiteAdvice {
                 // Only members of the same site can connect to a member behind NAT.
                 addParent(
                         new PossibleParent(at.member().id(), at.depth(), parentCount++, freeSlots),
-                        at.member().isBehindNat() ? keys.subList(0, 1) : keys);
+                        at.member().isBehindNat() ? scopeKeys.subList(0, 1) : scopeKeys);
             }
         }
     }
 
-    private void addParent(PossibleParent parent, List<String> keys) {
-        for (String key : keys) {
+    private void addParent(PossibleParent parent, List<String> scopeKeys) {
+        for (String key : scopeKeys) {
             Scope scope = scopes.computeIfAbsent(key, _ -> new Scope());
             scope.parents.add(parent);
-            scope.open.add(parent);
+            scope.withFreeSlots.add(parent);
         }
     }
 }

@@ -89,7 +89,7 @@ public final class SiteInference {
     private final List<NodeId> landmarks = new ArrayList<>();
     private Set<Site> lastProposal = new TreeSet<>();
     private int agreeingRounds;
-    private long nearNanos = BETWEEN_NANOS_MIN;
+    private long nearThresholdNanos = BETWEEN_NANOS_MIN;
 
     /** Records a member's measurements. Times that were not requested are ignored. */
     public void measured(SiteMessage.Measured response) {
@@ -110,46 +110,51 @@ public final class SiteInference {
     public Round runRound(MemberTree tree, SiteMessage.Links links) {
         List<Member> members = tree.members();
         Map<NodeId, NodeId> tops = topsOfParts(tree, members, new LinkedHashSet<>(links.distant()));
-        Set<NodeId> measuring = new LinkedHashSet<>(tops.values());
-        int shortLinks = members.size() - measuring.size();
+        Set<NodeId> measuringMembers = new LinkedHashSet<>(tops.values());
+        int shortLinks = members.size() - measuringMembers.size();
         boolean flatWithGap =
                 members.size() <= FLAT_MEMBERS_MAX && shortLinks > 0 && links.betweenNanos() >= CLEAR_GAP_NANOS;
         boolean fewShortLinks = !flatWithGap && shortLinks * MEMBERS_PER_SHORT_LINK < members.size();
         boolean inUse = members.stream().anyMatch(member -> member.siteOrNone().inferred());
         long separationNanos = Math.max(
                 (inUse ? KEEP_RATIO : ADOPT_RATIO) * links.insideNanos(), links.insideNanos() + BETWEEN_NANOS_MIN);
-        if (links.scattered() || measuring.size() < 2 || fewShortLinks || links.betweenNanos() < separationNanos) {
+        if (links.scattered()
+                || measuringMembers.size() < 2
+                || fewShortLinks
+                || links.betweenNanos() < separationNanos) {
             return propose(members, new LinkedHashMap<>(), List.of());
         }
-        nearNanos = Math.clamp(links.betweenNanos() / 2, BETWEEN_NANOS_MIN, NEAR_NANOS_MAX);
+        nearThresholdNanos = Math.clamp(links.betweenNanos() / 2, BETWEEN_NANOS_MIN, NEAR_NANOS_MAX);
         landmarks.retainAll(tops.keySet());
-        measuring.addAll(landmarks);
-        times.keySet().retainAll(measuring);
-        measuring.forEach(member -> times.computeIfAbsent(member, _ -> new LinkedHashMap<>())
+        measuringMembers.addAll(landmarks);
+        times.keySet().retainAll(measuringMembers);
+        measuringMembers.forEach(member -> times.computeIfAbsent(member, _ -> new LinkedHashMap<>())
                 .keySet()
                 .retainAll(landmarks));
-        dropNearLandmarks();
-        boolean complete = measuring.stream().allMatch(this::hasMeasuredAll);
-        List<NodeId> unplaced = measuring.stream()
+        dropDuplicateLandmarks();
+        boolean complete = measuringMembers.stream().allMatch(this::hasMeasuredAll);
+        List<NodeId> newLandmarks = measuringMembers.stream()
                 .filter(member -> member.isDialable()
                         && hasMeasuredAll(member)
                         && landmarkOf(member).isEmpty())
                 .limit(Math.clamp(landmarks.size(), NEW_LANDMARKS_MIN, NEW_LANDMARKS_MAX))
                 .toList();
-        if (landmarks.size() + unplaced.size() > SiteMessage.LANDMARKS_MAX) {
+        if (landmarks.size() + newLandmarks.size() > SiteMessage.LANDMARKS_MAX) {
             return propose(members, new LinkedHashMap<>(), List.of());
         }
-        landmarks.addAll(unplaced);
-        List<SiteMessage> measurements = new ArrayList<>();
-        inBatches(List.copyOf(measuring), batch -> measurements.add(new SiteMessage.Measure(batch, landmarks)));
-        if (!complete || !unplaced.isEmpty()) {
-            return new Round(measurements, false);
+        landmarks.addAll(newLandmarks);
+        List<SiteMessage> measureRequests = new ArrayList<>();
+        inBatches(
+                List.copyOf(measuringMembers), batch -> measureRequests.add(new SiteMessage.Measure(batch, landmarks)));
+        if (!complete || !newLandmarks.isEmpty()) {
+            return new Round(measureRequests, false);
         }
         // A time just above the near threshold is probably a delayed probe inside one site. So propose sites only if
         // each member's times to the landmarks of other sites reach the higher threshold computed here.
-        return areSeparate(Math.max(separationNanos, Math.min(links.betweenNanos() / 4 * 3, nearNanos / 2 * 3)))
-                ? propose(members, sites(members, tops), measurements)
-                : propose(members, new LinkedHashMap<>(), measurements);
+        return areSeparate(
+                        Math.max(separationNanos, Math.min(links.betweenNanos() / 4 * 3, nearThresholdNanos / 2 * 3)))
+                ? propose(members, sites(members, tops), measureRequests)
+                : propose(members, new LinkedHashMap<>(), measureRequests);
     }
 
     /** Maps each member to the top member of its part. */
@@ -180,11 +185,11 @@ public final class SiteInference {
 
     private Optional<NodeId> landmarkOf(NodeId member) {
         return landmarks.stream()
-                .filter(landmark -> rttNanosBetween(member, landmark) < nearNanos)
+                .filter(landmark -> rttNanosBetween(member, landmark) < nearThresholdNanos)
                 .findFirst();
     }
 
-    private void dropNearLandmarks() {
+    private void dropDuplicateLandmarks() {
         for (NodeId landmark : List.copyOf(landmarks)) {
             if (!landmarkOf(landmark).equals(Optional.of(landmark))) {
                 landmarks.remove(landmark);
@@ -247,7 +252,7 @@ public final class SiteInference {
     }
 
     /** Assigns the sites once enough rounds have proposed the same ones. An empty map proposes no sites. */
-    private Round propose(List<Member> members, Map<NodeId, Site> sites, List<SiteMessage> measurements) {
+    private Round propose(List<Member> members, Map<NodeId, Site> sites, List<SiteMessage> measureRequests) {
         Set<Site> inUse = new TreeSet<>();
         members.stream().map(Member::siteOrNone).filter(Site::inferred).forEach(inUse::add);
         Set<Site> wanted = new TreeSet<>(sites.values());
@@ -255,10 +260,10 @@ public final class SiteInference {
         lastProposal = wanted;
         // Load inflates round-trip times and can hide the sites. If landmarks were probed, a result without sites must
         // therefore be confirmed by further rounds, even if no sites are in use.
-        boolean unchanged = wanted.equals(inUse) && (!wanted.isEmpty() || measurements.isEmpty());
+        boolean unchanged = wanted.equals(inUse) && (!wanted.isEmpty() || measureRequests.isEmpty());
         int rounds = inUse.isEmpty() && !wanted.isEmpty() ? ROUNDS_TO_ADOPT : ROUNDS_TO_CHANGE;
         if (!unchanged && agreeingRounds < rounds) {
-            return new Round(measurements, false);
+            return new Round(measureRequests, false);
         }
         agreeingRounds = 0;
         times.clear();

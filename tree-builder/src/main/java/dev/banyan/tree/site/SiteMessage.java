@@ -17,10 +17,10 @@ public sealed interface SiteMessage extends TreeMessage {
     /** The maximum number of landmarks, each of which is a member that represents one inferred site. */
     int LANDMARKS_MAX = 32;
 
-    private static <T> List<T> bounded(List<T> list, int most) {
-        if (list.size() > most) {
+    private static <T> List<T> bounded(List<T> list, int sizeMax) {
+        if (list.size() > sizeMax) {
             throw new IllegalArgumentException(
-                    "a site message lists " + list.size() + " members; the maximum is " + most);
+                    "a site message lists " + list.size() + " members; the maximum is " + sizeMax);
         }
         return List.copyOf(list);
     }

@@ -21,17 +21,17 @@ record Line(int number, List<String> cells) {
     /** These take precedence over the comma, because a table that uses them may have commas inside numbers. */
     private static final List<Character> SEPARATORS = List.of('\t', ';', '|');
 
-    private static final ObjectReader CELLS =
+    private static final ObjectReader CELL_READER =
             new CsvMapper().readerForListOf(String.class).with(CsvParser.Feature.WRAP_AS_ARRAY);
 
     /** Splits a text into lines, skipping those that have neither a separator nor content. */
-    static List<Line> of(String source, String text) {
-        char separator = separator(text);
+    static List<Line> of(String sourceName, String text) {
+        char separator = detectSeparator(text);
         // In a table aligned with spaces, a run of spaces is one separator.
         String table = separator == ' ' ? text.replaceAll("(?m)^ +| +$", "").replaceAll(" +", " ") : text;
         List<Line> lines = new ArrayList<>();
         int number = 0;
-        ObjectReader reader = CELLS.with(CsvSchema.emptySchema().withColumnSeparator(separator));
+        ObjectReader reader = CELL_READER.with(CsvSchema.emptySchema().withColumnSeparator(separator));
         // Trim spaces, including those before a quote, unless the separator is itself whitespace.
         ObjectReader trimming = separator > ' ' ? reader.with(CsvParser.Feature.TRIM_SPACES) : reader;
         try (MappingIterator<List<String>> rows = trimming.readValues(table)) {
@@ -45,17 +45,22 @@ record Line(int number, List<String> cells) {
             }
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
-                    source + ", line " + (number + 1) + ": invalid CSV: " + e.getOriginalMessage(), e);
+                    sourceName + ", line " + (number + 1) + ": invalid CSV: " + e.getOriginalMessage(), e);
         } catch (IOException e) {
-            throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(sourceName + ": " + e.getMessage(), e);
         }
         return lines;
     }
 
-    private static char separator(String text) {
-        List<String> filled = text.lines().filter(line -> !line.isBlank()).toList();
+    private static char detectSeparator(String text) {
+        List<String> nonBlankLines =
+                text.lines().filter(line -> !line.isBlank()).toList();
         for (char separator : SEPARATORS) {
-            if (filled.stream().filter(line -> line.indexOf(separator) >= 0).count() * 2 > filled.size()) {
+            if (nonBlankLines.stream()
+                                    .filter(line -> line.indexOf(separator) >= 0)
+                                    .count()
+                            * 2
+                    > nonBlankLines.size()) {
                 return separator;
             }
         }
@@ -99,8 +104,8 @@ record Line(int number, List<String> cells) {
     }
 
     /** Whether a non-empty cell at or after column {@code from} matches the predicate. */
-    boolean anyCell(int from, Predicate<String> what) {
-        return cells.stream().skip(from).filter(cell -> !cell.isEmpty()).anyMatch(what);
+    boolean anyCell(int from, Predicate<String> predicate) {
+        return cells.stream().skip(from).filter(cell -> !cell.isEmpty()).anyMatch(predicate);
     }
 
     /** Describes a cell's location for an error message. */

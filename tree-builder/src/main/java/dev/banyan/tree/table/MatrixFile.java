@@ -29,12 +29,12 @@ public final class MatrixFile {
 
     private final String source;
     private final List<Line> lines;
-    private final MillisFormat millis;
+    private final MillisFormat cellFormat;
 
     /** @param remarksMayBeEmpty whether a trailing column of text that has empty cells also counts as remarks, and is ignored */
     private MatrixFile(String source, List<Line> lines, boolean remarksMayBeEmpty) {
         this.source = source;
-        this.millis = MillisFormat.of(source, lines);
+        this.cellFormat = MillisFormat.detect(source, lines);
         this.lines = withoutRemarks(lines, remarksMayBeEmpty);
     }
 
@@ -42,21 +42,23 @@ public final class MatrixFile {
      * Removes the trailing columns of remarks: those whose cells below the header hold text that is neither a number
      * nor the mark of a missing value.
      */
-    private List<Line> withoutRemarks(List<Line> all, boolean mayBeEmpty) {
+    private List<Line> withoutRemarks(List<Line> all, boolean remarksMayBeEmpty) {
         int width = all.stream().mapToInt(Line::filledWidth).max().orElse(0);
-        while (width > 2 && all.size() > 2 && isRemarkColumn(all.subList(1, all.size()), width - 1, mayBeEmpty)) {
+        while (width > 2
+                && all.size() > 2
+                && isRemarkColumn(all.subList(1, all.size()), width - 1, remarksMayBeEmpty)) {
             width--;
         }
         int end = width;
         return all.stream().map(line -> line.truncated(end)).toList();
     }
 
-    private boolean isRemarkColumn(List<Line> below, int column, boolean mayBeEmpty) {
-        List<String> cells = below.stream()
+    private boolean isRemarkColumn(List<Line> linesBelowHeader, int column, boolean remarksMayBeEmpty) {
+        List<String> cells = linesBelowHeader.stream()
                 .map(line -> line.cell(column))
-                .filter(cell -> !(mayBeEmpty && cell.isEmpty()))
+                .filter(cell -> !(remarksMayBeEmpty && cell.isEmpty()))
                 .toList();
-        return !cells.isEmpty() && cells.stream().noneMatch(millis::isValue);
+        return !cells.isEmpty() && cells.stream().noneMatch(cellFormat::isValue);
     }
 
     /**
@@ -88,12 +90,12 @@ public final class MatrixFile {
      */
     public static LatencyMatrix parse(String source, String text) {
         List<Line> lines = new ArrayList<>(Line.of(source, text));
-        int head = 0;
-        while (head < lines.size() && lines.get(head).filledCount() < 2) {
-            head++;
+        int titleLineCount = 0;
+        while (titleLineCount < lines.size() && lines.get(titleLineCount).filledCount() < 2) {
+            titleLineCount++;
         }
-        if (head < lines.size()) {
-            lines.subList(0, head).clear(); // skip titles and a spreadsheet's "sep=" line
+        if (titleLineCount < lines.size()) {
+            lines.subList(0, titleLineCount).clear(); // skip titles and a spreadsheet's "sep=" line
         }
         if (lines.stream().allMatch(line -> line.filledCount() == 0)) {
             throw new IllegalArgumentException(source + ": is empty; the first line must contain the names");
@@ -115,35 +117,37 @@ public final class MatrixFile {
         Line first = lines.getFirst();
         int width = lines.stream().mapToInt(Line::filledWidth).max().orElse(0);
         int height = (int) lines.stream().filter(line -> line.filledCount() > 0).count();
-        boolean hasHeaderText = first.anyCell(1, cell -> !millis.isValue(cell));
+        boolean hasHeaderText = first.anyCell(1, cell -> !cellFormat.isValue(cell));
         // If the names are numbers, a square table has a header only if its top left cell is not a number.
-        boolean hasCornerCell = !hasHeaderText && height == width && !millis.isNumber(first.cell(0));
+        boolean hasCornerCell = !hasHeaderText && height == width && !cellFormat.isNumber(first.cell(0));
         boolean hasHeader = hasHeaderText || hasCornerCell || height > width;
         if (!hasHeader && height == width) {
             throw new IllegalArgumentException(
                     source + ": contains only values; add a first line with the names of the points");
         }
-        List<Line> values = lines.subList(hasHeader ? 1 : 0, lines.size());
-        long labelledRows =
-                values.stream().filter(line -> !millis.isValue(line.cell(0))).count();
-        if (hasHeader && !hasCornerCell && labelledRows * 2 <= values.size()) {
+        List<Line> valueLines = lines.subList(hasHeader ? 1 : 0, lines.size());
+        long labelledRows = valueLines.stream()
+                .filter(line -> !cellFormat.isValue(line.cell(0)))
+                .count();
+        if (hasHeader && !hasCornerCell && labelledRows * 2 <= valueLines.size()) {
             List<String> names = first.cells(0, first.filledWidth());
             requireNames(names, first::location);
-            return matrix(names, rowsByPosition(names, values), 0);
+            return matrix(names, rowsByPosition(names, valueLines), 0);
         }
-        List<Line> rows = values.stream().filter(line -> line.filledCount() > 0).toList();
+        List<Line> rows =
+                valueLines.stream().filter(line -> line.filledCount() > 0).toList();
         List<String> rowNames = rows.stream().map(line -> line.cell(0)).toList();
         requireNames(rowNames, row -> rows.get(row).location(0));
         if (!hasHeader) {
             return matrix(rowNames, rows, 1);
         }
-        int from = first.filledWidth() == width ? 1 : 0; // some programs omit the top left cell
-        List<String> columnNames = first.cells(from, first.filledWidth());
-        requireNames(columnNames, column -> first.location(from + column));
-        return matrix(columnNames, byName(columnNames, rowNames, rows), 1);
+        int firstColumn = first.filledWidth() == width ? 1 : 0; // some programs omit the top left cell
+        List<String> columnNames = first.cells(firstColumn, first.filledWidth());
+        requireNames(columnNames, column -> first.location(firstColumn + column));
+        return matrix(columnNames, rowsByName(columnNames, rowNames, rows), 1);
     }
 
-    private void requireNames(List<String> names, IntFunction<String> position) {
+    private void requireNames(List<String> names, IntFunction<String> locationOf) {
         if (names.size() > LatencyMatrix.POINTS_MAX) {
             throw new IllegalArgumentException(
                     source + ": has " + names.size() + " names; at most " + LatencyMatrix.POINTS_MAX + " are allowed");
@@ -151,12 +155,12 @@ public final class MatrixFile {
         Map<String, Integer> seen = new TreeMap<>();
         for (int i = 0; i < names.size(); i++) {
             if (names.get(i).isEmpty()) {
-                throw new IllegalArgumentException(source + ", " + position.apply(i) + ": the name is empty");
+                throw new IllegalArgumentException(source + ", " + locationOf.apply(i) + ": the name is empty");
             }
-            Integer same = seen.put(names.get(i), i);
-            if (same != null) {
-                throw new IllegalArgumentException(source + ", " + position.apply(i) + ": the name '" + names.get(i)
-                        + "' already appears in " + position.apply(same));
+            Integer earlierIndex = seen.put(names.get(i), i);
+            if (earlierIndex != null) {
+                throw new IllegalArgumentException(source + ", " + locationOf.apply(i) + ": the name '" + names.get(i)
+                        + "' already appears in " + locationOf.apply(earlierIndex));
             }
         }
     }
@@ -165,8 +169,8 @@ public final class MatrixFile {
      * Returns one line of values per name, assuming that lines and columns have the same order. Drops blank lines if
      * there are too many lines.
      */
-    private List<Line> rowsByPosition(List<String> names, List<Line> values) {
-        List<Line> rows = new ArrayList<>(values);
+    private List<Line> rowsByPosition(List<String> names, List<Line> valueLines) {
+        List<Line> rows = new ArrayList<>(valueLines);
         while (rows.size() > names.size() && isBlank(rows.getLast())) {
             rows.removeLast();
         }
@@ -174,12 +178,13 @@ public final class MatrixFile {
             rows.removeIf(this::isBlank);
         }
         if (rows.size() > names.size()) {
-            Line odd = rows.stream()
-                    .filter(line -> !line.anyCell(0, millis::isNumber))
+            Line suspectLine = rows.stream()
+                    .filter(line -> !line.anyCell(0, cellFormat::isNumber))
                     .findFirst()
                     .orElse(rows.get(names.size()));
             throw new IllegalArgumentException(source + ": names " + names.size() + " points but has " + rows.size()
-                    + " lines of values; see line " + odd.number() + ", which starts with '" + odd.cell(0) + "'");
+                    + " lines of values; see line " + suspectLine.number() + ", which starts with '"
+                    + suspectLine.cell(0) + "'");
         }
         if (rows.size() < names.size()) {
             throw new IllegalArgumentException(source + ": names " + names.size() + " points but has " + rows.size()
@@ -191,7 +196,7 @@ public final class MatrixFile {
     }
 
     private boolean isBlank(Line line) {
-        return !line.anyCell(0, cell -> !millis.isMissing(cell));
+        return !line.anyCell(0, cell -> !cellFormat.isMissing(cell));
     }
 
     /**
@@ -202,7 +207,7 @@ public final class MatrixFile {
         int misorderedRows = 0;
         for (int row = 0; row < rows.size(); row++) {
             Line line = rows.get(row);
-            if (isPositive(line.cell(row)) && line.anyCell(0, cell -> millis.isNumber(cell) && !isPositive(cell))) {
+            if (isPositive(line.cell(row)) && line.anyCell(0, cell -> cellFormat.isNumber(cell) && !isPositive(cell))) {
                 misorderedRows++;
             }
         }
@@ -214,10 +219,10 @@ public final class MatrixFile {
     }
 
     private boolean isPositive(String cell) {
-        return millis.isNumber(cell) && millis.nanos(cell) > 0;
+        return cellFormat.isNumber(cell) && cellFormat.nanos(cell) > 0;
     }
 
-    private List<Line> byName(List<String> names, List<String> rowNames, List<Line> rows) {
+    private List<Line> rowsByName(List<String> names, List<String> rowNames, List<Line> rows) {
         Set<String> known = new TreeSet<>(names);
         Map<String, Line> byName = new TreeMap<>();
         for (int row = 0; row < rows.size(); row++) {
@@ -242,33 +247,33 @@ public final class MatrixFile {
     /**
      * Builds the matrix from one line of values per name.
      *
-     * @param from the column of the first value in each line
+     * @param firstColumn the column of the first value in each line
      */
-    private LatencyMatrix matrix(List<String> names, List<Line> rows, int from) {
+    private LatencyMatrix matrix(List<String> names, List<Line> rows, int firstColumn) {
         int size = names.size();
-        long[] oneWay = new long[size * size];
-        Arrays.fill(oneWay, LatencyMatrix.MISSING);
+        long[] measuredRttNanos = new long[size * size];
+        Arrays.fill(measuredRttNanos, LatencyMatrix.MISSING);
         for (int row = 0; row < size; row++) {
             Line line = rows.get(row);
-            int count = Math.max(line.filledWidth(), Math.min(line.width(), from + size)) - from;
+            int count = Math.max(line.filledWidth(), Math.min(line.width(), firstColumn + size)) - firstColumn;
             if (count != size) {
                 throw new IllegalArgumentException(source + ", line " + line.number() + " (" + names.get(row)
                         + "): has " + count + " values; expected " + size + ", one per name");
             }
             for (int column = 0; column < size; column++) {
-                String cell = line.cell(from + column);
-                if (row == column || millis.isMissing(cell)) {
+                String cell = line.cell(firstColumn + column);
+                if (row == column || cellFormat.isMissing(cell)) {
                     continue;
                 }
-                if (!millis.isNumber(cell)) {
-                    throw new IllegalArgumentException(source + ", " + line.location(from + column) + " ("
-                            + names.get(row) + " to " + names.get(column) + "): " + millis.errorMessage(cell));
+                if (!cellFormat.isNumber(cell)) {
+                    throw new IllegalArgumentException(source + ", " + line.location(firstColumn + column) + " ("
+                            + names.get(row) + " to " + names.get(column) + "): " + cellFormat.errorMessage(cell));
                 }
-                oneWay[row * size + column] = millis.nanos(cell);
+                measuredRttNanos[row * size + column] = cellFormat.nanos(cell);
             }
         }
         try {
-            return LatencyMatrix.of(names, oneWay);
+            return LatencyMatrix.of(names, measuredRttNanos);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
         }

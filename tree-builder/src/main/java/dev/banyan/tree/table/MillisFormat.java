@@ -33,7 +33,7 @@ enum MillisFormat {
      * @throws IllegalArgumentException if every number is valid with both separators, and one of the numbers contains a
      *     comma
      */
-    static MillisFormat of(String source, List<Line> lines) {
+    static MillisFormat detect(String tableName, List<Line> lines) {
         int onlyPoint = 0;
         int onlyComma = 0;
         String ambiguous = "";
@@ -54,7 +54,7 @@ enum MillisFormat {
             }
         }
         if (onlyPoint == 0 && onlyComma == 0 && !ambiguous.isEmpty()) {
-            throw new IllegalArgumentException(source + ", " + ambiguous
+            throw new IllegalArgumentException(tableName + ", " + ambiguous
                     + " is ambiguous: the comma may be a decimal or a thousands separator; use a decimal"
                     + " point and no thousands separator");
         }
@@ -83,9 +83,9 @@ enum MillisFormat {
     }
 
     String errorMessage(String cell) {
-        boolean other = (this == POINT ? COMMA : POINT).isNumber(cell);
+        boolean fitsOtherFormat = (this == POINT ? COMMA : POINT).isNumber(cell);
         return "'" + cell + "' is not a number of milliseconds between 0 and " + (long) MILLIS_MAX
-                + (other
+                + (fitsOtherFormat
                         ? " with a decimal " + (decimalMark == ',' ? "comma" : "point")
                                 + ", as used in most of this table"
                         : "");

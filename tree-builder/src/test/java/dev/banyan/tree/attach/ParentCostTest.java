@@ -20,7 +20,7 @@ class ParentCostTest {
     @Test
     void theDelayCountsForEachMemberOfASubtreeAndTheLinkOnce() {
         long delay = 100 * MILLI;
-        long link = cost.ofLinkNanos(40 * MILLI);
+        long link = cost.linkCostNanos(40 * MILLI);
         assertThat(link).isEqualTo((long) (settings.linkWeight() * 20 * MILLI));
         assertThat(cost.nanos(80 * MILLI, 40 * MILLI, 1)).isEqualTo(delay + link);
         assertThat(cost.nanos(80 * MILLI, 40 * MILLI, 10)).isEqualTo(delay + link / 10);

@@ -17,7 +17,7 @@ class PeerTableTest {
 
     private void beats(int count) {
         for (int i = 0; i < count; i++) {
-            table.beat(List.of());
+            table.startBeat(List.of());
         }
     }
 

@@ -23,7 +23,7 @@ final class AllowedStates {
     }
 
     /** Returns whether a fault explains why a successful deployment ended before {@code member} was current. */
-    boolean mayMiss(Event<Deployed> deploy, String member) {
+    boolean mayEndWithout(Event<Deployed> deploy, String member) {
         return outages.mayBeDelayed(deploy.node(), member, deploy.start(), deploy.end())
                 || hadFullDisk(member, deploy)
                 || history.corrupted(member, deploy.fact().name(), deploy.start(), deploy.end());
@@ -34,26 +34,26 @@ final class AllowedStates {
      *
      * @param version the version that the member reports
      */
-    boolean mayBeAfterCommand(Event<Rollout> report, String member, Target target, int version) {
-        boolean disturbed = outages.mayBeDelayed(report.node(), member, report.start(), report.end());
-        return mayStayInState(report, member, target, version)
-                || switch (target.state()) {
-                    case "OFFLINE", "WAITING" -> disturbed;
-                    case "BEHIND" -> disturbed || hadFullDisk(member, report);
+    boolean mayBeInStateAfterCommand(Event<Rollout> status, String member, Target entry, int version) {
+        boolean mayBeDelayed = outages.mayBeDelayed(status.node(), member, status.start(), status.end());
+        return mayStayInState(status, member, entry, version)
+                || switch (entry.state()) {
+                    case "OFFLINE", "WAITING" -> mayBeDelayed;
+                    case "BEHIND" -> mayBeDelayed || hadFullDisk(member, status);
                     case "FAILED" ->
-                        hadFullDisk(member, report)
-                                || history.corrupted(member, report.fact().name(), report.start(), report.end())
-                                || (cannotDownload(target)
-                                        && (disturbed
+                        hadFullDisk(member, status)
+                                || history.corrupted(member, status.fact().name(), status.start(), status.end())
+                                || (cannotDownload(entry)
+                                        && (mayBeDelayed
                                                 || history.nodes().stream()
                                                         .anyMatch(holder -> history.corrupted(
                                                                 holder,
-                                                                report.fact().name(),
+                                                                status.fact().name(),
                                                                 0,
-                                                                report.end()))))
+                                                                status.end()))))
                                 // A suspended node's hooks time out.
-                                || (!isBroken(version)
-                                        && outages.directlyAffected(member, member, report.start(), report.end()));
+                                || (!failsHookOrHealthCheck(version)
+                                        && outages.directlyAffected(member, member, status.start(), status.end()));
                     default -> false;
                 };
     }
@@ -63,32 +63,33 @@ final class AllowedStates {
      *
      * @param version the version that the member runs
      */
-    boolean mayStayInState(Event<Rollout> view, String member, Target target, int version) {
-        return switch (target.state()) {
-            case "CURRENT" -> !isBroken(version);
+    boolean mayStayInState(Event<Rollout> status, String member, Target entry, int version) {
+        return switch (entry.state()) {
+            case "CURRENT" -> !failsHookOrHealthCheck(version);
             case "DRIFTED" ->
-                !isBroken(version) && history.corrupted(member, view.fact().name(), 0, view.end());
-            case "UNCHANGED" -> lacksRollbackTarget(view, member);
-            case "WAITING" -> hasNoIntactHolder(view, member);
+                !failsHookOrHealthCheck(version)
+                        && history.corrupted(member, status.fact().name(), 0, status.end());
+            case "UNCHANGED" -> lacksVersionToRollBackTo(status, member);
+            case "WAITING" -> hasNoIntactHolder(status, member);
             case "FAILED" ->
-                cannotDownload(target)
-                        ? hasNoIntactHolder(view, member)
-                        : isBroken(version) && lacksRollbackTarget(view, member);
+                cannotDownload(entry)
+                        ? hasNoIntactHolder(status, member)
+                        : failsHookOrHealthCheck(version) && lacksVersionToRollBackTo(status, member);
             default -> false;
         };
     }
 
     /** Returns whether a rollout may await an operator. If its driving node is lost, another must take over. */
-    boolean mayStayUnfinished(Event<Rollout> view) {
-        return view.fact().state().equals("FAILED")
-                && view.fact().members().keySet().stream().noneMatch(member -> hasStableVersion(member, view));
+    boolean mayStayUnfinished(Event<Rollout> status) {
+        return status.fact().state().equals("FAILED")
+                && status.fact().members().keySet().stream().noneMatch(member -> hasStableVersion(member, status));
     }
 
-    private static boolean cannotDownload(Target target) {
-        return target.detail().startsWith("cannot download");
+    private static boolean cannotDownload(Target entry) {
+        return entry.detail().startsWith("cannot download");
     }
 
-    private boolean isBroken(int version) {
+    private boolean failsHookOrHealthCheck(int version) {
         return history.any(
                 Deployed.class,
                 deploy -> deploy.fact().version() == version && deploy.fact().broken());
@@ -98,18 +99,18 @@ final class AllowedStates {
         return history.hadFault(FaultKind.DISK_FULL, member, during.start(), during.end());
     }
 
-    private boolean lacksRollbackTarget(Event<Rollout> view, String member) {
-        return view.fact().state().equals("ROLLED_BACK") && !hasStableVersion(member, view);
+    private boolean lacksVersionToRollBackTo(Event<Rollout> status, String member) {
+        return status.fact().state().equals("ROLLED_BACK") && !hasStableVersion(member, status);
     }
 
     /**
-     * Returns whether a deployment to {@code member} had succeeded by the end of {@code at}, with no conflicting command.
+     * Returns whether a deployment to {@code member} had succeeded by the end of {@code asOf}, with no conflicting command.
      * A rollback never withdraws the only stable version of a selector, but a command from across a partition can replace it.
      */
-    private boolean hasStableVersion(String member, Event<?> at) {
+    private boolean hasStableVersion(String member, Event<?> asOf) {
         return history.any(
                 Deployed.class,
-                deploy -> deploy.end() <= at.end()
+                deploy -> deploy.end() <= asOf.end()
                         && deploy.fact().result().succeeded()
                         && deploy.fact().targets().contains(member)
                         && history.last(Operation.class, other -> mayConflict(deploy, other))
@@ -126,15 +127,16 @@ final class AllowedStates {
     }
 
     /** Whether a copy was corrupted, and no {@code CURRENT} member with the same deployments has an intact one. */
-    private boolean hasNoIntactHolder(Event<Rollout> view, String member) {
-        Predicate<String> damaged = node -> history.corrupted(node, view.fact().name(), 0, view.end());
-        return history.nodes().stream().anyMatch(damaged)
-                && view.fact().members().entrySet().stream()
+    private boolean hasNoIntactHolder(Event<Rollout> status, String member) {
+        Predicate<String> isCorrupted =
+                node -> history.corrupted(node, status.fact().name(), 0, status.end());
+        return history.nodes().stream().anyMatch(isCorrupted)
+                && status.fact().members().entrySet().stream()
                         .filter(peer -> peer.getValue().state().equals("CURRENT"))
                         .map(Map.Entry::getKey)
                         .filter(peer -> history.all(Deployed.class).stream()
                                 .map(deploy -> deploy.fact().targets())
                                 .allMatch(targets -> targets.contains(peer) == targets.contains(member)))
-                        .allMatch(damaged);
+                        .allMatch(isCorrupted);
     }
 }

@@ -57,15 +57,15 @@ final class ClusterChecks {
                 Revoked.class, revoke -> revoke.fact().name().equals(stop.node()) && revoke.start() <= stop.end());
     }
 
-    private void checkOneTree(Event<View> event, Event<View> other) {
+    private void checkOneTree(Event<View> event, Event<View> reference) {
         View view = event.fact();
         findings.eventually(
                 Promise.M1,
                 view.problem().isEmpty()
-                        && view.root().equals(other.fact().root())
+                        && view.root().equals(reference.fact().root())
                         && view.members().equals(new HashSet<>(history.nodes())),
                 () -> event.node() + " is not a healthy member of one tree with all nodes",
-                other,
+                reference,
                 event);
     }
 
@@ -100,13 +100,13 @@ final class ClusterChecks {
      * it came shortly before the slow link, because the slow link prolongs the tree's repair.
      */
     private void checkSlowLinks() {
-        Outages others = new Outages(history, kind -> kind != FaultKind.SLOW_LINK);
+        Outages otherOutages = new Outages(history, kind -> kind != FaultKind.SLOW_LINK);
         for (Event<Incident.Fault> slow : history.faults(FaultKind.SLOW_LINK)) {
             Optional<Event<ReportedGone>> unexplained = history.last(
                     ReportedGone.class,
                     gone -> gone.overlaps(slow.start(), slow.end() + REPORT_DELAY_MILLIS)
                             && history.nodes().contains(gone.fact().member())
-                            && !others.mayBeDelayed(
+                            && !otherOutages.mayBeDelayed(
                                     gone.node(),
                                     gone.fact().member(),
                                     Math.min(slow.start(), gone.start()) - REPORT_DELAY_MILLIS,
@@ -124,7 +124,7 @@ final class ClusterChecks {
     private void checkProgress(Feature feature) {
         List<Event<Operation>> operations = history.operations(feature);
         long healedAt = history.healedAt();
-        Optional<Event<Operation>> last = operations.stream().reduce((_, b) -> b);
+        Optional<Event<Operation>> last = operations.stream().reduce((_, later) -> later);
         findings.always(
                 Promise.L1,
                 operations.stream()

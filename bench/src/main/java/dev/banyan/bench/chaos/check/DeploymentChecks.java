@@ -27,10 +27,10 @@ final class DeploymentChecks {
     private final Findings findings;
     private final Outages outages;
     private final AllowedStates allowed;
-    private final Map<Integer, Event<Deployed>> deployments = new HashMap<>();
+    private final Map<Integer, Event<Deployed>> deploysByVersion = new HashMap<>();
     private final NavigableMap<String, Integer> versionsById = new TreeMap<>();
-    private final Map<String, List<Event<Read>>> reads;
-    private final Map<String, List<Event<HookRan>>> hooks;
+    private final Map<String, List<Event<Read>>> readsByNode;
+    private final Map<String, List<Event<HookRan>>> hookRunsByNode;
 
     DeploymentChecks(History history, Findings findings) {
         this.history = history;
@@ -38,9 +38,9 @@ final class DeploymentChecks {
         outages = new Outages(history);
         allowed = new AllowedStates(history, outages);
         history.all(Deployed.class)
-                .forEach(event -> deployments.put(event.fact().version(), event));
-        reads = history.byNode(Read.class);
-        hooks = history.byNode(HookRan.class);
+                .forEach(event -> deploysByVersion.put(event.fact().version(), event));
+        readsByNode = history.byNode(Read.class);
+        hookRunsByNode = history.byNode(HookRan.class);
     }
 
     void run() {
@@ -53,7 +53,7 @@ final class DeploymentChecks {
         history.all(HookRan.class, hook -> hook.fact().name().equals(name))
                 .forEach(hook -> versionsById.putIfAbsent(
                         hook.fact().digest(), hook.fact().version()));
-        history.nodes().forEach(node -> checkTargeted(name, node));
+        history.nodes().forEach(node -> checkRunsOnlyVersionsDeployedToIt(name, node));
         for (Event<Deployed> deploy : history.succeeded(Deployed.class)) {
             Deployed fact = deploy.fact();
             findings.always(
@@ -66,7 +66,7 @@ final class DeploymentChecks {
             for (String member : fact.targets()) {
                 findings.always(
                         Promise.D2,
-                        fact.current().contains(member) || allowed.mayMiss(deploy, member),
+                        fact.current().contains(member) || allowed.mayEndWithout(deploy, member),
                         () -> "deploy succeeded without " + member + ", which no fault explains",
                         deploy);
             }
@@ -77,7 +77,9 @@ final class DeploymentChecks {
                     rollback.fact().finished(),
                     () -> "rollback exited with 0, although its report does not show success",
                     rollback);
-            rollback.fact().current().forEach((member, id) -> checkCurrent(rollback, name, member, version(id)));
+            rollback.fact()
+                    .current()
+                    .forEach((member, id) -> checkCurrent(rollback, name, member, versionNumberOf(id)));
         }
         for (Event<Rollout> report : history.all(Rollout.class, this::isFinalReport)) {
             report.fact()
@@ -85,22 +87,24 @@ final class DeploymentChecks {
                     .forEach((member, target) -> findings.always(
                             Promise.D3,
                             !history.nodes().contains(member)
-                                    || allowed.mayBeAfterCommand(report, member, target, version(target.versionId())),
+                                    || allowed.mayBeInStateAfterCommand(
+                                            report, member, target, versionNumberOf(target.versionId())),
                             () -> "a command left " + member + " in the state " + target + ", which no fault explains",
                             report));
         }
         checkConvergence(name);
     }
 
-    private boolean isFinalReport(Event<Rollout> view) {
-        return view.fact().ofCommand() && FINISHED_STATES.contains(view.fact().state());
+    private boolean isFinalReport(Event<Rollout> report) {
+        return report.fact().ofCommand()
+                && FINISHED_STATES.contains(report.fact().state());
     }
 
-    private void checkTargeted(String name, String node) {
+    private void checkRunsOnlyVersionsDeployedToIt(String name, String node) {
         int previous = Copy.ABSENT;
         for (Event<Read> read : reads(name, node).toList()) {
             int version = read.fact().copy().version();
-            Event<Deployed> deploy = deployments.get(version);
+            Event<Deployed> deploy = deploysByVersion.get(version);
             if (deploy != null && version != previous) {
                 Event<?> cause = history.last(RolledBack.class, rollback -> rollback.overlaps(deploy.end(), read.end()))
                         .<Event<?>>map(rollback -> rollback)
@@ -130,50 +134,50 @@ final class DeploymentChecks {
         }
         long from = before.map(Event::start).orElse(0L);
         long to = after.get().end();
-        List<Event<HookRan>> runs = hooks.getOrDefault(member, List.of()).stream()
+        List<Event<HookRan>> runs = hookRunsByNode.getOrDefault(member, List.of()).stream()
                 .filter(hook -> hook.fact().name().equals(name) && hook.fact().version() == version)
                 .toList();
-        boolean held = runs.stream().anyMatch(hook -> hook.overlaps(command.start(), to))
+        boolean hadVersion = runs.stream().anyMatch(hook -> hook.overlaps(command.start(), to))
                 || reads(name, member)
                         .anyMatch(read ->
                                 read.overlaps(from, to) && read.fact().copy().version() == version);
         findings.always(
                 Promise.D2,
-                held && runs.stream().anyMatch(hook -> hook.start() <= to),
+                hadVersion && runs.stream().anyMatch(hook -> hook.start() <= to),
                 () -> member + " was reported as current, but "
-                        + (held ? "its hook has not run" : "has another version"),
+                        + (hadVersion ? "its hook has not run" : "has another version"),
                 command,
                 after.get());
     }
 
     private void checkConvergence(String name) {
         long healedAt = history.healedAt();
-        List<Event<Rollout>> views = history.nodes().stream()
+        List<Event<Rollout>> reports = history.nodes().stream()
                 .flatMap(node -> history
                         .last(
                                 Rollout.class,
-                                view -> view.node().equals(node)
-                                        && view.start() >= healedAt
-                                        && !view.fact().ofCommand())
+                                report -> report.node().equals(node)
+                                        && report.start() >= healedAt
+                                        && !report.fact().ofCommand())
                         .stream())
                 .toList();
-        if (views.isEmpty()) {
+        if (reports.isEmpty()) {
             return;
         }
         boolean deployed = !history.succeeded(Deployed.class).isEmpty();
-        Event<Rollout> first = views.getFirst();
-        for (Event<Rollout> view : views) {
+        Event<Rollout> first = reports.getFirst();
+        for (Event<Rollout> report : reports) {
             findings.eventually(
                     Promise.D3,
-                    !deployed || !view.fact().generation().isEmpty(),
-                    () -> view.node() + " does not know the deployment " + name,
-                    view);
+                    !deployed || !report.fact().generation().isEmpty(),
+                    () -> report.node() + " does not know the deployment " + name,
+                    report);
             findings.eventually(
                     Promise.D3,
-                    view.fact().generation().equals(first.fact().generation()),
-                    () -> view.node() + " and " + first.node() + " disagree about the deployment " + name,
+                    report.fact().generation().equals(first.fact().generation()),
+                    () -> report.node() + " and " + first.node() + " disagree about the deployment " + name,
                     first,
-                    view);
+                    report);
         }
         if (FINISHED_STATES.contains(first.fact().state())) {
             first.fact().members().forEach((member, target) -> checkFinalState(first, member, target));
@@ -186,23 +190,23 @@ final class DeploymentChecks {
         }
     }
 
-    private void checkFinalState(Event<Rollout> view, String member, Target target) {
-        String name = view.fact().name();
+    private void checkFinalState(Event<Rollout> report, String member, Target target) {
+        String name = report.fact().name();
         Optional<Event<Read>> read = reads(name, member).reduce((_, b) -> b);
-        int running = read.map(event -> event.fact().copy().version()).orElse(Copy.ABSENT);
-        boolean truthful =
-                !Set.of("CURRENT", "DRIFTED").contains(target.state()) || running == version(target.versionId());
+        int runningVersion = read.map(event -> event.fact().copy().version()).orElse(Copy.ABSENT);
+        boolean reportMatchesRead = !Set.of("CURRENT", "DRIFTED").contains(target.state())
+                || runningVersion == versionNumberOf(target.versionId());
         findings.eventually(
                 Promise.D3,
                 !history.nodes().contains(member)
-                        || (truthful && allowed.mayStayInState(view, member, target, running)),
+                        || (reportMatchesRead && allowed.mayStayInState(report, member, target, runningVersion)),
                 () -> member + " has not reached the desired version of " + name + "; its state is " + target,
-                view,
-                read.isPresent() ? read.get() : view);
+                report,
+                read.isPresent() ? read.get() : report);
     }
 
     /** Returns the version number for an ID prefix. Reports abbreviate version IDs, whereas hooks receive the full IDs. */
-    private int version(String abbreviatedId) {
+    private int versionNumberOf(String abbreviatedId) {
         Map.Entry<String, Integer> entry = versionsById.ceilingEntry(abbreviatedId);
         return entry != null && !abbreviatedId.isEmpty() && entry.getKey().startsWith(abbreviatedId)
                 ? entry.getValue()
@@ -210,7 +214,7 @@ final class DeploymentChecks {
     }
 
     private Stream<Event<Read>> reads(String name, String node) {
-        return reads.getOrDefault(node, List.of()).stream()
+        return readsByNode.getOrDefault(node, List.of()).stream()
                 .filter(read -> read.fact().name().equals(name));
     }
 }

@@ -35,7 +35,7 @@ final class DownloadChecks {
                         () -> "a download on " + event.node() + " failed, but left " + download.output(),
                         event);
             }
-            if (download.stored() && !mayHaveEvicted(event)) {
+            if (download.stored() && !mayHaveLostCacheToFault(event)) {
                 findings.always(
                         Promise.G2,
                         download.result().succeeded(),
@@ -45,7 +45,7 @@ final class DownloadChecks {
         }
     }
 
-    private boolean mayHaveEvicted(Event<Downloaded> download) {
+    private boolean mayHaveLostCacheToFault(Event<Downloaded> download) {
         return Stream.of(FaultKind.CORRUPT, FaultKind.DISK_FULL)
                 .anyMatch(kind -> history.hadFault(kind, download.node(), 0, download.end()));
     }

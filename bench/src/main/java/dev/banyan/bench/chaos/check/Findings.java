@@ -31,15 +31,15 @@ final class Findings {
 
     private record FailedCheck(Promise promise, String summary, List<Event<?>> evidence, long aftermathMillis) {
         long from() {
-            return timedEvidence().mapToLong(Event::start).min().orElse(0);
+            return evidenceForTimeSpan().mapToLong(Event::start).min().orElse(0);
         }
 
         long to() {
-            return timedEvidence().mapToLong(Event::end).max().orElse(0) + aftermathMillis;
+            return evidenceForTimeSpan().mapToLong(Event::end).max().orElse(0) + aftermathMillis;
         }
 
         /** Omits a subscription's opening and notices, which can be long before the violation. */
-        private Stream<Event<?>> timedEvidence() {
+        private Stream<Event<?>> evidenceForTimeSpan() {
             return evidence.stream()
                     .filter(event -> !(event.fact() instanceof Observation.Opened)
                             && !(event.fact() instanceof Observation.Notified));
@@ -47,9 +47,9 @@ final class Findings {
     }
 
     private final History history;
-    private final Map<Promise, Long> checks = new EnumMap<>(Promise.class);
-    private final List<FailedCheck> found = new ArrayList<>();
-    private boolean pending;
+    private final Map<Promise, Long> checkCounts = new EnumMap<>(Promise.class);
+    private final List<FailedCheck> failedChecks = new ArrayList<>();
+    private boolean hasPendingFailure;
 
     Findings(History history) {
         this.history = history;
@@ -59,7 +59,7 @@ final class Findings {
     void always(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
         countChecks(promise, 1);
         if (!holds) {
-            found.add(new FailedCheck(promise, summary.get(), List.of(evidence), 0));
+            failedChecks.add(new FailedCheck(promise, summary.get(), List.of(evidence), 0));
         }
     }
 
@@ -67,8 +67,8 @@ final class Findings {
     void eventually(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
         countChecks(promise, 1);
         if (!holds) {
-            found.add(new FailedCheck(promise, summary.get(), List.of(evidence), AFTERMATH_MILLIS));
-            pending = true;
+            failedChecks.add(new FailedCheck(promise, summary.get(), List.of(evidence), AFTERMATH_MILLIS));
+            hasPendingFailure = true;
         }
     }
 
@@ -83,34 +83,36 @@ final class Findings {
 
     /** Adds to the number of checks, for a caller that covers many checks with one call of {@link #always}. */
     void countChecks(Promise promise, long count) {
-        checks.merge(promise, count, Long::sum);
+        checkCounts.merge(promise, count, Long::sum);
     }
 
     Verdict verdict() {
         List<Violation> violations = new ArrayList<>();
         List<Verdict.Tally> tallies = new ArrayList<>();
         for (Promise promise : Promise.values()) {
-            List<FailedCheck> own =
-                    found.stream().filter(each -> each.promise() == promise).toList();
-            tallies.add(new Verdict.Tally(promise, promise.text(), checks.getOrDefault(promise, 0L), own.size()));
-            own.stream()
+            List<FailedCheck> failures = failedChecks.stream()
+                    .filter(each -> each.promise() == promise)
+                    .toList();
+            tallies.add(
+                    new Verdict.Tally(promise, promise.text(), checkCounts.getOrDefault(promise, 0L), failures.size()));
+            failures.stream()
                     .sorted(Comparator.comparingLong(each -> each.to() - each.from()))
                     .limit(KEPT_PER_PROMISE)
-                    .forEach(each -> violations.add(new Violation(promise, each.summary(), steps(each))));
+                    .forEach(each -> violations.add(new Violation(promise, each.summary(), evidenceAndFaults(each))));
         }
-        return new Verdict(violations, tallies, pending);
+        return new Verdict(violations, tallies, hasPendingFailure);
     }
 
-    private List<Violation.Step> steps(FailedCheck violation) {
-        Set<String> nodes = violation.evidence().stream().map(Event::node).collect(Collectors.toSet());
-        long from = violation.from();
-        long to = violation.to();
+    private List<Violation.Step> evidenceAndFaults(FailedCheck failure) {
+        Set<String> nodes = failure.evidence().stream().map(Event::node).collect(Collectors.toSet());
+        long from = failure.from();
+        long to = failure.to();
         Stream<Event<Incident.Fault>> faults = history.all(Incident.Fault.class).stream()
                 .filter(fault -> fault.overlaps(from, to))
                 .filter(fault -> NETWORK_WIDE.contains(fault.fact().kind())
                         || fault.fact().nodes().stream().anyMatch(nodes::contains))
                 .limit(FAULTS_SHOWN_MAX);
-        return Stream.<Event<?>>concat(violation.evidence().stream(), faults)
+        return Stream.<Event<?>>concat(failure.evidence().stream(), faults)
                 .distinct()
                 .sorted(Comparator.comparingLong(Event::start))
                 .map(Violation.Step::of)

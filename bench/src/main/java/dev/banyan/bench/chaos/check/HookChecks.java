@@ -16,12 +16,12 @@ import java.util.Optional;
 final class HookChecks {
     private final History history;
     private final Findings findings;
-    private final WriteOrder order;
+    private final WriteOrder writeOrder;
 
     HookChecks(History history, Findings findings) {
         this.history = history;
         this.findings = findings;
-        order = new WriteOrder(history);
+        writeOrder = new WriteOrder(history);
     }
 
     void run() {
@@ -32,7 +32,7 @@ final class HookChecks {
             Map<String, Event<Read>> lastReads = new LinkedHashMap<>();
             reads.getOrDefault(node, List.of())
                     .forEach(read -> lastReads.put(read.fact().name(), read));
-            lastReads.forEach((name, read) -> checkHookRan(read, Optional.ofNullable(lastRuns.get(name))));
+            lastReads.forEach((name, read) -> checkLastRunMatchesRead(read, Optional.ofNullable(lastRuns.get(name))));
         }
     }
 
@@ -41,24 +41,25 @@ final class HookChecks {
         Map<String, Event<HookRan>> last = new HashMap<>();
         for (Event<HookRan> run : runs) {
             HookRan hook = run.fact();
-            Event<HookRan> before = last.put(hook.name(), run);
-            if (before != null && order.findWrite(hook.name(), hook.version()).isPresent()) {
+            Event<HookRan> previousRun = last.put(hook.name(), run);
+            if (previousRun != null
+                    && writeOrder.findWrite(hook.name(), hook.version()).isPresent()) {
                 findings.always(
                         Promise.H2,
-                        !order.precedes(
-                                hook.name(), hook.version(), before.fact().version()),
+                        !writeOrder.precedes(
+                                hook.name(), hook.version(), previousRun.fact().version()),
                         () -> "the hook on " + run.node() + " ran for " + hook.name() + " v" + hook.version()
                                 + " after a later version",
-                        before,
+                        previousRun,
                         run);
             }
         }
         return last;
     }
 
-    private void checkHookRan(Event<Read> read, Optional<Event<HookRan>> lastRun) {
+    private void checkLastRunMatchesRead(Event<Read> read, Optional<Event<HookRan>> lastRun) {
         int version = read.fact().copy().version();
-        Optional<Event<Write>> write = order.findWrite(read.fact().name(), version);
+        Optional<Event<Write>> write = writeOrder.findWrite(read.fact().name(), version);
         // Skip a node that may have no record of the pending hook, because of corruption or a full disk. Such a node
         // reports the hook as failed, and the operator must send the file again.
         if (write.isEmpty()

@@ -36,8 +36,8 @@ final class LeakChecks {
         });
     }
 
-    private void checkGrowth(String node, Resource resource, List<Event<Usage>> all) {
-        List<Event<Usage>> samples = all.stream()
+    private void checkGrowth(String node, Resource resource, List<Event<Usage>> allSamples) {
+        List<Event<Usage>> samples = allSamples.stream()
                 .filter(sample -> sample.fact().amounts().containsKey(resource))
                 .toList();
         int quarter = samples.size() / 4;

@@ -34,8 +34,8 @@ final class Outages {
      * @param degrades whether its nodes continue to relay, but slowly
      */
     private record Outage(Span span, List<String> nodes, boolean partition, boolean degrades) {
-        boolean affects(Set<String> ends) {
-            return ends.stream().anyMatch(nodes::contains) && !(partition && nodes.containsAll(ends));
+        boolean affects(Set<String> endpoints) {
+            return endpoints.stream().anyMatch(nodes::contains) && !(partition && nodes.containsAll(endpoints));
         }
     }
 
@@ -71,15 +71,15 @@ final class Outages {
     /** Returns {@code from} plus {@code allowance}, not counting the two nodes' {@link #disturbances}. */
     long deadline(String one, String other, long from, Duration allowance) {
         long at = from;
-        long left = allowance.toMillis();
+        long remainingMillis = allowance.toMillis();
         for (Span span : disturbances(one, other)) {
-            if (span.from() > at + left) {
+            if (span.from() > at + remainingMillis) {
                 break;
             }
-            left -= Math.max(0, span.from() - at);
+            remainingMillis -= Math.max(0, span.from() - at);
             at = Math.max(at, span.to());
         }
-        return at + left;
+        return at + remainingMillis;
     }
 
     /** Returns whether a fault can have delayed traffic between two nodes in an interval, even if only at a relay. */
@@ -97,9 +97,9 @@ final class Outages {
      * #REPAIR_MILLIS} apart count as one.
      */
     boolean directlyAffectedFor(Duration minimum, String one, String other, long from, long to) {
-        Set<String> ends = ends(one, other);
+        Set<String> endpoints = endpointsOf(one, other);
         return merged(outages.stream()
-                        .filter(outage -> outage.affects(ends))
+                        .filter(outage -> outage.affects(endpoints))
                         .map(outage -> plusRepairTime(outage.span())))
                 .stream()
                 .anyMatch(span -> span.from() <= to
@@ -113,16 +113,16 @@ final class Outages {
      */
     private List<Span> disturbances(String one, String other) {
         return disturbances.computeIfAbsent(
-                ends(one, other),
-                ends -> merged(outages.stream()
-                        .flatMap(outage -> outage.affects(ends) || outage.degrades()
+                endpointsOf(one, other),
+                endpoints -> merged(outages.stream()
+                        .flatMap(outage -> outage.affects(endpoints) || outage.degrades()
                                 ? Stream.of(outage.span())
                                 : Stream.of(outage.span().from(), outage.span().to())
                                         .map(at -> new Span(at, at)))
                         .map(Outages::plusRepairTime)));
     }
 
-    private static Set<String> ends(String one, String other) {
+    private static Set<String> endpointsOf(String one, String other) {
         return Set.copyOf(List.of(one, other));
     }
 

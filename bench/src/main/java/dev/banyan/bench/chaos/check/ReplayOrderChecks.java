@@ -41,7 +41,7 @@ final class ReplayOrderChecks {
     private final Outages outages;
 
     private final List<Event<Published>> slowBatches;
-    private final long skewedAt;
+    private final long firstSkewMillis;
     private final Map<Long, Event<Published>> checkedBatches = new HashMap<>();
 
     ReplayOrderChecks(History history, Findings findings) {
@@ -52,7 +52,7 @@ final class ReplayOrderChecks {
                 Published.class,
                 batch -> Published.LEDGER_TOPICS.contains(batch.fact().topic())
                         && batch.end() - batch.start() >= STORE_TIMEOUT_MILLIS);
-        skewedAt = Stream.concat(
+        firstSkewMillis = Stream.concat(
                         history.all(Incident.Skewed.class).stream(), history.faults(FaultKind.CLOCK_JUMP).stream())
                 .mapToLong(Event::start)
                 .min()
@@ -74,7 +74,7 @@ final class ReplayOrderChecks {
      */
     private boolean dependsOnClocks(Event<Published> batch) {
         long until = batch.end() + LAG_MILLIS;
-        return skewedAt <= until
+        return firstSkewMillis <= until
                 && (mayMissAStore(batch.node(), batch.start(), until)
                         || slowBatches.stream()
                                 .anyMatch(slow -> slow.overlaps(batch.start() - LAG_MILLIS, batch.end())));
@@ -126,7 +126,7 @@ final class ReplayOrderChecks {
                 .sorted(Comparator.comparingLong(Event::end))
                 .toList();
         NavigableMap<Long, AckedMessages> byTime = new TreeMap<>();
-        AckedMessages all = null;
+        AckedMessages ackedSoFar = null;
         for (Event<Published> batch : batches) {
             for (int index = 0; index < batch.fact().acknowledged(); index++) {
                 Integer position = positions.get(new Message(batch.fact().batch(), index));
@@ -134,10 +134,12 @@ final class ReplayOrderChecks {
                 if (position == null && isGap(subscriber, batch, index)) {
                     continue;
                 }
-                AckedMessages own = new AckedMessages(1, position == null ? Integer.MAX_VALUE : position, batch);
-                AckedMessages last = all == null || own.position() > all.position() ? own : all;
-                all = new AckedMessages(all == null ? 1 : all.count() + 1, last.position(), last.batch());
-                byTime.put(batch.end(), all);
+                AckedMessages current = new AckedMessages(1, position == null ? Integer.MAX_VALUE : position, batch);
+                AckedMessages replayedLast =
+                        ackedSoFar == null || current.position() > ackedSoFar.position() ? current : ackedSoFar;
+                ackedSoFar = new AckedMessages(
+                        ackedSoFar == null ? 1 : ackedSoFar.count() + 1, replayedLast.position(), replayedLast.batch());
+                byTime.put(batch.end(), ackedSoFar);
             }
         }
         return byTime;

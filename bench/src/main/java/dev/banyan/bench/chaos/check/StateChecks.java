@@ -15,12 +15,12 @@ import java.util.Optional;
 final class StateChecks {
     private final History history;
     private final Findings findings;
-    private final Map<Long, Event<Put>> puts = new HashMap<>();
+    private final Map<Long, Event<Put>> putsByValue = new HashMap<>();
 
     StateChecks(History history, Findings findings) {
         this.history = history;
         this.findings = findings;
-        history.all(Put.class).forEach(put -> puts.put(put.fact().value(), put));
+        history.all(Put.class).forEach(put -> putsByValue.put(put.fact().value(), put));
     }
 
     void run() {
@@ -37,11 +37,11 @@ final class StateChecks {
     }
 
     private void checkMonotonic(List<Event<Table>> reads) {
-        Map<String, Event<Table>> last = new HashMap<>();
+        Map<String, Event<Table>> lastReadByWriter = new HashMap<>();
         for (Event<Table> read : reads) {
             read.fact().values().forEach((member, value) -> {
-                Event<Put> put = puts.get(value);
-                Event<Table> before = last.put(member, read);
+                Event<Put> put = putsByValue.get(value);
+                Event<Table> before = lastReadByWriter.put(member, read);
                 boolean written = put != null && put.node().equals(member);
                 findings.always(
                         Promise.S1,
@@ -60,7 +60,7 @@ final class StateChecks {
 
     /** Whether {@code value} surely took effect before {@code other}. An unconfirmed write can take effect late. */
     private boolean isOlder(long value, long other) {
-        Event<Put> put = puts.get(value);
+        Event<Put> put = putsByValue.get(value);
         return value < other && (put == null || put.fact().result().succeeded());
     }
 
@@ -89,13 +89,13 @@ final class StateChecks {
                                     && !asked.others().contains(member),
                             () -> "the response of " + member + " to " + asked.question() + " is wrong",
                             query));
-            int named = asked.answers().size() + asked.others().size();
+            int membersInResult = asked.answers().size() + asked.others().size();
             if (asked.result().succeeded()) {
                 findings.always(
                         Promise.Q1,
-                        named >= asked.members(),
-                        () -> "the result of " + asked.question() + " names " + named + " of " + asked.members()
-                                + " members",
+                        membersInResult >= asked.members(),
+                        () -> "the result of " + asked.question() + " names " + membersInResult + " of "
+                                + asked.members() + " members",
                         query);
             }
         }

@@ -22,7 +22,7 @@ final class Subscriber {
 
     private final Event<Opened> opened;
     private final List<Event<Delivered>> deliveries = new ArrayList<>();
-    private final Map<Message, Event<Delivered>> messages = new HashMap<>();
+    private final Map<Message, Event<Delivered>> firstDeliveries = new HashMap<>();
     private final List<Event<Gap>> gaps = new ArrayList<>();
     private final List<Event<Notified>> notices = new ArrayList<>();
 
@@ -36,7 +36,7 @@ final class Subscriber {
         for (Event<Delivered> event : history.all(Delivered.class)) {
             Subscriber subscriber = find(byId, event.fact().id());
             subscriber.deliveries.add(event);
-            subscriber.messages.putIfAbsent(
+            subscriber.firstDeliveries.putIfAbsent(
                     new Message(event.fact().batch(), event.fact().index()), event);
         }
         history.all(Gap.class)
@@ -61,8 +61,10 @@ final class Subscriber {
 
     /** Returns whether the subscription includes a topic, by name or by a pattern that ends with a wildcard. */
     boolean covers(String topic) {
-        String own = opened.fact().topic();
-        return own.endsWith("*") ? topic.startsWith(own.substring(0, own.length() - 1)) : own.equals(topic);
+        String subscribed = opened.fact().topic();
+        return subscribed.endsWith("*")
+                ? topic.startsWith(subscribed.substring(0, subscribed.length() - 1))
+                : subscribed.equals(topic);
     }
 
     List<Event<Delivered>> deliveries() {
@@ -70,19 +72,19 @@ final class Subscriber {
     }
 
     boolean received(Message message) {
-        return messages.containsKey(message);
+        return firstDeliveries.containsKey(message);
     }
 
     Optional<Event<Delivered>> delivery(Message message) {
-        return Optional.ofNullable(messages.get(message));
+        return Optional.ofNullable(firstDeliveries.get(message));
     }
 
     /** Returns a gap that contains message {@code number} of a publisher whose ID satisfies the predicate. */
-    Optional<Event<Gap>> findGap(Predicate<String> publisher, long number) {
+    Optional<Event<Gap>> findGap(Predicate<String> isPublisher, long number) {
         return gaps.stream()
                 .filter(gap -> gap.fact().from() <= number
                         && number <= gap.fact().to()
-                        && publisher.test(gap.fact().publisher()))
+                        && isPublisher.test(gap.fact().publisher()))
                 .findFirst();
     }
 

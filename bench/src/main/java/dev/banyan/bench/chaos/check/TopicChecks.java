@@ -55,23 +55,23 @@ final class TopicChecks {
         subscribers.forEach(this::checkOrder);
         Map<String, List<Subscriber>> byTopic = new HashMap<>();
         for (Event<Published> batch : history.all(Published.class)) {
-            List<Subscriber> own = byTopic.computeIfAbsent(
+            List<Subscriber> topicSubscribers = byTopic.computeIfAbsent(
                     batch.fact().topic(),
                     topic -> subscribers.stream()
                             .filter(subscriber -> subscriber.covers(topic))
                             .toList());
             for (int index = 0; index < batch.fact().acknowledged(); index++) {
-                for (Subscriber subscriber : own) {
+                for (Subscriber subscriber : topicSubscribers) {
                     if (subscriber.opened().fact().start() == Start.LATEST
                             && subscriber.readyBefore(batch.start())
                             && subscriber.closedAt() > batch.start()) {
-                        checkArrival(batch, index, subscriber, own);
+                        checkArrival(batch, index, subscriber, topicSubscribers);
                     }
                 }
                 if (batch.fact().ack() == Ack.ALL) {
-                    checkReceipt(batch, index, own);
+                    checkReceipt(batch, index, topicSubscribers);
                 } else if (batch.fact().ack() == Ack.STORED) {
-                    checkStored(batch, new Message(batch.fact().batch(), index), own);
+                    checkStored(batch, new Message(batch.fact().batch(), index), topicSubscribers);
                 }
             }
         }
@@ -84,14 +84,14 @@ final class TopicChecks {
         for (Event<Delivered> event : subscriber.deliveries()) {
             Delivered message = event.fact();
             Event<Delivered> before = last.put(message.publisher(), event);
-            Event<Delivered> same = seen.put(new Message(message.batch(), message.index()), event);
+            Event<Delivered> duplicate = seen.put(new Message(message.batch(), message.index()), event);
             boolean ascending = before == null || before.fact().number() < message.number();
             findings.always(
                     Promise.T1,
-                    message.batch() >= 0 && same == null && ascending,
+                    message.batch() >= 0 && duplicate == null && ascending,
                     () -> "a subscription on " + event.node() + " received a message that is "
-                            + (message.batch() < 0 ? "corrupt" : same != null ? "a duplicate" : "out of order"),
-                    same != null ? same : before != null ? before : event,
+                            + (message.batch() < 0 ? "corrupt" : duplicate != null ? "a duplicate" : "out of order"),
+                    duplicate != null ? duplicate : before != null ? before : event,
                     event);
             if (before != null && ascending) {
                 findings.always(
@@ -112,9 +112,10 @@ final class TopicChecks {
     }
 
     /** Checks T2 for one message and subscription: the message arrived in time, or a fault explains its loss. */
-    private void checkArrival(Event<Published> batch, int index, Subscriber subscriber, List<Subscriber> all) {
+    private void checkArrival(
+            Event<Published> batch, int index, Subscriber subscriber, List<Subscriber> topicSubscribers) {
         Message message = new Message(batch.fact().batch(), index);
-        long due = due(batch, subscriber);
+        long due = arrivalDeadline(batch, subscriber);
         Function<String, Supplier<String>> summary = problem -> () ->
                 "message " + (index + 1) + " of batch " + message.batch() + " " + problem + " on " + subscriber.node();
         Optional<Event<Delivered>> delivery = subscriber.delivery(message);
@@ -135,15 +136,16 @@ final class TopicChecks {
             findings.always(
                     Promise.T2,
                     mayBeLost(batch, subscriber, until)
-                            || (isSlow(gap.get())
+                            || (isSlowSubscriberGap(gap.get())
                                     && outages.directlyAffected(batch.node(), subscriber.node(), batch.start(), until)),
                     summary.apply("became a gap that no fault explains"),
                     batch,
                     gap.get());
             return;
         }
-        boolean vanished = history.stopped(batch.node(), batch.start(), batch.end() + IN_TRANSIT_MAX.toMillis())
-                && all.stream().noneMatch(other -> other.closedAt() > due && other.received(message));
+        boolean lostWithPublisher = history.stopped(
+                        batch.node(), batch.start(), batch.end() + IN_TRANSIT_MAX.toMillis())
+                && topicSubscribers.stream().noneMatch(other -> other.closedAt() > due && other.received(message));
         // The permanent loss of any member causes an INTERRUPTED notice, so the notice alone would excuse nearly every
         // lost message. A fault must therefore explain the loss too.
         long notifiedAt = Math.min(
@@ -154,7 +156,7 @@ final class TopicChecks {
                         .orElse(Long.MAX_VALUE));
         findings.eventually(
                 Promise.T2,
-                vanished
+                lostWithPublisher
                         || closedInTransit(batch, subscriber)
                         || (notifiedAt <= noticeDue && mayBeLost(batch, subscriber, due)),
                 summary.apply("was lost silently, or without a fault that explains it,"),
@@ -162,7 +164,7 @@ final class TopicChecks {
                 batch);
     }
 
-    private long due(Event<Published> batch, Subscriber subscriber) {
+    private long arrivalDeadline(Event<Published> batch, Subscriber subscriber) {
         return Math.min(
                 batch.end() + NOTICE_DELAY_MAX.toMillis(),
                 outages.deadline(batch.node(), subscriber.node(), batch.end(), IN_TRANSIT_MAX));
@@ -182,27 +184,27 @@ final class TopicChecks {
     /** Whether a fault ended the subscription before the batch was due. Publishers may learn of the end late. */
     private boolean closedInTransit(Event<Published> batch, Subscriber subscriber) {
         long closedAt = subscriber.closedAt();
-        return closedAt <= due(batch, subscriber)
+        return closedAt <= arrivalDeadline(batch, subscriber)
                 && closedAt >= batch.start() - IN_TRANSIT_MAX.toMillis()
                 // A core node that rejoins its cluster also ends its subscriptions.
                 && outages.mayBeDelayed(
                         subscriber.node(), subscriber.node(), closedAt - IN_TRANSIT_MAX.toMillis(), closedAt);
     }
 
-    private static boolean isSlow(Event<Gap> gap) {
+    private static boolean isSlowSubscriberGap(Event<Gap> gap) {
         return gap.fact().cause().equals("SLOW");
     }
 
     /** Checks that the acknowledgement counts only nodes that were reached (T3). A slow, new or closing subscription may miss the message. */
-    private void checkReceipt(Event<Published> batch, int index, List<Subscriber> all) {
+    private void checkReceipt(Event<Published> batch, int index, List<Subscriber> topicSubscribers) {
         Message message = new Message(batch.fact().batch(), index);
         long number = batch.fact().firstNumber() + index;
-        long possible = all.stream()
+        long reachedMax = topicSubscribers.stream()
                 .filter(subscriber -> subscriber.opened().start() <= batch.end())
                 .filter(subscriber -> subscriber.received(message)
                         || subscriber
                                 .findGap(publisherOf(batch), number)
-                                .filter(TopicChecks::isSlow)
+                                .filter(TopicChecks::isSlowSubscriberGap)
                                 .isPresent()
                         || (!subscriber.readyBefore(batch.start()) && subscriber.closedAt() >= batch.start())
                         || closedInTransit(batch, subscriber))
@@ -212,15 +214,15 @@ final class TopicChecks {
         int members = batch.fact().members().get(index);
         findings.eventually(
                 Promise.T3,
-                members <= possible,
+                members <= reachedMax,
                 () -> "message " + (index + 1) + " of batch " + message.batch() + " was acknowledged by " + members
-                        + " members, but reached at most " + possible,
+                        + " members, but reached at most " + reachedMax,
                 batch);
     }
 
     /** Checks that a stored message appears in a replay (T4) and reaches every durable name (T5). */
-    private void checkStored(Event<Published> batch, Message message, List<Subscriber> all) {
-        Optional<Subscriber> replay = all.stream()
+    private void checkStored(Event<Published> batch, Message message, List<Subscriber> topicSubscribers) {
+        Optional<Subscriber> replay = topicSubscribers.stream()
                 .filter(subscriber -> subscriber.opened().fact().start() == Start.EARLIEST)
                 .reduce((earlier, later) -> later.finishedReplay() || !earlier.finishedReplay() ? later : earlier);
         findings.eventually(
@@ -230,7 +232,7 @@ final class TopicChecks {
                         + " was acknowledged as stored, but is missing from a replay",
                 batch,
                 replay.isPresent() ? replay.get().opened() : batch);
-        all.stream()
+        topicSubscribers.stream()
                 .filter(subscriber -> subscriber.opened().fact().start() == Start.NAME)
                 .collect(Collectors.groupingBy(Subscriber::node))
                 .forEach((node, named) -> findings.eventually(

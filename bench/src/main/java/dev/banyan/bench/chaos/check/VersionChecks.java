@@ -38,7 +38,7 @@ final class VersionChecks {
     private final WriteOrder order;
     private final Outages outages;
     private final Map<Replica, List<Event<Held>>> held = new LinkedHashMap<>();
-    private final Map<Replica, Event<Consumed>> consumed = new HashMap<>();
+    private final Map<Replica, Event<Consumed>> deletions = new HashMap<>();
 
     VersionChecks(History history, Findings findings) {
         this.history = history;
@@ -51,13 +51,13 @@ final class VersionChecks {
         }
         history.all(Consumed.class)
                 .forEach(event ->
-                        consumed.put(new Replica(event.node(), event.fact().name()), event));
+                        deletions.put(new Replica(event.node(), event.fact().name()), event));
     }
 
     void run() {
         checkIntegrity();
         held.forEach(this::checkMonotonic);
-        consumed.forEach(this::checkAppliedOnce);
+        deletions.forEach(this::checkNotRedelivered);
         Map<String, Event<Write>> newest = new LinkedHashMap<>();
         for (Event<Write> write : history.all(Write.class)) {
             write.fact().confirmed().forEach(member -> checkConfirmed(write, member));
@@ -98,7 +98,7 @@ final class VersionChecks {
 
     /** Checks that a replica never returns to an earlier version, unless a power loss undid a version that was not yet synced. */
     private void checkMonotonic(Replica replica, List<Event<Held>> events) {
-        for (int i = 1; i < events.size() && !consumed.containsKey(replica); i++) {
+        for (int i = 1; i < events.size() && !deletions.containsKey(replica); i++) {
             Event<Held> before = events.get(i - 1);
             Event<Held> after = events.get(i);
             Optional<Event<Write>> write = order.findWrite(replica.name(), version(before));
@@ -117,8 +117,8 @@ final class VersionChecks {
         }
     }
 
-    private void checkAppliedOnce(Replica replica, Event<Consumed> deletion) {
-        Optional<Event<Held>> again = heldAt(replica).stream()
+    private void checkNotRedelivered(Replica replica, Event<Consumed> deletion) {
+        Optional<Event<Held>> again = observationsOf(replica).stream()
                 .filter(event -> event.start() > deletion.end() && version(event) != Copy.ABSENT)
                 .findFirst();
         findings.always(
@@ -132,35 +132,35 @@ final class VersionChecks {
     private void checkConfirmed(Event<Write> write, String member) {
         Replica replica = new Replica(member, write.fact().name());
         long until =
-                Optional.ofNullable(consumed.get(replica)).map(Event::start).orElse(Long.MAX_VALUE);
-        List<Event<Held>> later = heldAt(replica).stream()
+                Optional.ofNullable(deletions.get(replica)).map(Event::start).orElse(Long.MAX_VALUE);
+        List<Event<Held>> later = observationsOf(replica).stream()
                 .filter(event -> event.start() >= write.end() && event.end() <= until)
                 .toList();
         if (later.isEmpty()) {
             return;
         }
-        Event<Held> worst = later.stream()
+        Event<Held> olderOrFirst = later.stream()
                 .filter(event -> isOlder(event, write))
                 .findFirst()
                 .orElse(later.getFirst());
         findings.always(
                 write.fact() instanceof Pushed ? Promise.I2 : Promise.F2,
-                !isOlder(worst, write),
+                !isOlder(olderOrFirst, write),
                 () -> member + " was reported to have " + replica.name() + " v"
                         + write.fact().version() + ", and then had "
-                        + worst.fact().copy(),
+                        + olderOrFirst.fact().copy(),
                 write,
-                worst);
+                olderOrFirst);
     }
 
     /** Checks F5: a send arrives in time, unless its offer ends first, a later send replaces it, or the member cannot store it. */
     private void checkArrival(Event<Write> send, String member) {
         String name = send.fact().name();
-        long due = due(send, member);
+        long due = deliveryDeadline(send, member);
         findings.byDeadline(
                 due,
                 Promise.F5,
-                heldAt(new Replica(member, name)).stream()
+                observationsOf(new Replica(member, name)).stream()
                                 .anyMatch(event -> event.start() <= due && !isOlder(event, send))
                         || history.stopped(send.node(), send.start(), due)
                         || due - send.start() > OFFER_AGE_MAX.toMillis()
@@ -176,44 +176,44 @@ final class VersionChecks {
                 send);
     }
 
-    private long due(Event<Write> send, String member) {
+    private long deliveryDeadline(Event<Write> send, String member) {
         return outages.deadline(send.node(), member, send.end(), DELIVERY_MAX);
     }
 
     /** Whether a full disk or a corrupted partial copy may have failed the transfer. The recipient then does not retry. */
     private boolean mayHaveFailedToStore(Event<Write> send, String member) {
-        long due = due(send, member);
+        long due = deliveryDeadline(send, member);
         return !send.fact().confirmed().contains(member)
                 && (history.hadFault(FaultKind.DISK_FULL, member, send.start(), due)
                         || history.corrupted(member, "received/." + send.fact().name() + ".", send.start(), due));
     }
 
     private void checkConvergence(Event<Write> write) {
-        boolean image = write.fact() instanceof Pushed;
-        if (!image
+        boolean isImage = write.fact() instanceof Pushed;
+        if (!isImage
                 && (history.stopped(write.node(), write.start(), Long.MAX_VALUE)
                         || history.healedAt() - write.start() > OFFER_AGE_MAX.toMillis())) {
             return;
         }
-        if (image && mayHaveNoIntactCopy(write)) {
+        if (isImage && mayHaveNoIntactCopy(write)) {
             return;
         }
         for (String member : history.nodes()) {
             Replica replica = new Replica(member, write.fact().name());
-            if (!image
+            if (!isImage
                     && (member.equals(write.node())
-                            || consumed.containsKey(replica)
+                            || deletions.containsKey(replica)
                             || mayHaveFailedToStore(write, member))) {
                 continue;
             }
-            List<Event<Held>> events = heldAt(replica);
+            List<Event<Held>> events = observationsOf(replica);
             Optional<Event<Held>> last = events.isEmpty() ? Optional.empty() : Optional.of(events.getLast());
             findings.eventually(
-                    image ? Promise.I3 : Promise.F5,
+                    isImage ? Promise.I3 : Promise.F5,
                     last.isPresent()
                             && !isOlder(last.get(), write)
-                            && (!image || last.get().start() >= history.healedAt()),
-                    () -> member + " did not " + (image ? "serve " : "receive ") + replica.name() + " v"
+                            && (!isImage || last.get().start() >= history.healedAt()),
+                    () -> member + " did not " + (isImage ? "serve " : "receive ") + replica.name() + " v"
                             + write.fact().version() + " after the faults",
                     write,
                     last.isPresent() ? last.get() : write);
@@ -225,8 +225,8 @@ final class VersionChecks {
         return history.hadFault(FaultKind.CORRUPT, push.node(), push.start(), Long.MAX_VALUE)
                 && history.nodes().stream()
                         .filter(member -> !member.equals(push.node()))
-                        .flatMap(
-                                member -> heldAt(new Replica(member, push.fact().name())).stream())
+                        .flatMap(member ->
+                                observationsOf(new Replica(member, push.fact().name())).stream())
                         .allMatch(held -> isOlder(held, push));
     }
 
@@ -248,7 +248,7 @@ final class VersionChecks {
         return order.precedes(write.fact().name(), version(event), write.fact().version());
     }
 
-    private List<Event<Held>> heldAt(Replica replica) {
+    private List<Event<Held>> observationsOf(Replica replica) {
         return held.getOrDefault(replica, List.of());
     }
 

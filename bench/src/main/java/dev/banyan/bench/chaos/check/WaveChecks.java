@@ -31,7 +31,7 @@ final class WaveChecks {
     private final Set<String> inService = new HashSet<>();
 
     /** The switches in progress that count towards a batch, by member. */
-    private final Map<String, Switched> active = new TreeMap<>();
+    private final Map<String, Switched> switchesInProgress = new TreeMap<>();
 
     WaveChecks(History history, Findings findings) {
         this.history = history;
@@ -47,15 +47,15 @@ final class WaveChecks {
                 checkCanariesFirst(event, step);
                 checkBatchLimit(event, step);
             } else if (event.fact() instanceof Passed step) {
-                checkHealthGate(event, step.version());
+                recordPassAndCheckHealthGate(event, step.version());
             }
         }
     }
 
-    private void checkHealthGate(Event<?> event, int version) {
+    private void recordPassAndCheckHealthGate(Event<?> event, int version) {
         members(passed, version).add(event.node());
         inService.add(event.node());
-        active.remove(event.node());
+        switchesInProgress.remove(event.node());
         Event<Deployed> deploy = deployments.get(version);
         if (deploy != null) {
             findings.always(
@@ -87,18 +87,18 @@ final class WaveChecks {
 
     /** Checks how many members switch at once. Each side of a partition has its own limit; members already out of service are exempt. */
     private void checkBatchLimit(Event<?> event, Switched step) {
-        active.remove(event.node());
-        Optional<Event<Operation>> cause = history.last(
+        switchesInProgress.remove(event.node());
+        Optional<Event<Operation>> lastCommand = history.last(
                 Operation.class,
                 command -> command.start() <= event.end()
                         && (command.fact() instanceof Deployed || command.fact() instanceof RolledBack));
-        if (!inService.remove(event.node()) || cause.isEmpty()) {
+        if (!inService.remove(event.node()) || lastCommand.isEmpty()) {
             return;
         }
-        active.put(event.node(), step);
-        Event<Operation> command = cause.get();
-        List<String> batch = active.keySet().stream()
-                .filter(member -> step.equals(active.get(member))
+        switchesInProgress.put(event.node(), step);
+        Event<Operation> command = lastCommand.get();
+        List<String> batch = switchesInProgress.keySet().stream()
+                .filter(member -> step.equals(switchesInProgress.get(member))
                         && !outages.directlyAffected(command.node(), member, command.start(), event.end()))
                 .toList();
         int limit = batchLimit(command, step);

@@ -92,8 +92,8 @@ public final class Cluster {
         for (int i = 0; i < testbed.hosts().size() - 1; i++) {
             nodes.add(createNode("node-" + (i + 1), testbed.hosts().get(i), testbed.disks()));
         }
-        int behindNat = whyNoNat(testbed).isPresent() ? 0 : nodes.size() < NODES_FOR_THREE_BEHIND_NAT ? 2 : 3;
-        natNodes = List.copyOf(nodes.subList(nodes.size() - behindNat, nodes.size()));
+        int natNodeCount = whyNoNat(testbed).isPresent() ? 0 : nodes.size() < NODES_FOR_THREE_BEHIND_NAT ? 2 : 3;
+        natNodes = List.copyOf(nodes.subList(nodes.size() - natNodeCount, nodes.size()));
     }
 
     /** Returns why a run has no site behind NAT; empty if it has one. */
@@ -108,8 +108,9 @@ public final class Cluster {
         return natNodes;
     }
 
-    private Node createNode(String name, Host host, boolean fileSystem) throws IOException {
-        return new Node(name, host, new Disk(directory.resolve("nodes").resolve(name), fileSystem), build, environment);
+    private Node createNode(String name, Host host, boolean hasOwnFileSystem) throws IOException {
+        return new Node(
+                name, host, new Disk(directory.resolve("nodes").resolve(name), hasOwnFileSystem), build, environment);
     }
 
     /** Returns the permanent nodes. */
@@ -199,11 +200,11 @@ public final class Cluster {
         writers().forEach(writer -> init.addAll(List.of("--deploy-from", writer.name())));
         enrolAndStart(issuer(), init);
         int cores = coreCount();
-        for (List<Node> role : List.of(nodes.subList(1, cores), nodes.subList(cores, nodes.size()))) {
-            Reply token = token(role, role.contains(nodes.get(1)));
+        for (List<Node> nodesOfRole : List.of(nodes.subList(1, cores), nodes.subList(cores, nodes.size()))) {
+            Reply token = createJoinToken(nodesOfRole, nodesOfRole.contains(nodes.get(1)));
             requireSuccess(issuer(), "token create", token);
             Parallel.forEach(
-                    role,
+                    nodesOfRole,
                     node -> enrolAndStart(node, List.of("join", token.output().strip())));
         }
     }
@@ -225,7 +226,7 @@ public final class Cluster {
         }
     }
 
-    private Reply token(List<Node> machines, boolean core) {
+    private Reply createJoinToken(List<Node> machines, boolean core) {
         List<String> words = new ArrayList<>(List.of("token", "create", "--quiet"));
         machines.forEach(node -> words.addAll(List.of("--name", node.name())));
         if (core) {
@@ -236,13 +237,14 @@ public final class Cluster {
 
     private Reply enrol(Node node, List<String> command, List<String> labels) {
         Host host = node.host();
-        List<String> all = new ArrayList<>();
+        List<String> allLabels = new ArrayList<>();
         if (!natNodes.contains(node)) {
-            all.add("site=site-" + siteOf(hosts().indexOf(host)));
+            allLabels.add("site=site-" + siteOf(hosts().indexOf(host)));
         }
-        all.addAll(labels);
+        allLabels.addAll(labels);
         return node.run(
-                node.launcher().enrolCommand(command, host.address() + ":" + host.linkPort(), all), SETUP_TIMEOUT);
+                node.launcher().enrolCommand(command, host.address() + ":" + host.linkPort(), allLabels),
+                SETUP_TIMEOUT);
     }
 
     private String settings(Node node) {
@@ -294,7 +296,7 @@ public final class Cluster {
 
     /** Enrols a guest as an edge node, with a new token. */
     public Reply join(Node node) throws IOException {
-        Reply token = token(List.of(node), false);
+        Reply token = createJoinToken(List.of(node), false);
         if (!token.result().succeeded()) {
             return token;
         }

@@ -52,12 +52,12 @@ public final class Disk {
     /**
      * Creates the storage.
      *
-     * @param fileSystem whether to create a separate file system, which disk faults require, instead of a plain directory
+     * @param hasOwnFileSystem whether to create a separate file system, which disk faults require, instead of a plain directory
      */
-    public Disk(Path root, boolean fileSystem) throws IOException {
+    public Disk(Path root, boolean hasOwnFileSystem) throws IOException {
         this.root = Files.createDirectories(root);
         image = root.resolveSibling(root.getFileName() + ".img");
-        if (fileSystem) {
+        if (hasOwnFileSystem) {
             try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
                 file.setLength(SIZE_BYTES);
             }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Node {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(250);
 
     private final String name;
     private final Host host;
@@ -172,7 +172,7 @@ public final class Node {
         try {
             started.awaitReady(
                     START_TIMEOUT,
-                    POLL,
+                    READY_POLL_INTERVAL,
                     () -> admin.readCredentials() && get("/v1/limits").result().succeeded());
             serving = true;
         } catch (BenchException e) {
@@ -190,8 +190,8 @@ public final class Node {
         if (running == null) {
             return;
         }
-        long start = environment.recorder().now();
-        killAndRecord(start, running.terminate(STOP_TIMEOUT) ? Cause.SIGTERM : Cause.UNEXPECTED);
+        long startTime = environment.recorder().now();
+        killAndRecord(startTime, running.terminate(STOP_TIMEOUT) ? Cause.SIGTERM : Cause.UNEXPECTED);
     }
 
     /** Sends SIGKILL, and waits for the exit. */
@@ -202,13 +202,13 @@ public final class Node {
     /** Kills the node, its hooks and the commands running on its host, and discards unsynced writes. */
     public void losePower() {
         Cause cause = pid().isPresent() ? Cause.POWER_LOSS : Cause.UNEXPECTED;
-        long start = environment.recorder().now();
+        long startTime = environment.recorder().now();
         serving = false;
         signal("STOP");
         commands.killAll();
         disk.losePower(() -> {
             commands.killAll();
-            killAndRecord(start, cause);
+            killAndRecord(startTime, cause);
         });
     }
 
@@ -216,7 +216,7 @@ public final class Node {
         killAndRecord(environment.recorder().now(), cause);
     }
 
-    private void killAndRecord(long start, Cause cause) {
+    private void killAndRecord(long startTime, Cause cause) {
         serving = false;
         ChildProcess running = process.getAndSet(null);
         if (running == null) {
@@ -230,7 +230,7 @@ public final class Node {
         environment
                 .recorder()
                 .add(
-                        start,
+                        startTime,
                         name,
                         new Incident.Stopped(cause, cause == Cause.UNEXPECTED ? state + running.logExcerpt() : ""));
     }
@@ -242,12 +242,12 @@ public final class Node {
 
     /** Restarts the node gracefully with another build. */
     public void upgrade(Build next) {
-        long start = environment.recorder().now();
+        long startTime = environment.recorder().now();
         Incident.Upgraded upgraded = new Incident.Upgraded();
         stop();
         build = next;
         start();
-        environment.recorder().add(start, name, upgraded);
+        environment.recorder().add(startTime, name, upgraded);
     }
 
     /** Sets the difference between the node's wall clock and the real one. It takes effect within a second. */

@@ -50,16 +50,16 @@ final class Corruption {
             "[^/]*|(state/)?(identity|issuer)/.*|state/admin\\..*|state/topics/.*/(messages\\.db.*|subscribers/.*)|.*/VERSION");
 
     /** The first line of a generated content file, which names its version and is never damaged. */
-    private static final Pattern LABEL = Pattern.compile("\\S+ v\\d+.*\\n");
+    private static final Pattern VERSION_LINE = Pattern.compile("\\S+ v\\d+.*\\n");
 
-    private static final int LABEL_BYTES_MAX = 64;
+    private static final int VERSION_LINE_BYTES_MAX = 64;
 
     private static final Pattern MESSAGE = Pattern.compile("m \\d+ \\d+ end");
     /** A suspension at least this long is recorded as a fault. Other nodes do not notice a shorter one. */
     private static final long PAUSE_MILLIS_MIN = 1_000;
 
-    private static final int MESSAGES_MAX = 8;
-    private static final int FILE_BYTES_MAX = 32 << 20;
+    private static final int DAMAGED_MESSAGES_MAX = 8;
+    private static final int READ_BYTES_MAX = 32 << 20;
 
     private record Candidate(Path file, BasicFileAttributes attributes, long changedMillis) {}
 
@@ -108,13 +108,13 @@ final class Corruption {
         for (Path file : StoredFiles.listRecursively(store.directory()).keySet()) {
             if (file.endsWith("messages.db")) {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-                    byte[] bytes = Channels.newInputStream(channel).readNBytes(FILE_BYTES_MAX);
+                    byte[] bytes = Channels.newInputStream(channel).readNBytes(READ_BYTES_MAX);
                     List<Integer> positions = MESSAGE.matcher(new String(bytes, StandardCharsets.ISO_8859_1))
                             .results()
                             .map(MatchResult::start)
                             .collect(Collectors.toCollection(ArrayList::new));
                     Collections.shuffle(positions, random);
-                    for (int position : positions.subList(0, Math.min(MESSAGES_MAX, positions.size()))) {
+                    for (int position : positions.subList(0, Math.min(DAMAGED_MESSAGES_MAX, positions.size()))) {
                         count += channel.write(ByteBuffer.wrap(new byte[] {(byte) (bytes[position] ^ 1)}), position);
                     }
                 }
@@ -145,11 +145,11 @@ final class Corruption {
             }
         }
         candidates.sort(Comparator.comparingLong(Candidate::changedMillis).reversed());
-        int content = 0;
-        int metadata = 0;
+        int contentFiles = 0;
+        int metadataFiles = 0;
         int count = 0;
         for (Candidate candidate : candidates) {
-            int rank = candidate.attributes().size() >= CONTENT_BYTES_MIN ? content++ : metadata++;
+            int rank = candidate.attributes().size() >= CONTENT_BYTES_MIN ? contentFiles++ : metadataFiles++;
             if (isPartialCopy(candidate.file()) || random.nextInt(rank < NEW_FILES_MAX ? 2 : OLD_ONE_IN) == 0) {
                 count += flipRandomBit(node, candidate.file(), candidate.attributes()) ? 1 : 0;
             }
@@ -168,10 +168,10 @@ final class Corruption {
 
     private boolean flipRandomBit(Node node, Path file, BasicFileAttributes attributes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            byte[] data = Channels.newInputStream(channel).readNBytes(FILE_BYTES_MAX);
-            Matcher label = LABEL.matcher(
-                    new String(data, 0, Math.min(data.length, LABEL_BYTES_MAX), StandardCharsets.ISO_8859_1));
-            int from = label.lookingAt() ? label.end() : 0;
+            byte[] data = Channels.newInputStream(channel).readNBytes(READ_BYTES_MAX);
+            Matcher versionLine = VERSION_LINE.matcher(
+                    new String(data, 0, Math.min(data.length, VERSION_LINE_BYTES_MAX), StandardCharsets.ISO_8859_1));
+            int from = versionLine.lookingAt() ? versionLine.end() : 0;
             if (from == data.length) {
                 return false;
             }

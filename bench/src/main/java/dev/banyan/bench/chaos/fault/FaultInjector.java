@@ -17,8 +17,8 @@ import java.util.Set;
 
 /** Injects and repairs faults. Thread-safe, but only one thread at a time may inject network faults. */
 public final class FaultInjector {
-    private static final Duration STARVED_RUN = Duration.ofMillis(40);
-    private static final Duration STARVED_WAIT = STARVED_RUN.multipliedBy(19);
+    private static final Duration STARVED_RUN_TIME = Duration.ofMillis(40);
+    private static final Duration STARVED_SUSPENSION = STARVED_RUN_TIME.multipliedBy(19);
     private static final List<Integer> LOSS_PERCENTS = List.of(2, 10, 30);
     private static final List<Integer> SLOW_KILOBITS_PER_SECOND = List.of(500, 1_000, 2_000);
     private static final List<Duration> CLOCK_OFFSETS =
@@ -77,30 +77,32 @@ public final class FaultInjector {
 
     /** Injects a fault, waits for its duration, and repairs it. Returns the details for the history. */
     private String inject(PlannedFault fault, List<Node> nodes, Random random) throws IOException {
-        Duration length = fault.length();
+        Duration duration = fault.length();
         return switch (fault.kind()) {
             case KILL ->
                 random.nextInt(4) == 0
-                        ? restart(nodes, length, random, Node::stop, "SIGTERM")
-                        : kill(nodes, length, random);
-            case POWER_LOSS -> losePower(nodes, length, random);
+                        ? stopMaybeCorruptAndRestart(nodes, duration, random, Node::stop, "SIGTERM")
+                        : kill(nodes, duration, random);
+            case POWER_LOSS -> losePower(nodes, duration, random);
             case RESTART_ALL ->
-                kinds.contains(FaultKind.POWER_LOSS) ? losePower(nodes, length, random) : kill(nodes, length, random);
-            case PAUSE -> pause(nodes, length);
-            case STARVE -> starve(nodes, length);
+                kinds.contains(FaultKind.POWER_LOSS)
+                        ? losePower(nodes, duration, random)
+                        : kill(nodes, duration, random);
+            case PAUSE -> pause(nodes, duration);
+            case STARVE -> starve(nodes, duration);
             case CORRUPT -> corruptDuringTransfer(nodes, random);
-            case PARTITION, ONE_WAY -> partition(nodes, length, fault.kind() == FaultKind.PARTITION);
-            case PACKET_LOSS -> losePackets(nodes, length, LOSS_PERCENTS.get(random.nextInt(LOSS_PERCENTS.size())));
+            case PARTITION, ONE_WAY -> partition(nodes, duration, fault.kind() == FaultKind.PARTITION);
+            case PACKET_LOSS -> losePackets(nodes, duration, LOSS_PERCENTS.get(random.nextInt(LOSS_PERCENTS.size())));
             case SLOW_LINK ->
                 slowLink(
                         nodes.getFirst().host(),
-                        length,
+                        duration,
                         SLOW_KILOBITS_PER_SECOND.get(random.nextInt(SLOW_KILOBITS_PER_SECOND.size())));
-            case DISK_FULL -> fillDisk(nodes.getFirst(), length, random.nextBoolean());
+            case DISK_FULL -> fillDisk(nodes.getFirst(), duration, random.nextBoolean());
             case CLOCK_JUMP ->
                 jumpClock(
                         nodes.getFirst(),
-                        length,
+                        duration,
                         CLOCK_OFFSETS
                                 .get(random.nextInt(CLOCK_OFFSETS.size()))
                                 .multipliedBy(random.nextBoolean() ? 1 : -1));
@@ -123,18 +125,20 @@ public final class FaultInjector {
         return true;
     }
 
-    private String kill(List<Node> nodes, Duration length, Random random) throws IOException {
-        return restart(nodes, length, random, Node::kill, "SIGKILL");
+    private String kill(List<Node> nodes, Duration duration, Random random) throws IOException {
+        return stopMaybeCorruptAndRestart(nodes, duration, random, Node::kill, "SIGKILL");
     }
 
-    private String losePower(List<Node> nodes, Duration length, Random random) throws IOException {
-        String moment = awaitPartialCopy(nodes, DIRECT_IO_COPY_BYTES) ? ", during a large file" : "";
+    private String losePower(List<Node> nodes, Duration duration, Random random) throws IOException {
+        String detailSuffix = awaitPartialCopy(nodes, DIRECT_IO_COPY_BYTES) ? ", during a large file" : "";
         // Suspend all nodes before the first disk shuts down, so that no node can react to another's failure.
         Parallel.forEach(nodes, node -> node.signal("STOP"));
-        return restart(nodes, length, random, Node::losePower, "unsynced writes are lost" + moment);
+        return stopMaybeCorruptAndRestart(
+                nodes, duration, random, Node::losePower, "unsynced writes are lost" + detailSuffix);
     }
 
-    private String restart(List<Node> nodes, Duration length, Random random, Parallel.Action<Node> stop, String detail)
+    private String stopMaybeCorruptAndRestart(
+            List<Node> nodes, Duration duration, Random random, Parallel.Action<Node> stop, String detail)
             throws IOException {
         Parallel.forEach(nodes, stop);
         // Corrupt files while the node is down, because it reads most of its metadata only when it starts.
@@ -144,28 +148,28 @@ public final class FaultInjector {
             String damage = new Corruption(recorder, random).damage(List.of(victim), cluster.issuer());
             recorder.add(start, "", new Incident.Fault(FaultKind.CORRUPT, List.of(victim.name()), damage));
         }
-        letFaultLast(length);
+        waitUntilRepair(duration);
         Parallel.forEach(nodes, Node::start);
         return detail;
     }
 
-    private String pause(List<Node> nodes, Duration length) {
+    private String pause(List<Node> nodes, Duration duration) {
         nodes.forEach(node -> node.signal("STOP"));
-        letFaultLast(length);
+        waitUntilRepair(duration);
         nodes.forEach(node -> node.signal("CONT"));
         return "";
     }
 
     /** Suspends the processes most of the time, as a CPU quota does. This needs no control group, and so no root. */
-    private String starve(List<Node> nodes, Duration length) {
-        long end = recorder.now() + length.toMillis();
-        while (recorder.now() < end && period.sleepUnlessEnded(STARVED_RUN)) {
-            pause(nodes, STARVED_WAIT);
+    private String starve(List<Node> nodes, Duration duration) {
+        long end = recorder.now() + duration.toMillis();
+        while (recorder.now() < end && period.sleepUnlessEnded(STARVED_RUN_TIME)) {
+            pause(nodes, STARVED_SUSPENSION);
         }
         return "";
     }
 
-    private String partition(List<Node> side, Duration length, boolean bothWays) {
+    private String partition(List<Node> side, Duration duration, boolean bothWays) {
         List<Host> inside = side.stream().map(Node::host).toList();
         List<Host> outside =
                 cluster.hosts().stream().filter(host -> !inside.contains(host)).toList();
@@ -173,29 +177,29 @@ public final class FaultInjector {
         if (bothWays) {
             outside.forEach(host -> Firewall.drop(host, inside, 100));
         }
-        letFaultLast(length);
+        waitUntilRepair(duration);
         (bothWays ? cluster.hosts() : inside).forEach(Firewall::clear);
         return bothWays ? "cut off from the others" : "receive nothing from the others";
     }
 
-    private String losePackets(List<Node> nodes, Duration length, int percent) {
+    private String losePackets(List<Node> nodes, Duration duration, int percent) {
         nodes.forEach(node -> Firewall.drop(node.host(), cluster.hosts(), percent));
-        letFaultLast(length);
+        waitUntilRepair(duration);
         nodes.forEach(node -> Firewall.clear(node.host()));
         return percent + " % of incoming packets";
     }
 
-    private String slowLink(Host slow, Duration length, int kilobitsPerSecond) {
+    private String slowLink(Host slowHost, Duration duration, int kilobitsPerSecond) {
         for (Host host : cluster.hosts()) {
-            Firewall.throttle(host, host.equals(slow) ? cluster.hosts() : List.of(slow), kilobitsPerSecond);
+            Firewall.throttle(host, host.equals(slowHost) ? cluster.hosts() : List.of(slowHost), kilobitsPerSecond);
         }
-        letFaultLast(length);
+        waitUntilRepair(duration);
         cluster.hosts().forEach(Firewall::unthrottle);
         return kilobitsPerSecond + " kbit/s";
     }
 
-    private String fillDisk(Node node, Duration length, boolean restarts) {
-        if (restarts) {
+    private String fillDisk(Node node, Duration duration, boolean restartsNode) {
+        if (restartsNode) {
             long start = recorder.now();
             node.kill();
             node.disk().fill();
@@ -204,19 +208,19 @@ public final class FaultInjector {
         } else {
             node.disk().fill();
         }
-        letFaultLast(length);
+        waitUntilRepair(duration);
         node.disk().unfill();
-        return restarts ? "the node starts on it" : "";
+        return restartsNode ? "the node starts on it" : "";
     }
 
-    private String jumpClock(Node node, Duration length, Duration offset) throws IOException {
+    private String jumpClock(Node node, Duration duration, Duration offset) throws IOException {
         node.setClockOffset(offset);
-        letFaultLast(length);
+        waitUntilRepair(duration);
         node.setClockOffset(Duration.ZERO);
         return "by " + offset.toSeconds() + " s, and back";
     }
 
-    private void letFaultLast(Duration length) {
-        period.sleepUnlessEnded(length);
+    private void waitUntilRepair(Duration duration) {
+        period.sleepUnlessEnded(duration);
     }
 }

@@ -43,25 +43,25 @@ public final class FaultPlan {
     private final List<Integer> restartable;
     private final List<Integer> killable;
 
-    private FaultPlan(long seed, int nodes, int steady, Duration duration) {
+    private FaultPlan(long seed, int nodes, int steadyCount, Duration duration) {
         random = new Random(seed);
         this.nodes = nodes;
         this.duration = duration;
         restartable = IntStream.range(0, nodes)
-                .filter(node -> !steadyNodes(nodes, steady).contains(node))
+                .filter(node -> !steadyNodes(nodes, steadyCount).contains(node))
                 .boxed()
                 .toList();
-        killable = shuffled(restartable).subList(Math.max(0, SPARED_COUNT - steady), restartable.size());
+        killable = shuffled(restartable).subList(Math.max(0, SPARED_COUNT - steadyCount), restartable.size());
     }
 
     /**
      * Returns the two sequences. Each lasts at least for the duration, unless {@code kinds} has no fault for it.
      *
-     * @param steady the number of nodes that are never restarted; less than {@code nodes}
+     * @param steadyCount the number of nodes that are never restarted; less than {@code nodes}
      */
     public static List<List<PlannedFault>> of(
-            long seed, int nodes, int steady, Duration duration, Set<FaultKind> kinds) {
-        FaultPlan plan = new FaultPlan(seed, nodes, steady, duration);
+            long seed, int nodes, int steadyCount, Duration duration, Set<FaultKind> kinds) {
+        FaultPlan plan = new FaultPlan(seed, nodes, steadyCount, duration);
         return Stream.of(true, false)
                 .map(processes -> plan.sequence(kinds.stream()
                         .filter(kind -> PROCESS_FAULTS.contains(kind) == processes)
@@ -87,8 +87,8 @@ public final class FaultPlan {
     }
 
     /** Returns the indexes of the nodes that never restart: alternately from the start (core) and the end (edge). */
-    public static List<Integer> steadyNodes(int nodes, int steady) {
-        return IntStream.range(0, steady)
+    public static List<Integer> steadyNodes(int nodes, int steadyCount) {
+        return IntStream.range(0, steadyCount)
                 .mapToObj(i -> i % 2 == 0 ? i / 2 : nodes - 1 - i / 2)
                 .toList();
     }
@@ -96,15 +96,15 @@ public final class FaultPlan {
     private List<PlannedFault> sequence(List<FaultKind> kinds) {
         List<PlannedFault> faults = new ArrayList<>();
         Duration elapsed = Duration.ZERO;
-        int planned = -1;
-        while (elapsed.compareTo(duration) < 0 && faults.size() > planned) {
-            planned = faults.size();
+        int plannedBeforeRound = -1;
+        while (elapsed.compareTo(duration) < 0 && faults.size() > plannedBeforeRound) {
+            plannedBeforeRound = faults.size();
             List<FaultKind> round = shuffled(kinds);
             // Delay the first corruption, because at first the nodes have stored nothing.
-            if (planned == 0 && round.remove(FaultKind.CORRUPT)) {
+            if (plannedBeforeRound == 0 && round.remove(FaultKind.CORRUPT)) {
                 round.add(Math.min(FAULTS_BEFORE_CORRUPTION, round.size()), FaultKind.CORRUPT);
             }
-            if (planned == 0 && duration.compareTo(FULL_ROUND_TIME) < 0) {
+            if (plannedBeforeRound == 0 && duration.compareTo(FULL_ROUND_TIME) < 0) {
                 round.stream()
                         .filter(FaultPlan::isEssential)
                         .findFirst()
@@ -114,7 +114,7 @@ public final class FaultPlan {
             for (FaultKind kind : round) {
                 // A restart of all nodes is slow, so only the first round always has one.
                 if (kind == FaultKind.RESTART_ALL
-                        && planned > 0
+                        && plannedBeforeRound > 0
                         && (elapsed.multipliedBy(3).compareTo(duration) > 0 || random.nextInt(4) > 0)) {
                     continue;
                 }

@@ -19,58 +19,60 @@ import java.util.stream.Collectors;
 /** Enrols a temporary guest node, revokes it, and later kills it. Also records each node's view of the cluster. */
 final class Administrator extends Workload {
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(10);
-    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
 
     /** Limits the retries of a revocation once the faults have ended. Leaves the issuer time to restart. */
     private static final int LATE_RETRIES_MAX = 48;
 
-    private int guests;
+    private int guestCount;
 
-    Administrator(WorkloadContext clients) {
-        super(clients, RETRY, Feature.JOIN, Feature.REVOKE);
+    Administrator(WorkloadContext context) {
+        super(context, RETRY_INTERVAL, Feature.JOIN, Feature.REVOKE);
     }
 
     @Override
     void step() throws IOException {
-        Cluster cluster = clients.cluster();
+        Cluster cluster = context.cluster();
         if (!cluster.issuer().serving()) {
             return;
         }
-        Node guest = cluster.newGuest("guest-" + ++guests);
-        long start = clients.now();
+        Node guest = cluster.newGuest("guest-" + ++guestCount);
+        long start = context.now();
         Reply joined = cluster.join(guest);
-        clients.record(start, guest, new Operation.Joined(joined.result()));
-        Period period = clients.faults();
+        context.record(start, guest, new Operation.Joined(joined.result()));
+        Period faultPeriod = context.faultPhase();
         if (joined.result().succeeded()) {
             guest.start();
-            period.sleepUnlessEnded(OBSERVATION_TIME);
+            faultPeriod.sleepUnlessEnded(OBSERVATION_TIME);
             // Retry even after the faults end: a killed, unrevoked guest stays a member, so every send would fail.
-            for (int late = 0; !revoke(guest) && late < LATE_RETRIES_MAX; late += period.ended() ? 1 : 0) {
-                Pause.of(RETRY);
+            for (int lateRetries = 0;
+                    !revoke(guest) && lateRetries < LATE_RETRIES_MAX;
+                    lateRetries += faultPeriod.ended() ? 1 : 0) {
+                Pause.of(RETRY_INTERVAL);
             }
-            period.sleepUnlessEnded(OBSERVATION_TIME);
+            faultPeriod.sleepUnlessEnded(OBSERVATION_TIME);
         }
         cluster.killGuest(guest);
-        period.sleepUnlessEnded(joined.result().succeeded() ? BETWEEN_GUESTS : Duration.ZERO);
+        faultPeriod.sleepUnlessEnded(joined.result().succeeded() ? BETWEEN_GUESTS : Duration.ZERO);
     }
 
     private boolean revoke(Node guest) {
-        Node issuer = clients.cluster().issuer();
-        long start = clients.now();
-        Reply reply = clients.command(issuer, "revoke", guest.name(), "--timeout", "15s", "--json");
+        Node issuer = context.cluster().issuer();
+        long start = context.now();
+        Reply reply = context.runCommand(issuer, "revoke", guest.name(), "--timeout", "15s", "--json");
         boolean everywhere =
-                reply.json().path("confirmed").asInt() >= clients.nodes().size() - 1;
-        clients.record(start, issuer, new Operation.Revoked(guest.name(), reply.result(), everywhere));
+                reply.json().path("confirmed").asInt() >= context.nodes().size() - 1;
+        context.record(start, issuer, new Operation.Revoked(guest.name(), reply.result(), everywhere));
         return reply.result().succeeded();
     }
 
     @Override
     void observe() {
-        for (Node node : clients.nodes()) {
-            long start = clients.now();
-            Observation.View view = view(clients.cluster(), node);
-            clients.record(start, node, view);
+        for (Node node : context.nodes()) {
+            long start = context.now();
+            Observation.View view = view(context.cluster(), node);
+            context.record(start, node, view);
         }
     }
 
@@ -80,26 +82,26 @@ final class Administrator extends Workload {
         JsonNode status = node.get("/v1/status").json();
         JsonNode members = node.get("/v1/members").json().path("members");
         String problem = health.result().succeeded()
-                ? missingCores(cluster, node, status)
+                ? describeUnreachableCores(cluster, node, status)
                 : health.result().toString();
-        List<String> branch = cluster.natNodes().stream().map(Node::name).toList();
+        List<String> behindNat = cluster.natNodes().stream().map(Node::name).toList();
         return new Observation.View(
-                problem.isEmpty() ? NatCheck.problem(members, branch, Cluster.PUBLIC_ADDRESS) : problem,
+                problem.isEmpty() ? NatCheck.problem(members, behindNat, Cluster.PUBLIC_ADDRESS) : problem,
                 status.path("place").path("root").asText(),
                 names(members),
                 names(node.get("/v1/revocations").json()));
     }
 
     /** Empty unless {@code node} is a core that cannot reach another core. An intact tree can hide such a split. */
-    private static String missingCores(Cluster cluster, Node node, JsonNode status) {
+    private static String describeUnreachableCores(Cluster cluster, Node node, JsonNode status) {
         List<Node> cores = cluster.nodes().subList(0, cluster.coreCount());
-        Set<String> missing = cores.stream().map(Node::name).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> unreachable = cores.stream().map(Node::name).collect(Collectors.toCollection(TreeSet::new));
         for (JsonNode member : status.path("membership").path("members")) {
             if (member.path("reachable").asBoolean()) {
-                missing.remove(member.path("name").asText());
+                unreachable.remove(member.path("name").asText());
             }
         }
-        return missing.isEmpty() || !cores.contains(node) ? "" : "its cluster does not reach " + missing;
+        return unreachable.isEmpty() || !cores.contains(node) ? "" : "its cluster does not reach " + unreachable;
     }
 
     private static Set<String> names(JsonNode list) {

@@ -32,14 +32,14 @@ record Content(String name, int bytes, boolean directory) {
     static final int PATCHABLE_BYTES = 1_050 << 10;
 
     /** Recipients write a file of this size with direct I/O. Its versions share nothing, so that every byte is sent. */
-    static final int DIRECT_BYTES = 28 << 20;
+    static final int DIRECT_IO_BYTES = 28 << 20;
 
     private static final Pattern LABEL = Pattern.compile("\\S+ v(\\d{1,9})\\b");
     private static final String LABEL_FILE = "VERSION";
     private static final int LABEL_BYTES_MAX = 64;
-    private static final int EDITS = 3;
+    private static final int EDITS_PER_VERSION = 3;
 
-    boolean broken(int version) {
+    boolean isBroken(int version) {
         return name.equals(Deployer.NAME) && version % BROKEN_EVERY == 0;
     }
 
@@ -56,12 +56,12 @@ record Content(String name, int bytes, boolean directory) {
     /** Returns the bytes of a version of the file. */
     byte[] file(int version) {
         byte[] data = new byte[bytes];
-        new SplittableRandom(name.hashCode() + (bytes < DIRECT_BYTES ? 0 : version)).nextBytes(data);
-        SplittableRandom edits = new SplittableRandom(version);
+        new SplittableRandom(name.hashCode() + (bytes < DIRECT_IO_BYTES ? 0 : version)).nextBytes(data);
+        SplittableRandom editRandom = new SplittableRandom(version);
         byte[] edit = new byte[bytes / 100];
-        for (int i = 0; i < EDITS; i++) {
-            edits.nextBytes(edit);
-            System.arraycopy(edit, 0, data, edits.nextInt(bytes - edit.length), edit.length);
+        for (int i = 0; i < EDITS_PER_VERSION; i++) {
+            editRandom.nextBytes(edit);
+            System.arraycopy(edit, 0, data, editRandom.nextInt(bytes - edit.length), edit.length);
         }
         byte[] label = label(version);
         System.arraycopy(label, 0, data, 0, label.length);
@@ -70,11 +70,11 @@ record Content(String name, int bytes, boolean directory) {
 
     private byte[] label(int version) {
         String defect = version % 2 == 0 ? " broken" : " unhealthy";
-        return (name + " v" + version + (broken(version) ? defect : "") + "\n").getBytes(StandardCharsets.US_ASCII);
+        return (name + " v" + version + (isBroken(version) ? defect : "") + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
     /** The app changes with each version, the library with every third, the runtime never; the note is renamed. */
-    private Map<String, byte[]> tree(int version) {
+    private Map<String, byte[]> directoryFiles(int version) {
         return new TreeMap<>(Map.of(
                 LABEL_FILE,
                 label(version),
@@ -94,7 +94,7 @@ record Content(String name, int bytes, boolean directory) {
         if (!directory) {
             return Files.write(path, file(version));
         }
-        for (Map.Entry<String, byte[]> entry : tree(version).entrySet()) {
+        for (Map.Entry<String, byte[]> entry : directoryFiles(version).entrySet()) {
             Path file = path.resolve(entry.getKey());
             Files.createDirectories(file.resolveSibling(""));
             Files.write(file, entry.getValue());
@@ -107,11 +107,11 @@ record Content(String name, int bytes, boolean directory) {
         return verify(data, "");
     }
 
-    private Copy verify(byte[] data, String identity) {
+    private Copy verify(byte[] data, String fileIdentity) {
         int version = versionOf(data);
         return new Copy(
                 version,
-                version == Copy.UNKNOWN ? List.of(unlabelled(data)) : defects(name, file(version), data, identity));
+                version == Copy.UNKNOWN ? List.of(unlabelled(data)) : defects(name, file(version), data, fileIdentity));
     }
 
     /** Reads a file or directory as an application would, and compares it with the version that it claims to be. */
@@ -128,19 +128,19 @@ record Content(String name, int bytes, boolean directory) {
             return Copy.NONE;
         }
         try {
-            return readTree(path.toRealPath());
+            return readDirectory(path.toRealPath());
         } catch (NoSuchFileException e) {
             return new Copy(Copy.UNKNOWN, List.of(new Copy.Defect(e.getFile() + " is missing", "")));
         }
     }
 
-    private Copy readTree(Path root) throws IOException {
+    private Copy readDirectory(Path root) throws IOException {
         byte[] label = Files.readAllBytes(root.resolve(LABEL_FILE));
         int version = versionOf(label);
         if (version == Copy.UNKNOWN) {
             return new Copy(version, List.of(unlabelled(label)));
         }
-        Map<String, byte[]> expected = tree(version);
+        Map<String, byte[]> expected = directoryFiles(version);
         TreeSet<String> found = new TreeSet<>();
         StoredFiles.listRecursively(root)
                 .keySet()
@@ -161,13 +161,13 @@ record Content(String name, int bytes, boolean directory) {
         return new Copy.Defect(data.length + " bytes without a version", "");
     }
 
-    private static List<Copy.Defect> defects(String file, byte[] expected, byte[] data, String identity) {
+    private static List<Copy.Defect> defects(String fileName, byte[] expected, byte[] data, String fileIdentity) {
         int offset = Arrays.mismatch(expected, data);
         return offset < 0
                 ? List.of()
                 : List.of(new Copy.Defect(
-                        file + " differs at byte " + offset + ", and has " + data.length + " of " + expected.length
+                        fileName + " differs at byte " + offset + ", and has " + data.length + " of " + expected.length
                                 + " bytes",
-                        identity));
+                        fileIdentity));
     }
 }

@@ -39,48 +39,49 @@ final class Deployer extends Workload {
     /** Whether the last deployment was rolled back, by command or automatically. This precludes a rollback. */
     private boolean lastRolledBack;
 
-    Deployer(WorkloadContext clients) {
-        super(clients, Duration.ofSeconds(4), Feature.DEPLOY, Feature.ROLLBACK);
-        sources = new Sources(clients.cluster().scratch());
-        clients.files().watch(SHOP);
+    Deployer(WorkloadContext context) {
+        super(context, Duration.ofSeconds(4), Feature.DEPLOY, Feature.ROLLBACK);
+        sources = new Sources(context.cluster().scratch());
+        context.files().watch(SHOP);
     }
 
     @Override
     void step() throws IOException {
-        Optional<Node> deployer = clients.anyServing(clients.writers());
+        Optional<Node> deployer = context.anyServing(context.writers());
         if (deployer.isEmpty()) {
             return;
         }
-        if (stableVersions >= 2 && !lastRolledBack && (!everRolledBack || clients.oneIn(2))) {
+        if (stableVersions >= 2 && !lastRolledBack && (!everRolledBack || context.oneIn(2))) {
             rollBack(deployer.get());
         } else {
             // After the faults, the run waits for a rollback, which needs two working versions with one selector.
-            selector += clients.faults().ended() || clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
-            if (clients.faults().ended()) {
+            selector += context.faultPhase().ended() || context.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
+            if (context.faultPhase().ended()) {
                 prepareNextVersion(false);
             }
             deploy(
                     deployer.get(),
                     Cluster.STAGES.get(selector % Cluster.STAGES.size()),
-                    clients.random().nextInt(2),
-                    clients.oneOf(BATCH_PERCENTS));
+                    context.random().nextInt(2),
+                    context.oneOf(BATCH_PERCENTS));
         }
     }
 
-    private void deploy(Node deployer, String selector, int canaries, int percent) throws IOException {
+    private void deploy(Node deployer, String selector, int canaries, int batchPercent) throws IOException {
         Path path = sources.add(SHOP.write(sources.directory(), ++version));
-        List<String> targets = clients.cluster().selectedBy(selector);
+        List<String> targets = context.cluster().selectedBy(selector);
 
-        Operation.Waves waves = new Operation.Waves(canaries, Math.max(1, targets.size() * percent / 100));
-        List<String> words = new ArrayList<>(List.of("deploy", path.toString(), "--name", NAME, "--where", selector));
-        words.addAll(List.of("--batch", percent + "%", "--supersede", "--json"));
-        words.addAll(HEALTH_OPTIONS);
-        words.addAll(List.of("--canary", Integer.toString(waves.canaries())));
-        long start = clients.now();
-        Reply reply = clients.command(deployer, words.toArray(String[]::new));
-        lastRolledBack = SHOP.broken(version) && reply.json().path("finished").asBoolean();
+        Operation.Waves waves = new Operation.Waves(canaries, Math.max(1, targets.size() * batchPercent / 100));
+        List<String> arguments =
+                new ArrayList<>(List.of("deploy", path.toString(), "--name", NAME, "--where", selector));
+        arguments.addAll(List.of("--batch", batchPercent + "%", "--supersede", "--json"));
+        arguments.addAll(HEALTH_OPTIONS);
+        arguments.addAll(List.of("--canary", Integer.toString(waves.canaries())));
+        long start = context.now();
+        Reply reply = context.runCommand(deployer, arguments.toArray(String[]::new));
+        lastRolledBack = SHOP.isBroken(version) && reply.json().path("finished").asBoolean();
         stableVersions += reply.result().succeeded() ? 1 : 0;
-        clients.record(
+        context.record(
                 start,
                 deployer,
                 new Operation.Deployed(
@@ -89,26 +90,26 @@ final class Deployer extends Workload {
                         selector,
                         targets,
                         waves,
-                        SHOP.broken(version),
+                        SHOP.isBroken(version),
                         reply.result(),
                         List.copyOf(currentVersions(reply).keySet())));
         recordStatus(start, deployer, reply, true);
-        clients.files().read(SHOP);
+        context.files().read(SHOP);
     }
 
     private void rollBack(Node deployer) throws IOException {
-        long start = clients.now();
-        Reply reply = clients.command(deployer, "rollback", NAME, "--json");
+        long start = context.now();
+        Reply reply = context.runCommand(deployer, "rollback", NAME, "--json");
         stableVersions--;
         lastRolledBack = reply.result().succeeded();
         everRolledBack |= reply.result().succeeded();
-        clients.record(
+        context.record(
                 start,
                 deployer,
                 new Operation.RolledBack(
                         NAME, reply.result(), reply.json().path("succeeded").asBoolean(), currentVersions(reply)));
         recordStatus(start, deployer, reply, true);
-        clients.files().read(SHOP);
+        context.files().read(SHOP);
     }
 
     private static Map<String, String> currentVersions(Reply report) {
@@ -121,16 +122,16 @@ final class Deployer extends Workload {
 
     @Override
     void observe() throws IOException {
-        for (Node node : clients.writers()) {
-            long start = clients.now();
+        for (Node node : context.writers()) {
+            long start = context.now();
             recordStatus(start, node, node.get("/v1/deployments/" + NAME), false);
         }
-        clients.files().read(SHOP);
+        context.files().read(SHOP);
     }
 
-    private void recordStatus(long start, Node node, Reply reply, boolean ofCommand) {
+    private void recordStatus(long start, Node node, Reply reply, boolean isCommandReport) {
         JsonNode status = reply.json();
-        if (ofCommand && !status.path("finished").asBoolean()) {
+        if (isCommandReport && !status.path("finished").asBoolean()) {
             return;
         }
         Map<String, Observation.Target> members = new TreeMap<>();
@@ -143,7 +144,7 @@ final class Deployer extends Workload {
                             member.path("detail").asText()));
         }
         JsonNode generation = status.path("generation");
-        clients.record(
+        context.record(
                 start,
                 node,
                 new Observation.Rollout(
@@ -151,7 +152,7 @@ final class Deployer extends Workload {
                         generation.path("id").asText(),
                         generation.path("state").asText(reply.result().toString()),
                         members,
-                        ofCommand));
+                        isCommandReport));
     }
 
     /** Deploys a working version and then a broken one, to check waves and automatic rollback without faults. */
@@ -159,13 +160,13 @@ final class Deployer extends Workload {
     void finish() throws IOException {
         for (boolean broken : List.of(false, true)) {
             prepareNextVersion(broken);
-            deploy(clients.oneOf(clients.writers()), Cluster.ALL, broken ? 0 : 1, BATCH_PERCENTS.getFirst());
+            deploy(context.oneOf(context.writers()), Cluster.ALL, broken ? 0 : 1, BATCH_PERCENTS.getFirst());
         }
     }
 
     /** Skips version numbers until the next version is broken or working, as requested. */
     private void prepareNextVersion(boolean broken) {
-        while (SHOP.broken(version + 1) != broken) {
+        while (SHOP.isBroken(version + 1) != broken) {
             version++;
         }
     }

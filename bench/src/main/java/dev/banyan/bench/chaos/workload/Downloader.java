@@ -36,12 +36,12 @@ final class Downloader extends Workload {
     private final List<Node> holders = new ArrayList<>();
 
     /** Starts the origin, and has every node cache one file. */
-    Downloader(WorkloadContext clients) throws IOException {
-        super(clients, Duration.ofSeconds(1), Feature.DOWNLOAD);
-        origin = new Origin(clients.cluster().clientAddress());
+    Downloader(WorkloadContext context) throws IOException {
+        super(context, Duration.ofSeconds(1), Feature.DOWNLOAD);
+        origin = new Origin(context.cluster().clientAddress());
         FILES.forEach(this::changeAtOrigin);
         changeAtOrigin(CACHED);
-        for (Node node : clients.nodes()) {
+        for (Node node : context.nodes()) {
             if (fetchByApi(node, CACHED, Optional.of(digest(CACHED)), false).succeeded()) {
                 holders.add(node);
             }
@@ -52,17 +52,17 @@ final class Downloader extends Workload {
 
     @Override
     void step() throws IOException {
-        Optional<Node> node = clients.anyServing(clients.nodes());
+        Optional<Node> node = context.anyServing(context.nodes());
         if (node.isEmpty()) {
             return;
         }
-        Content file = clients.oneIn(DAMAGED_ONE_IN) ? DAMAGED : clients.oneOf(FILES);
-        if (file.equals(DAMAGED) || clients.oneIn(CHANGE_ONE_IN)) {
+        Content file = context.oneIn(DAMAGED_ONE_IN) ? DAMAGED : context.oneOf(FILES);
+        if (file.equals(DAMAGED) || context.oneIn(CHANGE_ONE_IN)) {
             changeAtOrigin(file);
         }
         Optional<String> digest =
-                file.equals(DAMAGED) || clients.oneIn(3) ? Optional.of(digest(file)) : Optional.empty();
-        if (clients.oneIn(COMMAND_ONE_IN)) {
+                file.equals(DAMAGED) || context.oneIn(3) ? Optional.of(digest(file)) : Optional.empty();
+        if (context.oneIn(COMMAND_ONE_IN)) {
             getByCommand(node.get(), file, digest);
         } else {
             fetchByApi(node.get(), file, digest, false);
@@ -78,22 +78,22 @@ final class Downloader extends Workload {
         origin.put(file.name(), version, data);
     }
 
-    private int version(Content file) {
+    private int currentVersion(Content file) {
         return versions.getOrDefault(file, 1);
     }
 
     private String digest(Content file) {
-        return Digests.of(file.file(version(file)));
+        return Digests.of(file.file(currentVersion(file)));
     }
 
-    /** @param stored whether the content must come from the node's own cache */
-    private Result fetchByApi(Node node, Content file, Optional<String> digest, boolean stored) {
+    /** @param mustBeCached whether the content must come from the node's own cache */
+    private Result fetchByApi(Node node, Content file, Optional<String> digest, boolean mustBeCached) {
         Map<String, Object> request = new HashMap<>(Map.of("url", origin.url(file.name())));
         digest.ifPresent(value -> request.put("digest", value));
-        if (stored) {
+        if (mustBeCached) {
             request.put("onlyFromGroup", true);
         }
-        long start = clients.now();
+        long start = context.now();
         Result result;
         Copy output = Copy.NONE;
         try {
@@ -102,7 +102,7 @@ final class Downloader extends Workload {
             String from = response.headers().firstValue("Banyan-From").orElse("");
             if (response.statusCode() != 200) {
                 result = Result.failure(new String(response.body(), StandardCharsets.UTF_8));
-            } else if (stored && !from.equals("STORE")) {
+            } else if (mustBeCached && !from.equals("STORE")) {
                 result = Result.failure("it came from " + from);
             } else {
                 result = Result.SUCCESS;
@@ -111,25 +111,30 @@ final class Downloader extends Workload {
         } catch (IOException e) {
             result = new Result(Result.UNKNOWN, String.valueOf(e.getMessage()));
         }
-        String text = "POST /v1/fetch " + file.name() + (digest.isPresent() ? " with its digest" : "");
-        clients.record(start, node, new Operation.Downloaded(text, version(file), stored, result, output));
+        String description = "POST /v1/fetch " + file.name() + (digest.isPresent() ? " with its digest" : "");
+        context.record(
+                start, node, new Operation.Downloaded(description, currentVersion(file), mustBeCached, result, output));
         return result;
     }
 
     private void getByCommand(Node node, Content file, Optional<String> digest) throws IOException {
-        Path target = clients.cluster().scratch().resolve("download");
-        List<String> words = new ArrayList<>(List.of("get", origin.url(file.name()), "-o", target.toString()));
-        digest.ifPresent(value -> words.addAll(List.of("--digest", value)));
-        long start = clients.now();
-        Result result = clients.command(node, words.toArray(String[]::new)).result();
-        String text = "get " + file.name() + (digest.isPresent() ? " --digest" : "");
-        clients.record(start, node, new Operation.Downloaded(text, version(file), false, result, file.read(target)));
+        Path target = context.cluster().scratch().resolve("download");
+        List<String> arguments = new ArrayList<>(List.of("get", origin.url(file.name()), "-o", target.toString()));
+        digest.ifPresent(value -> arguments.addAll(List.of("--digest", value)));
+        long start = context.now();
+        Result result =
+                context.runCommand(node, arguments.toArray(String[]::new)).result();
+        String description = "get " + file.name() + (digest.isPresent() ? " --digest" : "");
+        context.record(
+                start,
+                node,
+                new Operation.Downloaded(description, currentVersion(file), false, result, file.read(target)));
         Files.deleteIfExists(target);
     }
 
     @Override
     void finish() throws IOException {
-        for (Node node : clients.nodes()) {
+        for (Node node : context.nodes()) {
             if (holders.contains(node) && !mayBeEvicted()) {
                 fetchByApi(node, CACHED, Optional.of(digest(CACHED)), true);
             }

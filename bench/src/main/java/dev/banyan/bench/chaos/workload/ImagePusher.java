@@ -31,16 +31,16 @@ final class ImagePusher extends Workload {
 
     private final Sources sources;
     private final Map<String, Integer> versionsByDigest = new ConcurrentHashMap<>();
-    private int version;
+    private int lastVersion;
 
-    ImagePusher(WorkloadContext clients) {
-        super(clients, Duration.ofSeconds(12), Feature.IMAGE);
-        sources = new Sources(clients.cluster().scratch());
+    ImagePusher(WorkloadContext context) {
+        super(context, Duration.ofSeconds(12), Feature.IMAGE);
+        sources = new Sources(context.cluster().scratch());
     }
 
     @Override
     void step() throws IOException {
-        Optional<Node> deployer = clients.anyServing(clients.writers());
+        Optional<Node> deployer = context.anyServing(context.writers());
         if (deployer.isPresent()) {
             observe();
             push(deployer.get());
@@ -48,13 +48,13 @@ final class ImagePusher extends Workload {
     }
 
     private void push(Node deployer) throws IOException {
-        version++;
-        Path layout = sources.directory().resolve(NAME + "-" + version);
-        OciImage image = OciImage.write(layout, List.of(BASE_LAYER.file(1), TOP_LAYER.file(version)), false);
-        versionsByDigest.put(OciImage.digest(image.manifest()), version);
+        lastVersion++;
+        Path layout = sources.directory().resolve(NAME + "-" + lastVersion);
+        OciImage image = OciImage.write(layout, List.of(BASE_LAYER.file(1), TOP_LAYER.file(lastVersion)), false);
+        versionsByDigest.put(OciImage.digest(image.manifest()), lastVersion);
         sources.add(layout);
-        long start = clients.now();
-        Reply reply = clients.command(
+        long start = context.now();
+        Reply reply = context.runCommand(
                 deployer,
                 "image",
                 "push",
@@ -69,15 +69,15 @@ final class ImagePusher extends Workload {
                 .toList();
         long failed = WorkloadContext.membersInState(reply, "FAILED").count()
                 + WorkloadContext.membersInState(reply, "REFUSED").count();
-        clients.record(start, deployer, new Operation.Pushed(NAME, version, reply.result(), failed, ready));
+        context.record(start, deployer, new Operation.Pushed(NAME, lastVersion, reply.result(), failed, ready));
         observe();
     }
 
     @Override
     void observe() {
-        Parallel.forEach(clients.nodes().stream().filter(Node::serving).toList(), node -> {
-            long start = clients.now();
-            pull(node).ifPresent(copy -> clients.record(start, node, new Observation.Pulled(NAME, copy)));
+        Parallel.forEach(context.nodes().stream().filter(Node::serving).toList(), node -> {
+            long start = context.now();
+            pull(node).ifPresent(copy -> context.record(start, node, new Observation.Pulled(NAME, copy)));
         });
     }
 
@@ -87,13 +87,14 @@ final class ImagePusher extends Workload {
         if (manifest.isEmpty()) {
             return Optional.empty();
         }
-        int number = versionsByDigest.getOrDefault(Digests.of(manifest.get()), Copy.UNKNOWN);
-        if (number == Copy.UNKNOWN) {
-            return Optional.of(new Copy(number, List.of(new Copy.Defect("nobody has pushed this manifest", ""))));
+        int pulledVersion = versionsByDigest.getOrDefault(Digests.of(manifest.get()), Copy.UNKNOWN);
+        if (pulledVersion == Copy.UNKNOWN) {
+            return Optional.of(
+                    new Copy(pulledVersion, List.of(new Copy.Defect("nobody has pushed this manifest", ""))));
         }
-        JsonNode parts = Reply.parse(new String(manifest.get(), StandardCharsets.UTF_8));
+        JsonNode manifestJson = Reply.parse(new String(manifest.get(), StandardCharsets.UTF_8));
         List<Copy.Defect> defects = new ArrayList<>();
-        for (String digest : parts.findValuesAsText("digest")) {
+        for (String digest : manifestJson.findValuesAsText("digest")) {
             Optional<byte[]> blob = getFromMirror(node, "blobs/" + digest);
             if (blob.isEmpty()) {
                 return Optional.empty();
@@ -102,7 +103,7 @@ final class ImagePusher extends Workload {
                 defects.add(new Copy.Defect("the blob " + digest + " has other content", ""));
             }
         }
-        return Optional.of(new Copy(number, defects));
+        return Optional.of(new Copy(pulledVersion, defects));
     }
 
     private static Optional<byte[]> getFromMirror(Node node, String path) {
@@ -118,6 +119,6 @@ final class ImagePusher extends Workload {
 
     @Override
     void finish() throws IOException {
-        push(clients.oneOf(clients.writers()));
+        push(context.oneOf(context.writers()));
     }
 }

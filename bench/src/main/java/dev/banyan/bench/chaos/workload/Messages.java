@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /** Generates and verifies the texts of topic messages. A text begins with its batch and index, which determine the rest. */
 final class Messages {
     private static final Pattern HEAD = Pattern.compile("m (\\d{1,18}) (\\d{1,9}) ");
-    private static final int LARGE_ONE_IN = 97;
+    private static final int BATCHES_PER_LARGE_MESSAGE = 97;
     /** How often a large message repeats its batch and index; enough for it to span several frames. */
     private static final int LARGE_REPEATS = 8_000;
 
@@ -15,7 +15,7 @@ final class Messages {
 
     /** Returns the text of a message, which contains no line break. */
     static String text(long batch, int index) {
-        boolean large = index == 0 && batch % LARGE_ONE_IN == 0;
+        boolean large = index == 0 && batch % BATCHES_PER_LARGE_MESSAGE == 0;
         return ("m " + batch + " " + index + " ").repeat(large ? LARGE_REPEATS : 4) + "end";
     }
 

@@ -39,57 +39,58 @@ final class Publisher extends Workload {
     record Style(Feature feature, String topic, List<Ack> acks, int countMax) {}
 
     /** The outcome of a batch. The list holds the node's JSON receipts, if any; it is always empty for a POST. */
-    private record Receipts(Result result, long firstNumber, int acknowledged, List<JsonNode> each) {}
+    private record BatchOutcome(Result result, long firstNumber, int acknowledged, List<JsonNode> receipts) {}
 
     private final Style style;
-    private final AtomicLong batches;
+    private final AtomicLong batchCounter;
 
-    /** @param batches the counter that gives the batches of all publishers unique numbers */
-    Publisher(WorkloadContext clients, Style style, AtomicLong batches) {
-        super(clients, Duration.ofSeconds(1), style.feature());
+    /** @param batchCounter the counter that gives the batches of all publishers unique numbers */
+    Publisher(WorkloadContext context, Style style, AtomicLong batchCounter) {
+        super(context, Duration.ofSeconds(1), style.feature());
         this.style = style;
-        this.batches = batches;
+        this.batchCounter = batchCounter;
     }
 
     @Override
     void step() {
-        Optional<Node> node = clients.anyServing(clients.nodes());
+        Optional<Node> node = context.anyServing(context.nodes());
         if (node.isPresent()) {
-            publish(node.get(), 1 + clients.random().nextInt(style.countMax()));
+            publish(node.get(), 1 + context.random().nextInt(style.countMax()));
         }
     }
 
     @Override
     void finish() {
-        publish(clients.oneOf(clients.nodes()), 1);
+        publish(context.oneOf(context.nodes()), 1);
     }
 
-    private void publish(Node node, int wanted) {
-        Ack ack = clients.oneOf(style.acks());
-        long batch = batches.incrementAndGet();
-        boolean command = clients.oneIn(COMMAND_ONE_IN);
-        boolean post = !command && ack == Ack.STORED && clients.oneIn(2);
-        int count = command || post ? 1 : wanted;
-        long start = clients.now();
-        Receipts receipts =
-                command ? byCommand(node, ack, batch) : post ? byPost(node, batch) : bySocket(node, ack, batch, count);
-        record(node, start, batch, count, ack, receipts);
+    private void publish(Node node, int countIfWebSocket) {
+        Ack ack = context.oneOf(style.acks());
+        long batch = batchCounter.incrementAndGet();
+        boolean viaCommand = context.oneIn(COMMAND_ONE_IN);
+        boolean viaPost = !viaCommand && ack == Ack.STORED && context.oneIn(2);
+        int count = viaCommand || viaPost ? 1 : countIfWebSocket;
+        long start = context.now();
+        BatchOutcome outcome = viaCommand
+                ? byCommand(node, ack, batch)
+                : viaPost ? byPost(node, batch) : bySocket(node, ack, batch, count);
+        record(node, start, batch, count, ack, outcome);
     }
 
     /** Stores one message by POST. Thread-safe. */
     void post(Node node) {
-        long batch = batches.incrementAndGet();
-        long start = clients.now();
+        long batch = batchCounter.incrementAndGet();
+        long start = context.now();
         record(node, start, batch, 1, Ack.STORED, byPost(node, batch));
     }
 
-    private void record(Node node, long start, long batch, int count, Ack ack, Receipts receipts) {
+    private void record(Node node, long start, long batch, int count, Ack ack, BatchOutcome outcome) {
         List<Integer> members = ack == Ack.ALL
-                ? receipts.each().stream()
-                        .map(each -> each.path("members").asInt())
+                ? outcome.receipts().stream()
+                        .map(receipt -> receipt.path("members").asInt())
                         .toList()
                 : List.of();
-        clients.record(
+        context.record(
                 start,
                 node,
                 new Operation.Published(
@@ -98,34 +99,34 @@ final class Publisher extends Workload {
                         batch,
                         count,
                         ack,
-                        receipts.result(),
-                        receipts.firstNumber(),
-                        receipts.acknowledged(),
+                        outcome.result(),
+                        outcome.firstNumber(),
+                        outcome.acknowledged(),
                         members));
     }
 
-    private Receipts byCommand(Node node, Ack ack, long batch) {
+    private BatchOutcome byCommand(Node node, Ack ack, long batch) {
         List<String> words = new ArrayList<>(List.of("publish", style.topic(), Messages.text(batch, 0), "--json"));
         // With --min-members, the receipt has the member count that the checker needs, even while members are missing.
         words.addAll(ack == Ack.ALL ? List.of("--min-members", "1") : List.of("--ack", level(ack)));
         if (ack == Ack.STORED) {
             words.addAll(List.of("--copies", Integer.toString(COPIES)));
         }
-        Reply reply = clients.command(node, words.toArray(String[]::new));
-        return new Receipts(reply.result(), 1, reply.result().succeeded() ? 1 : 0, List.of(reply.json()));
+        Reply reply = context.runCommand(node, words.toArray(String[]::new));
+        return new BatchOutcome(reply.result(), 1, reply.result().succeeded() ? 1 : 0, List.of(reply.json()));
     }
 
-    private Receipts byPost(Node node, long batch) {
+    private BatchOutcome byPost(Node node, long batch) {
         String text = Messages.text(batch, 0);
         Reply reply = node.post(path("batch", Ack.STORED), Map.of("messages", List.of(Map.of("value", text))));
-        return new Receipts(
+        return new BatchOutcome(
                 reply.result(),
                 reply.json().path("number").asLong(),
                 reply.result().succeeded() ? 1 : 0,
                 List.of());
     }
 
-    private Receipts bySocket(Node node, Ack ack, long batch, int count) {
+    private BatchOutcome bySocket(Node node, Ack ack, long batch, int count) {
         Responses responses = new Responses();
         Result result;
         try {
@@ -145,7 +146,7 @@ final class Publisher extends Workload {
             result = new Result(Result.UNKNOWN, String.valueOf(e.getMessage()));
         }
         List<JsonNode> receipts = List.copyOf(responses.receipts);
-        return new Receipts(result, 1, ack == Ack.SENT && result.succeeded() ? count : receipts.size(), receipts);
+        return new BatchOutcome(result, 1, ack == Ack.SENT && result.succeeded() ? count : receipts.size(), receipts);
     }
 
     private String path(String resource, Ack ack) {

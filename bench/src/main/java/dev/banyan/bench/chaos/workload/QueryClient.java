@@ -21,12 +21,12 @@ final class QueryClient extends Workload {
     /** Long enough for a query to be retried. */
     private static final int TIMEOUT_MILLIS = 5_000;
 
-    private static final long RECOUNT_MILLIS = 500;
+    private static final long RECOUNT_DELAY_MILLIS = 500;
 
     private long questionCount;
 
-    QueryClient(WorkloadContext clients) {
-        super(clients, Duration.ofSeconds(5), Feature.QUERY);
+    QueryClient(WorkloadContext context) {
+        super(context, Duration.ofSeconds(5), Feature.QUERY);
     }
 
     /** Responds to the queries that a node receives, until the node ends the stream. */
@@ -41,7 +41,7 @@ final class QueryClient extends Workload {
 
     @Override
     void step() {
-        clients.anyServing(clients.nodes()).ifPresent(this::ask);
+        context.anyServing(context.nodes()).ifPresent(this::ask);
     }
 
     @Override
@@ -52,10 +52,11 @@ final class QueryClient extends Workload {
     private void ask(Node node) {
         String question = "q" + ++questionCount;
         int before = memberCount(node);
-        long start = clients.now();
+        long start = context.now();
         // Count the members during the query too. One may leave after the first count and return before the last.
         CompletableFuture<Integer> during = CompletableFuture.supplyAsync(
-                () -> memberCount(node), CompletableFuture.delayedExecutor(RECOUNT_MILLIS, TimeUnit.MILLISECONDS));
+                () -> memberCount(node),
+                CompletableFuture.delayedExecutor(RECOUNT_DELAY_MILLIS, TimeUnit.MILLISECONDS));
         Reply reply =
                 node.post(QUESTIONS_PATH, Map.<String, Object>of("question", question, "withinMillis", TIMEOUT_MILLIS));
         JsonNode report = reply.json();
@@ -64,13 +65,13 @@ final class QueryClient extends Workload {
                 .properties()
                 .forEach(
                         answer -> answers.put(answer.getKey(), answer.getValue().asText()));
-        Set<String> others = new TreeSet<>();
-        report.path("without").forEach(member -> others.add(member.asText()));
-        report.path("silent").forEach(member -> others.add(member.asText()));
+        Set<String> withoutAnswer = new TreeSet<>();
+        report.path("without").forEach(member -> withoutAnswer.add(member.asText()));
+        report.path("silent").forEach(member -> withoutAnswer.add(member.asText()));
         int after = memberCount(node);
         during.complete(after);
         int members = Math.min(Math.min(before, during.join()), after);
-        clients.record(start, node, new Operation.Asked(question, reply.result(), answers, others, members));
+        context.record(start, node, new Operation.Asked(question, reply.result(), answers, withoutAnswer, members));
     }
 
     private static int memberCount(Node node) {

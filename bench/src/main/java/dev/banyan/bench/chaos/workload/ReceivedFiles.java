@@ -24,19 +24,19 @@ final class ReceivedFiles {
     private static final int STEP_FIELDS = 4; // node, program, rollback flag, version label
 
     /** One node's hook log, and each file's change stamp at its last read. Guarded by the lock of the node's disk. */
-    private record ReadState(Map<String, String> stamps, LogReader hooks) {}
+    private record ReadState(Map<String, String> stamps, LogReader hookLog) {}
 
     private final Cluster cluster;
     private final Recorder recorder;
-    private final LogReader steps;
+    private final LogReader deployStepLog;
     private final List<Content> watched = new CopyOnWriteArrayList<>();
     private final Map<String, Integer> versionsByDigest = new ConcurrentHashMap<>();
-    private final Map<String, ReadState> seen = new ConcurrentHashMap<>();
+    private final Map<String, ReadState> readStateByNode = new ConcurrentHashMap<>();
 
     ReceivedFiles(Cluster cluster, Recorder recorder) {
         this.cluster = cluster;
         this.recorder = recorder;
-        steps = new LogReader(cluster.stepLog(), STEP_FIELDS);
+        deployStepLog = new LogReader(cluster.stepLog(), STEP_FIELDS);
     }
 
     void watch(Content content) {
@@ -86,23 +86,23 @@ final class ReceivedFiles {
         });
     }
 
-    private void read(Node node, Content content, boolean always) throws IOException {
+    private void read(Node node, Content content, boolean evenIfUnchanged) throws IOException {
         node.disk().whileMounted(() -> {
-            ReadState state = seen.computeIfAbsent(
+            ReadState state = readStateByNode.computeIfAbsent(
                     node.name(), _ -> new ReadState(new HashMap<>(), new LogReader(node.hookLog(), HOOK_FIELDS)));
             readHookLog(node, state);
             Path path = node.receiveDirectory().resolve(content.name());
             long start = recorder.now();
             String stamp = changeStamp(node, path);
-            String read = always ? "" : state.stamps.getOrDefault(content.name(), "");
-            while (!stamp.equals(read)) {
-                read = stamp;
+            String stampAtLastRead = evenIfUnchanged ? "" : state.stamps.getOrDefault(content.name(), "");
+            while (!stamp.equals(stampAtLastRead)) {
+                stampAtLastRead = stamp;
                 Copy copy = content.read(path);
                 stamp = changeStamp(node, path);
                 // If the copy was replaced during the read, its defects may be spurious, so read it again.
-                if (copy.intact() || stamp.equals(read)) {
+                if (copy.intact() || stamp.equals(stampAtLastRead)) {
                     recorder.add(start, node.name(), new Observation.Read(content.name(), copy));
-                    state.stamps.put(content.name(), read);
+                    state.stamps.put(content.name(), stampAtLastRead);
                 }
             }
             return state;
@@ -118,7 +118,7 @@ final class ReceivedFiles {
     }
 
     private void readHookLog(Node node, ReadState state) throws IOException {
-        state.hooks
+        state.hookLog
                 .readNewLines()
                 .forEach(fields -> recorder.add(
                         node.name(),
@@ -130,7 +130,7 @@ final class ReceivedFiles {
     }
 
     private synchronized void readDeploySteps() throws IOException {
-        for (String[] fields : steps.readNewLines()) {
+        for (String[] fields : deployStepLog.readNewLines()) {
             if (fields[3].startsWith(Deployer.NAME + " ")) {
                 int version = Content.versionOf(fields[3]);
                 recorder.add(

@@ -25,7 +25,7 @@ final class ReplayOrderClient extends Workload {
     private static final int MESSAGES_PER_ROUND = 24;
 
     /** A round then lasts over a second, so each node applies its new clock offset while messages are published. */
-    private static final Duration SKEWED_PAUSE = Duration.ofMillis(50);
+    private static final Duration PUBLISH_PAUSE = Duration.ofMillis(50);
 
     /** Outlasts the time for which the history checker excuses reordering after a node's slow first publication. */
     private static final Duration WARM_UP_PAUSE = Duration.ofSeconds(3);
@@ -36,63 +36,64 @@ final class ReplayOrderClient extends Workload {
 
     private final Subscriptions subscriptions;
     private final List<Publisher> publishers;
-    private CompletableFuture<Void> replay = CompletableFuture.allOf();
+    private CompletableFuture<Void> runningReplay = CompletableFuture.allOf();
 
     /** @param publishers one for each topic of {@link Published#LEDGER_TOPICS} */
-    ReplayOrderClient(WorkloadContext clients, Subscriptions subscriptions, List<Publisher> publishers) {
-        super(clients, Duration.ofMillis(500), Feature.DURABLE_TOPIC);
+    ReplayOrderClient(WorkloadContext context, Subscriptions subscriptions, List<Publisher> publishers) {
+        super(context, Duration.ofMillis(500), Feature.DURABLE_TOPIC);
         this.subscriptions = subscriptions;
         this.publishers = publishers;
     }
 
     /** Publishes and replays with skewed clocks. Call it before the faults, which excuse most reordering. */
     void runWithSkewedClocks() throws IOException {
-        List<Node> nodes = clients.nodes();
+        List<Node> nodes = context.nodes();
         Parallel.forEach(nodes, node -> publishers.forEach(publisher -> publisher.post(node)));
         Pause.of(WARM_UP_PAUSE);
-        long start = clients.now();
+        long start = context.now();
         for (int round = 0; round < SKEW_ROUNDS; round++) {
             for (int i = 0; i < nodes.size(); i++) {
                 nodes.get(i).setClockOffset(SKEW.multipliedBy((i + round) % SKEW_STEPS + round));
             }
             for (int i = 0; i < MESSAGES_PER_ROUND; i++) {
-                Pause.of(SKEWED_PAUSE);
-                clients.oneOf(publishers).post(nodes.get(i % nodes.size()));
+                Pause.of(PUBLISH_PAUSE);
+                context.oneOf(publishers).post(nodes.get(i % nodes.size()));
             }
         }
-        Pause.of(SKEWED_PAUSE);
+        Pause.of(PUBLISH_PAUSE);
         // A replay that hangs must not hang the run; only the final replay, after the faults, is required to end.
         Parallel.start("ledger", () -> Parallel.forEach(nodes, this::replaySlowly))
                 .completeOnTimeout(null, REPLAY_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        if (clients.cluster().hasOwnClocks()) {
+        if (context.cluster().hasOwnClocks()) {
             for (Node node : nodes) {
                 node.setClockOffset(Duration.ZERO);
             }
             Pause.of(CLOCK_RESET_DELAY);
-            clients.recorder().add(start, "", new Incident.Skewed());
+            context.recorder().add(start, "", new Incident.Skewed());
         }
     }
 
     /** Replays all messages on a node, unless the faults have ended. Thread-safe. */
     void replaySlowly(Node node) {
-        if (!clients.faults().ended()) {
+        if (!context.faultPhase().ended()) {
             subscriptions.replay(
-                    node, Published.LEDGER_PATTERN, () -> clients.faults().sleepUnlessEnded(CONSUMER_PAUSE));
+                    node, Published.LEDGER_PATTERN, () -> context.faultPhase().sleepUnlessEnded(CONSUMER_PAUSE));
         }
     }
 
     @Override
     void step() {
-        clients.anyServing(clients.nodes()).ifPresent(clients.oneOf(publishers)::post);
+        context.anyServing(context.nodes()).ifPresent(context.oneOf(publishers)::post);
     }
 
     @Override
     void observe() {
-        if (replay.isDone()) {
-            Parallel.join(List.of(replay));
-            Node reader = clients.oneOf(clients.nodes());
-            replay = Parallel.start("ledger", () -> subscriptions.replay(reader, Published.LEDGER_PATTERN, () -> {}));
+        if (runningReplay.isDone()) {
+            Parallel.join(List.of(runningReplay));
+            Node reader = context.oneOf(context.nodes());
+            runningReplay =
+                    Parallel.start("ledger", () -> subscriptions.replay(reader, Published.LEDGER_PATTERN, () -> {}));
         }
     }
 }

@@ -18,14 +18,14 @@ import java.util.Optional;
 /** Sends new versions of some files and directories from randomly chosen nodes. */
 abstract class Sender extends Workload {
     private final List<Content> contents;
-    private final Sources sources;
+    private final Sources sentFiles;
     int version;
 
-    private Sender(WorkloadContext clients, Duration pause, List<Content> contents, Feature... features) {
-        super(clients, pause, features);
+    private Sender(WorkloadContext context, Duration pause, List<Content> contents, Feature... features) {
+        super(context, pause, features);
         this.contents = contents;
-        sources = new Sources(clients.cluster().scratch());
-        contents.forEach(clients.files()::watch);
+        sentFiles = new Sources(context.cluster().scratch());
+        contents.forEach(context.files()::watch);
     }
 
     abstract void sendFrom(Node source) throws IOException;
@@ -35,7 +35,7 @@ abstract class Sender extends Workload {
 
     @Override
     void step() throws IOException {
-        Optional<Node> source = clients.anyServing(clients.writers());
+        Optional<Node> source = context.anyServing(context.writers());
         if (source.isPresent()) {
             sendFrom(source.get());
         }
@@ -43,21 +43,21 @@ abstract class Sender extends Workload {
 
     /** Sends the next version, and returns the members that the source reports as verified. */
     final List<String> send(Node source, Content content) throws IOException {
-        Path path = sources.add(content.write(sources.directory(), ++version));
-        clients.files().rememberDigest(content, version);
-        List<String> words = new ArrayList<>(List.of("send", path.toString(), "--name", content.name(), "--json"));
-        rateLimit().ifPresent(rate -> words.addAll(List.of("--limit", rate)));
-        long start = clients.now();
-        Reply reply = clients.command(source, words.toArray(String[]::new));
+        Path path = sentFiles.add(content.write(sentFiles.directory(), ++version));
+        context.files().rememberDigest(content, version);
+        List<String> arguments = new ArrayList<>(List.of("send", path.toString(), "--name", content.name(), "--json"));
+        rateLimit().ifPresent(rate -> arguments.addAll(List.of("--limit", rate)));
+        long start = context.now();
+        Reply reply = context.runCommand(source, arguments.toArray(String[]::new));
         JsonNode report = reply.json();
-        List<String> confirmed = report.has("id")
+        List<String> verifiedMembers = report.has("id")
                 ? WorkloadContext.membersInState(
                                 source.get("/v1/transfers/" + report.path("id").asText() + "/members"), "VERIFIED")
                         .map(member -> member.path("member").asText())
                         .toList()
                 : List.of();
         boolean patched = report.path("savings").path("patchBytes").asLong() > 0;
-        clients.record(
+        context.record(
                 start,
                 source,
                 new Operation.Sent(
@@ -68,32 +68,32 @@ abstract class Sender extends Workload {
                         report.has("id"),
                         report.path("members").asInt(),
                         report.path("verified").asInt(),
-                        confirmed));
+                        verifiedMembers));
         for (JsonNode missing : report.path("missing")) {
             if (missing.path("outcome").asText().equals("GONE")) {
-                clients.record(
+                context.record(
                         start,
                         source,
                         new Observation.ReportedGone(missing.path("member").asText()));
             }
         }
-        clients.files().read(content);
-        return confirmed;
+        context.files().read(content);
+        return verifiedMembers;
     }
 
     @Override
     void finish() throws IOException {
         for (Content content : contents) {
-            send(clients.oneOf(clients.writers()), content);
+            send(context.oneOf(context.writers()), content);
         }
     }
 
     /** Sends a file that recipients write with direct I/O. */
     static final class Huge extends Sender {
-        private static final Content HUGE = new Content("weights", Content.DIRECT_BYTES, false);
+        private static final Content HUGE = new Content("weights", Content.DIRECT_IO_BYTES, false);
 
-        Huge(WorkloadContext clients) {
-            super(clients, Duration.ofSeconds(6), List.of(HUGE));
+        Huge(WorkloadContext context) {
+            super(context, Duration.ofSeconds(6), List.of(HUGE));
         }
 
         @Override
@@ -118,20 +118,20 @@ abstract class Sender extends Workload {
 
         private final Deque<Content> inbox = new ArrayDeque<>();
 
-        Mixed(WorkloadContext clients) {
-            super(clients, Duration.ofSeconds(2), List.of(SMALL, DIRECTORY, LARGE), Feature.SEND, Feature.PATCH);
+        Mixed(WorkloadContext context) {
+            super(context, Duration.ofSeconds(2), List.of(SMALL, DIRECTORY, LARGE), Feature.SEND, Feature.PATCH);
         }
 
         @Override
         Optional<String> rateLimit() {
-            return clients.oneIn(2) ? Optional.of("2mbit") : Optional.empty();
+            return context.oneIn(2) ? Optional.of("2mbit") : Optional.empty();
         }
 
         @Override
         void sendFrom(Node source) throws IOException {
             // After the faults, steps continue only until a send and a patch have succeeded. Once a send has,
             // resend the large file, so that a new version goes out as a patch.
-            switch (clients.faults().ended() && clients.recorder().hasSucceeded(Feature.SEND) ? 0 : version % 4) {
+            switch (context.faultPhase().ended() && context.recorder().hasSucceeded(Feature.SEND) ? 0 : version % 4) {
                 case 0 -> send(source, LARGE);
                 case 1 -> send(source, DIRECTORY);
                 case 2 -> send(source, SMALL);
@@ -141,19 +141,19 @@ abstract class Sender extends Workload {
 
         private void sendToInbox(Node source) throws IOException {
             Content file = new Content("inbox-" + version, INBOX_BYTES, false);
-            clients.files().watch(file);
+            context.files().watch(file);
             inbox.add(file);
-            List<String> confirmed = send(source, file);
-            for (Node node : clients.nodes()) {
-                if (confirmed.contains(node.name())) {
-                    clients.files().consume(node, file);
+            List<String> verifiedMembers = send(source, file);
+            for (Node node : context.nodes()) {
+                if (verifiedMembers.contains(node.name())) {
+                    context.files().consume(node, file);
                 }
             }
             if (inbox.size() > INBOX_FILES_MAX) {
                 Content oldest = inbox.remove();
-                clients.files().unwatch(oldest);
-                for (Node node : clients.nodes()) {
-                    clients.files().consume(node, oldest);
+                context.files().unwatch(oldest);
+                for (Node node : context.nodes()) {
+                    context.files().consume(node, oldest);
                 }
             }
         }

@@ -11,7 +11,7 @@ final class Sources {
     private static final int KEPT_MAX = 300;
 
     /** The limit when a large file is added. It is lower because a newer version ends such a file's offer. */
-    private static final int KEPT_HUGE_MAX = 16;
+    private static final int KEPT_LARGE_MAX = 16;
 
     private final Path directory;
     private final Deque<Path> kept = new ArrayDeque<>();
@@ -27,7 +27,7 @@ final class Sources {
     /** Takes ownership of a new source, and deletes the oldest one if there are too many. Returns the argument. */
     Path add(Path source) {
         kept.add(source);
-        if (kept.size() > (source.toFile().length() < Content.DIRECT_BYTES ? KEPT_MAX : KEPT_HUGE_MAX)) {
+        if (kept.size() > (source.toFile().length() < Content.DIRECT_IO_BYTES ? KEPT_MAX : KEPT_LARGE_MAX)) {
             Shell.run("rm", "-rf", kept.remove().toString());
         }
         return source;

@@ -14,43 +14,43 @@ import java.util.TreeMap;
 final class StateClient extends Workload {
     private static final String TABLE_PATH = "/v1/state/counter";
 
-    private long value;
+    private long lastWrittenValue;
 
-    StateClient(WorkloadContext clients) {
-        super(clients, Duration.ofSeconds(1), Feature.STATE);
+    StateClient(WorkloadContext context) {
+        super(context, Duration.ofSeconds(1), Feature.STATE);
     }
 
     @Override
     void step() {
-        clients.anyServing(clients.nodes()).ifPresent(this::put);
-        clients.anyServing(clients.nodes()).ifPresent(this::read);
+        context.anyServing(context.nodes()).ifPresent(this::put);
+        context.anyServing(context.nodes()).ifPresent(this::read);
     }
 
     private void put(Node node) {
-        long start = clients.now();
-        Reply reply = node.post(TABLE_PATH, Map.of("value", Long.toString(++value)));
-        clients.record(start, node, new Operation.Put(value, reply.result()));
+        long start = context.now();
+        Reply reply = node.post(TABLE_PATH, Map.of("value", Long.toString(++lastWrittenValue)));
+        context.record(start, node, new Operation.Put(lastWrittenValue, reply.result()));
     }
 
     private void read(Node node) {
-        long start = clients.now();
+        long start = context.now();
         Reply reply = node.get(TABLE_PATH);
         if (reply.result().succeeded()) {
             Map<String, Long> values = new TreeMap<>();
             for (JsonNode entry : reply.json().path("values")) {
                 values.put(entry.path("member").asText(), entry.path("value").asLong(-1));
             }
-            clients.record(start, node, new Observation.Table(values));
+            context.record(start, node, new Observation.Table(values));
         }
     }
 
     @Override
     void observe() {
-        clients.nodes().forEach(this::read);
+        context.nodes().forEach(this::read);
     }
 
     @Override
     void finish() {
-        clients.nodes().forEach(this::put);
+        context.nodes().forEach(this::put);
     }
 }

@@ -40,12 +40,12 @@ final class Subscriptions {
             case NAME -> "?from=earliest&durable=" + DURABLE_NAME;
             case EARLIEST -> "?from=earliest" + (topic.endsWith("*") ? "&pattern=true" : "");
         };
-        AtomicLong events = new AtomicLong();
+        AtomicLong ackableCount = new AtomicLong();
         recorder.add(node.name(), new Observation.Opened(id, topic, start));
         JsonLines.follow(node, path + "/messages" + query, line -> {
             record(node, id, line);
             afterEvent.run();
-            if (line.hasNonNull("ack") && events.incrementAndGet() % ACK_EVERY == 0) {
+            if (line.hasNonNull("ack") && ackableCount.incrementAndGet() % ACK_EVERY == 0) {
                 node.post(
                         path + "/ack?durable=" + DURABLE_NAME,
                         Map.of("ack", line.path("ack").asText()));

@@ -19,14 +19,14 @@ import java.util.stream.Collectors;
 /** Records the memory, thread, file descriptor and disk usage of the nodes that are never restarted. */
 final class UsageSampler extends Workload {
     /** Direct memory is the larger of these, because only some JDKs count the node's buffers in the JVM's pool. */
-    private static final List<String> DIRECT_METRICS =
+    private static final List<String> DIRECT_MEMORY_METRICS =
             List.of("banyan_buffer_memory_bytes", "jvm_buffer_pool_used_bytes{pool=\"direct\"");
 
     private final List<Node> nodes;
     private final JvmTools tools = new JvmTools();
 
-    UsageSampler(WorkloadContext clients, List<Node> nodes) {
-        super(clients, Duration.ofMinutes(1));
+    UsageSampler(WorkloadContext context, List<Node> nodes) {
+        super(context, Duration.ofMinutes(1));
         this.nodes = nodes;
     }
 
@@ -48,13 +48,13 @@ final class UsageSampler extends Workload {
     }
 
     private void sample(Node node, long pid) throws IOException {
-        long start = clients.recorder().now();
+        long start = context.recorder().now();
         Map<Resource, Long> amounts = new EnumMap<>(Resource.class);
         liveHeapBytes(pid).ifPresent(bytes -> amounts.put(Resource.HEAP_BYTES, bytes));
         node.get("/metrics")
                 .output()
                 .lines()
-                .filter(line -> DIRECT_METRICS.stream().anyMatch(line::startsWith))
+                .filter(line -> DIRECT_MEMORY_METRICS.stream().anyMatch(line::startsWith))
                 .map(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                 .forEach(bytes -> amounts.merge(Resource.DIRECT_BYTES, bytes, Math::max));
         countProcEntries(pid, "task").ifPresent(count -> amounts.put(Resource.THREADS, count));
@@ -64,7 +64,7 @@ final class UsageSampler extends Workload {
         amounts.put(
                 Resource.DISK_BYTES,
                 sizes.values().stream().mapToLong(Long::longValue).sum());
-        clients.recorder().add(start, node.name(), new Observation.Usage(amounts));
+        context.recorder().add(start, node.name(), new Observation.Usage(amounts));
     }
 
     private Optional<Long> liveHeapBytes(long pid) {

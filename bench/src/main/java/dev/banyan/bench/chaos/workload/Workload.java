@@ -10,7 +10,7 @@ import java.util.List;
  * record node failures in the history, and throw {@link IOException} only for the harness's own files.
  */
 abstract class Workload {
-    final WorkloadContext clients;
+    final WorkloadContext context;
 
     /** The average pause between two steps. */
     final Duration pause;
@@ -18,8 +18,8 @@ abstract class Workload {
     /** After the fault phase, the workload continues until an operation of each of these features has succeeded. */
     final List<Feature> features;
 
-    Workload(WorkloadContext clients, Duration pause, Feature... features) {
-        this.clients = clients;
+    Workload(WorkloadContext context, Duration pause, Feature... features) {
+        this.context = context;
         this.pause = pause;
         this.features = List.of(features);
     }

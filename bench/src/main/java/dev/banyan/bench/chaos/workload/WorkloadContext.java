@@ -17,15 +17,15 @@ import java.util.stream.StreamSupport;
 /**
  * The context of one workload, with helpers for running commands, recording events and making random choices.
  *
- * @param faults the phase in which faults are injected
+ * @param faultPhase the phase in which faults are injected
  * @param random not shared with other workloads
  */
-record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, Period faults, Random random) {
+record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, Period faultPhase, Random random) {
     /** An operator gives up on a command after this time. */
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(45);
 
     /** The timeout after the faults. It is long, because a command must then succeed even on a busy machine. */
-    private static final Duration HEALED_COMMAND_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration COMMAND_TIMEOUT_AFTER_FAULTS = Duration.ofMinutes(3);
 
     List<Node> nodes() {
         return cluster.nodes();
@@ -45,8 +45,8 @@ record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, 
         recorder.add(start, node.name(), fact);
     }
 
-    Reply command(Node node, String... arguments) {
-        return node.command(faults.ended() ? HEALED_COMMAND_TIMEOUT : COMMAND_TIMEOUT, arguments);
+    Reply runCommand(Node node, String... arguments) {
+        return node.command(faultPhase.ended() ? COMMAND_TIMEOUT_AFTER_FAULTS : COMMAND_TIMEOUT, arguments);
     }
 
     /** Returns a random running node. The node may be paused or cut off, which a client cannot know. */

@@ -35,7 +35,7 @@ public final class Workloads {
     private final Cluster cluster;
     private final Recorder recorder;
     private final Period faultPeriod;
-    private final Random seeds;
+    private final Random seedGenerator;
     private final ReceivedFiles files;
     private final Subscriptions subscriptions;
     private final List<Workload> workloads = new ArrayList<>();
@@ -48,7 +48,7 @@ public final class Workloads {
         this.cluster = cluster;
         this.recorder = recorder;
         this.faultPeriod = faultPeriod;
-        seeds = new Random(seed);
+        seedGenerator = new Random(seed);
         files = new ReceivedFiles(cluster, recorder);
         subscriptions = new Subscriptions(recorder);
     }
@@ -71,55 +71,57 @@ public final class Workloads {
      * @param sampled the nodes whose resources are recorded
      */
     public void start(List<Node> sampled) throws IOException {
-        AtomicLong batches = new AtomicLong();
-        List<Ack> plain = List.of(Ack.SENT, Ack.ALL);
+        AtomicLong batchCounter = new AtomicLong();
+        List<Ack> plainTopicAcks = List.of(Ack.SENT, Ack.ALL);
         workloads.addAll(List.of(
-                new Administrator(newClients()),
-                new Sender.Mixed(newClients()),
-                new Sender.Huge(newClients()),
-                new Deployer(newClients()),
-                new Downloader(newClients()),
-                new StateClient(newClients()),
-                new QueryClient(newClients()),
-                new UsageSampler(newClients(), sampled)));
-        for (int countMax : List.of(SHORT_BATCH_MAX, SHORT_BATCH_MAX, LONG_BATCH_MAX)) {
+                new Administrator(newContext()),
+                new Sender.Mixed(newContext()),
+                new Sender.Huge(newContext()),
+                new Deployer(newContext()),
+                new Downloader(newContext()),
+                new StateClient(newContext()),
+                new QueryClient(newContext()),
+                new UsageSampler(newContext(), sampled)));
+        for (int batchMax : List.of(SHORT_BATCH_MAX, SHORT_BATCH_MAX, LONG_BATCH_MAX)) {
             workloads.add(new Publisher(
-                    newClients(), new Publisher.Style(Feature.TOPIC, Cluster.PLAIN_TOPIC, plain, countMax), batches));
+                    newContext(),
+                    new Publisher.Style(Feature.TOPIC, Cluster.PLAIN_TOPIC, plainTopicAcks, batchMax),
+                    batchCounter));
         }
-        workloads.add(new ImagePusher(newClients()));
-        for (int countMax : List.of(SHORT_BATCH_MAX, LONG_BATCH_MAX / 4)) {
+        workloads.add(new ImagePusher(newContext()));
+        for (int batchMax : List.of(SHORT_BATCH_MAX, LONG_BATCH_MAX / 4)) {
             Publisher.Style style =
-                    new Publisher.Style(Feature.DURABLE_TOPIC, Cluster.DURABLE_TOPIC, List.of(Ack.STORED), countMax);
-            workloads.add(new Publisher(newClients(), style, batches));
+                    new Publisher.Style(Feature.DURABLE_TOPIC, Cluster.DURABLE_TOPIC, List.of(Ack.STORED), batchMax);
+            workloads.add(new Publisher(newContext(), style, batchCounter));
         }
-        startLedger(batches);
+        addReplayOrderWorkload(batchCounter);
         startObservers();
         workloads.forEach(this::startStepLoop);
     }
 
-    private void startLedger(AtomicLong batches) throws IOException {
+    private void addReplayOrderWorkload(AtomicLong batchCounter) throws IOException {
         List<Publisher> publishers = Published.LEDGER_TOPICS.stream()
                 .map(topic -> new Publisher.Style(Feature.DURABLE_TOPIC, topic, List.of(Ack.STORED), 1))
-                .map(style -> new Publisher(newClients(), style, batches))
+                .map(style -> new Publisher(newContext(), style, batchCounter))
                 .toList();
-        ReplayOrderClient ledger = new ReplayOrderClient(newClients(), subscriptions, publishers);
-        ledger.runWithSkewedClocks();
-        workloads.add(ledger);
+        ReplayOrderClient replayOrderClient = new ReplayOrderClient(newContext(), subscriptions, publishers);
+        replayOrderClient.runWithSkewedClocks();
+        workloads.add(replayOrderClient);
         Node reader = cluster.nodes().get(2);
-        repeatWhileServing(reader, () -> ledger.replaySlowly(reader));
+        repeatWhileServing(reader, () -> replayOrderClient.replaySlowly(reader));
     }
 
-    private WorkloadContext newClients() {
-        return new WorkloadContext(cluster, recorder, files, faultPeriod, new Random(seeds.nextLong()));
+    private WorkloadContext newContext() {
+        return new WorkloadContext(cluster, recorder, files, faultPeriod, new Random(seedGenerator.nextLong()));
     }
 
     private void startStepLoop(Workload workload) {
-        Random jitter = new Random(seeds.nextLong());
+        Random jitter = new Random(seedGenerator.nextLong());
         stepLoops.add(Parallel.start(workload.getClass().getSimpleName(), () -> {
-            long pause = workload.pause.toMillis();
+            long pauseMillis = workload.pause.toMillis();
             do {
                 workload.step();
-            } while (faultPeriod.sleepUnlessEnded(Duration.ofMillis(pause / 2 + jitter.nextLong(pause))));
+            } while (faultPeriod.sleepUnlessEnded(Duration.ofMillis(pauseMillis / 2 + jitter.nextLong(pauseMillis))));
             long deadline = recorder.now() + OVERTIME.toMillis();
             while (recorder.now() < deadline && !workload.features.stream().allMatch(recorder::hasSucceeded)) {
                 Pause.of(POLL);

@@ -26,7 +26,7 @@ public class BanyanPeer implements Peer {
     private @Nullable LoadPublisher publisher;
 
     @Override
-    public JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) {
+    public JsonNode open(Setup setup, JsonNode publisherContact, Receiver receiver) {
         this.setup = setup;
         this.receiver = receiver;
         Map<String, Object> settings = new HashMap<>(Map.of(
@@ -39,23 +39,23 @@ public class BanyanPeer implements Peer {
                         ? Map.of("banyan.tree.root-preference", 1, "banyan.link.port", setup.port())
                         : NodeHandle.edgeSettings(setup.publisherHost() + ":" + setup.port()));
         settings.putAll(setup.tlsSettings());
-        settings.putAll(settings(setup));
+        settings.putAll(extraSettings(setup));
         node = new EmbeddedNode(nodeName(setup.index()), settings);
         node.join();
         return JsonTrees.object();
     }
 
     @Override
-    public void connect(List<JsonNode> all) {
-        EmbeddedNode own = Objects.requireNonNull(node);
+    public void connect(List<JsonNode> contacts) {
+        EmbeddedNode ownNode = Objects.requireNonNull(node);
         if (Objects.requireNonNull(setup).publishes()) {
-            publisher = new LoadPublisher(publisher(own.topic()));
-            publisher.awaitSubscribers(all.size() - 1);
+            publisher = new LoadPublisher(createPublisher(ownNode.topic()));
+            publisher.awaitSubscribers(contacts.size() - 1);
         } else {
             // As with JGroups, the library's receiving thread calls the Receiver. The Receiver detects gaps
             // itself, so they are ignored here.
             Await.result(
-                    own.topic()
+                    ownNode.topic()
                             .onMessageInEventLoop(SubscribeOptions.latest(), this::received, _ -> {})
                             .ready(),
                     "subscribing");
@@ -67,11 +67,11 @@ public class BanyanPeer implements Peer {
     }
 
     /** Returns the settings that a subclass adds. */
-    Map<String, Object> settings(Setup own) {
+    Map<String, Object> extraSettings(Setup peerSetup) {
         return Map.of();
     }
 
-    Publisher<byte[]> publisher(Topic<byte[]> topic) {
+    Publisher<byte[]> createPublisher(Topic<byte[]> topic) {
         return topic.publisher();
     }
 

@@ -30,12 +30,12 @@ public enum Contestant {
 
     private final String peerClass;
     private final boolean thirdParty;
-    private final @Nullable String program;
+    private final @Nullable String requiredProgram;
 
-    Contestant(String peerClass, boolean thirdParty, @Nullable String program) {
+    Contestant(String peerClass, boolean thirdParty, @Nullable String requiredProgram) {
         this.peerClass = peerClass;
         this.thirdParty = thirdParty;
-        this.program = program;
+        this.requiredProgram = requiredProgram;
     }
 
     /** Returns the name on the command line and in reports. */
@@ -74,7 +74,7 @@ public enum Contestant {
     /** Returns why this contestant cannot run, and the remedy; empty if it can. */
     Optional<String> unavailableReason() {
         return Contestants.problemIfMissing(peerClass)
-                .or(() -> Optional.ofNullable(program)
+                .or(() -> Optional.ofNullable(requiredProgram)
                         .filter(name -> Programs.find(name).isEmpty())
                         .map(name -> name + " is not on the PATH; install it (Debian, Ubuntu: apt-get install " + name
                                 + ")"));

@@ -16,12 +16,12 @@ public final class DurableBanyanPeer extends BanyanPeer {
     private @Nullable Publisher<byte[]> durablePublisher;
 
     @Override
-    Map<String, Object> settings(Setup own) {
+    Map<String, Object> extraSettings(Setup setup) {
         // Only the AckWindow should limit the publisher, so the publish buffer must hold a full window of messages.
-        return own.publishes()
+        return setup.publishes()
                 ? Map.of(
                         "banyan.state-directory",
-                        own.directory(),
+                        setup.directory(),
                         "banyan.topic.durable",
                         List.of(">"),
                         "banyan.topic.durable-max-bytes",
@@ -32,7 +32,7 @@ public final class DurableBanyanPeer extends BanyanPeer {
     }
 
     @Override
-    Publisher<byte[]> publisher(Topic<byte[]> topic) {
+    Publisher<byte[]> createPublisher(Topic<byte[]> topic) {
         durablePublisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
         return durablePublisher;
     }

@@ -39,24 +39,25 @@ public final class FanoutBench {
      * @throws BenchException if every turn failed
      */
     public FanoutReport run() {
-        List<Contestant> present =
+        List<Contestant> available =
                 options.contestants().stream().filter(this::checkAvailable).toList();
-        present.forEach(contestant ->
+        available.forEach(contestant ->
                 contestant.syncPolicy().ifPresent(policy -> watcher.note(contestant.label() + " stores " + policy)));
         Optional<HostNetwork> network =
                 options.linkRate().map(rate -> new HostNetwork(options.subscribers() + 1, _ -> rate, Duration.ZERO));
         BenchHosts hosts = network.isPresent() ? network.get() : BenchHosts.LOOPBACK;
         try {
             for (int round = 1; round <= options.rounds(); round++) {
-                for (Contestant contestant : present) {
+                for (Contestant contestant : available) {
                     watcher.progress(
                             turns.values().stream().mapToInt(List::size).sum(),
-                            options.rounds() * present.size(),
+                            options.rounds() * available.size(),
                             contestant.label() + ", round " + round);
-                    List<@Nullable FanoutTurn> own = turns.computeIfAbsent(contestant, _ -> new ArrayList<>());
-                    boolean tried = !isGivenUp(own);
-                    own.add(tried ? turn(contestant, hosts) : null);
-                    if (tried && isGivenUp(own) && round < options.rounds()) {
+                    List<@Nullable FanoutTurn> contestantTurns =
+                            turns.computeIfAbsent(contestant, _ -> new ArrayList<>());
+                    boolean tried = !isGivenUp(contestantTurns);
+                    contestantTurns.add(tried ? measureTurn(contestant, hosts) : null);
+                    if (tried && isGivenUp(contestantTurns) && round < options.rounds()) {
                         watcher.note(contestant.label() + " failed " + FAILURES_IN_A_ROW_MAX
                                 + " times in a row; skipping its remaining rounds");
                     }
@@ -85,16 +86,16 @@ public final class FanoutBench {
     /** Returns whether a contestant can run, and otherwise reports why not. */
     private boolean checkAvailable(Contestant contestant) {
         Optional<String> obstacle = contestant.unavailableReason();
-        obstacle.ifPresent(what -> {
-            watcher.note(contestant.label() + " is skipped: " + what);
-            failures.put(contestant, new ArrayList<>(List.of("skipped: " + what)));
+        obstacle.ifPresent(reason -> {
+            watcher.note(contestant.label() + " is skipped: " + reason);
+            failures.put(contestant, new ArrayList<>(List.of("skipped: " + reason)));
         });
         return obstacle.isEmpty();
     }
 
-    private @Nullable FanoutTurn turn(Contestant contestant, BenchHosts hosts) {
+    private @Nullable FanoutTurn measureTurn(Contestant contestant, BenchHosts hosts) {
         try {
-            FanoutTurn turn = crews.computeIfAbsent(contestant, absent -> new FanoutCrew(absent, options, hosts))
+            FanoutTurn turn = crews.computeIfAbsent(contestant, key -> new FanoutCrew(key, options, hosts))
                     .turn();
             if (options.restart()) {
                 closeCrew(contestant);

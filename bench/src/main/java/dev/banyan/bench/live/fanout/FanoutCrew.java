@@ -43,7 +43,8 @@ final class FanoutCrew implements AutoCloseable {
     private boolean open;
     /** Whether the peers busy-poll. They are then closed after each turn, to free the CPUs for other contestants. */
     private boolean busyWhenIdle;
-    private boolean warm;
+
+    private boolean hasWarmedUp;
     private long nextNumber;
 
     /** Starts the workers. Each worker's {@link Peer} is opened in the first {@link #turn()}. */
@@ -120,31 +121,31 @@ final class FanoutCrew implements AutoCloseable {
 
     private FanoutTurn measure() {
         WarmUps warmUps = options.warmUps();
-        boolean first = !warm;
-        warm = true;
-        boolean hasOwnRate = first && warmUps.ratePerSecond() > 0;
-        startPublishing(hasOwnRate ? new Pace(warmUps.ratePerSecond(), WARM_UP_AHEAD_MAX) : options.pace());
-        if (first) {
+        boolean isFirstTurn = !hasWarmedUp;
+        hasWarmedUp = true;
+        boolean usesWarmUpRate = isFirstTurn && warmUps.ratePerSecond() > 0;
+        startPublishing(usesWarmUpRate ? new Pace(warmUps.ratePerSecond(), WARM_UP_AHEAD_MAX) : options.pace());
+        if (isFirstTurn) {
             WarmUp.awaitSettled(workers, warmUps.jitWaitMax());
         }
-        Pause.of(first ? warmUps.first() : warmUps.later());
-        if (hasOwnRate) {
+        Pause.of(isFirstTurn ? warmUps.first() : warmUps.later());
+        if (usesWarmUpRate) {
             stopAndDrain();
             startPublishing(options.pace());
             Pause.of(warmUps.later());
         }
-        boolean timed = options.pace().measuresLatency();
-        List<Reading<Tally.State>> begin =
-                Worker.measureAll(workers, host -> host.checkedTally().beginMeasurement(timed), Worker.TIMEOUT);
+        boolean measuresLatency = options.pace().measuresLatency();
+        List<Reading<Tally.State>> begin = Worker.measureAll(
+                workers, host -> host.checkedTally().beginMeasurement(measuresLatency), Worker.TIMEOUT);
         Pause.of(options.measurementTime());
         List<Reading<Tally.State>> end =
-                Worker.measureAll(workers, host -> host.checkedTally().end(), Worker.TIMEOUT);
-        return turn(begin, end, stopAndDrain(), first);
+                Worker.measureAll(workers, host -> host.checkedTally().endMeasurement(), Worker.TIMEOUT);
+        return turn(begin, end, stopAndDrain(), isFirstTurn);
     }
 
     private void startPublishing(Pace pace) {
-        long first = nextNumber;
-        Worker.runAll(subscribers(), host -> host.tally().beginTurn(first));
+        long firstNumber = nextNumber;
+        Worker.runAll(subscribers(), host -> host.tally().beginTurn(firstNumber));
         publisher().run(host -> host.publisher().start(pace));
     }
 
@@ -159,9 +160,9 @@ final class FanoutCrew implements AutoCloseable {
             List<Reading<Tally.State>> begin,
             List<Reading<Tally.State>> end,
             List<Tally.Anomalies> anomalies,
-            boolean first) {
-        double slowest = Double.MAX_VALUE;
-        double startSeconds = 0;
+            boolean isFirstTurn) {
+        double slowestPerSecond = Double.MAX_VALUE;
+        double startupSeconds = 0;
         double cpuSeconds = end.getFirst().cpuSecondsSince(begin.getFirst());
         long deliveries = 0;
         List<String> latencies = new ArrayList<>();
@@ -170,15 +171,15 @@ final class FanoutCrew implements AutoCloseable {
             long received = state.received() - begin.get(i).value().received();
             deliveries += received;
             cpuSeconds += end.get(i).cpuSecondsSince(begin.get(i));
-            slowest = Math.min(slowest, received / end.get(i).secondsSince(begin.get(i)));
-            startSeconds = Math.max(
-                    startSeconds,
+            slowestPerSecond = Math.min(slowestPerSecond, received / end.get(i).secondsSince(begin.get(i)));
+            startupSeconds = Math.max(
+                    startupSeconds,
                     state.begun() ? (state.firstAtNanos() - startedNanos) / 1e9 : Double.POSITIVE_INFINITY);
             latencies.add(state.latencies());
         }
         return new FanoutTurn(
-                first ? startSeconds : Double.NaN,
-                slowest,
+                isFirstTurn ? startupSeconds : Double.NaN,
+                slowestPerSecond,
                 cpuSeconds,
                 residentBytes(),
                 deliveries,

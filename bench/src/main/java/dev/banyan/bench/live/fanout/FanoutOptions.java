@@ -139,7 +139,7 @@ public record FanoutOptions(
     /** The estimated time for the processes of a contestant (a measured system) to start and connect. */
     private static final double START_SECONDS = 8;
 
-    private static final double TURN_OVERHEAD_SECONDS = 0.5;
+    private static final double MEASUREMENT_OVERHEAD_SECONDS = 0.5;
     private static final int DEFAULT_AHEAD_MAX = 1000;
     private static final long RATE_MAX = 10_000_000;
     private static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(15);
@@ -192,9 +192,10 @@ public record FanoutOptions(
 
     @Override
     public Duration expectedTime() {
-        double later = warmUps().later().toMillis() / 1e3;
-        double start = START_SECONDS + jitWaitSeconds + warmUps().first().toMillis() / 1e3 - later;
-        double turn = later + seconds + TURN_OVERHEAD_SECONDS;
-        return BenchOptions.ofSeconds(contestantLabels.size() * ((restart ? rounds : 1) * start + rounds * turn));
+        double laterWarmUpSeconds = warmUps().later().toMillis() / 1e3;
+        double startSeconds = START_SECONDS + jitWaitSeconds + warmUps().first().toMillis() / 1e3 - laterWarmUpSeconds;
+        double roundSeconds = laterWarmUpSeconds + seconds + MEASUREMENT_OVERHEAD_SECONDS;
+        return BenchOptions.ofSeconds(
+                contestantLabels.size() * ((restart ? rounds : 1) * startSeconds + rounds * roundSeconds));
     }
 }

@@ -46,7 +46,7 @@ public record FanoutReport(
         Map<String, Figures> contestants,
         @Nullable Comparison banyan,
         Machine machine) {
-    private static final int DIGITS = 3;
+    private static final int DECIMALS = 3;
 
     public FanoutReport {
         contestants = Collections.unmodifiableMap(new LinkedHashMap<>(contestants));
@@ -100,9 +100,10 @@ public record FanoutReport(
         Map<String, Figures> contestants = new LinkedHashMap<>();
         for (Contestant contestant : options.contestants()) {
             List<String> reasons = failures.getOrDefault(contestant, List.of());
-            List<@Nullable FanoutTurn> own = turns.getOrDefault(contestant, List.of());
+            List<@Nullable FanoutTurn> contestantTurns = turns.getOrDefault(contestant, List.of());
             contestants.put(
-                    contestant.label(), figures(own, reasons, options.pace().measuresLatency()));
+                    contestant.label(),
+                    figures(contestantTurns, reasons, options.pace().measuresLatency()));
         }
         return new FanoutReport(
                 options.pace().perSecond() > 0 ? "fixed-rate" : "closed-loop",
@@ -123,32 +124,33 @@ public record FanoutReport(
                 Machine.current());
     }
 
-    private static Figures figures(List<@Nullable FanoutTurn> turns, List<String> failures, boolean timed) {
-        List<FanoutTurn> done =
+    private static Figures figures(List<@Nullable FanoutTurn> turns, List<String> failures, boolean hasLatencies) {
+        List<FanoutTurn> successful =
                 turns.stream().flatMap(Stream::<FanoutTurn>ofNullable).toList();
         return new Figures(
-                summary(done, FanoutTurn::startSeconds, DIGITS),
-                summary(done, FanoutTurn::slowestPerSecond, 0),
-                summary(done, FanoutTurn::cpuSeconds, DIGITS),
-                summary(done, FanoutTurn::cpuMicrosPerDelivery, DIGITS),
-                summary(done, FanoutTurn::memoryMegabytes, 0),
-                timed ? summary(done, turn -> turn.latencies().p50Millis(), DIGITS) : null,
-                timed ? summary(done, turn -> turn.latencies().p99Millis(), DIGITS) : null,
-                timed ? summary(done, turn -> turn.latencies().p999Millis(), DIGITS) : null,
-                timed ? summary(done, turn -> turn.latencies().maxMillis(), DIGITS) : null,
-                done.stream().mapToLong(FanoutTurn::lost).sum(),
-                done.stream().mapToLong(FanoutTurn::repeated).sum(),
-                done.stream().mapToLong(FanoutTurn::reordered).sum(),
+                summary(successful, FanoutTurn::startSeconds, DECIMALS),
+                summary(successful, FanoutTurn::slowestPerSecond, 0),
+                summary(successful, FanoutTurn::cpuSeconds, DECIMALS),
+                summary(successful, FanoutTurn::cpuMicrosPerDelivery, DECIMALS),
+                summary(successful, FanoutTurn::memoryMegabytes, 0),
+                hasLatencies ? summary(successful, turn -> turn.latencies().p50Millis(), DECIMALS) : null,
+                hasLatencies ? summary(successful, turn -> turn.latencies().p99Millis(), DECIMALS) : null,
+                hasLatencies ? summary(successful, turn -> turn.latencies().p999Millis(), DECIMALS) : null,
+                hasLatencies ? summary(successful, turn -> turn.latencies().maxMillis(), DECIMALS) : null,
+                successful.stream().mapToLong(FanoutTurn::lost).sum(),
+                successful.stream().mapToLong(FanoutTurn::repeated).sum(),
+                successful.stream().mapToLong(FanoutTurn::reordered).sum(),
                 failures);
     }
 
-    private static @Nullable Summary summary(List<FanoutTurn> turns, ToDoubleFunction<FanoutTurn> figure, int digits) {
+    private static @Nullable Summary summary(
+            List<FanoutTurn> turns, ToDoubleFunction<FanoutTurn> figure, int decimals) {
         List<Double> values = turns.stream()
                 .mapToDouble(figure)
                 .filter(Double::isFinite)
                 .boxed()
                 .toList();
-        return values.isEmpty() ? null : Summary.of(values).rounded(digits);
+        return values.isEmpty() ? null : Summary.of(values).rounded(decimals);
     }
 
     private static Comparison comparison(FanoutOptions options, Map<Contestant, List<@Nullable FanoutTurn>> turns) {
@@ -156,35 +158,35 @@ public record FanoutReport(
                 .filter(each -> each.getKey().thirdParty())
                 .map(Map.Entry::getValue)
                 .toList();
-        List<@Nullable FanoutTurn> own =
+        List<@Nullable FanoutTurn> banyanTurns =
                 Objects.requireNonNull(turns.getOrDefault(Contestant.BANYAN, turns.get(Contestant.BANYAN_DURABLE)));
-        List<@Nullable FanoutTurn> tree = turns.get(Contestant.TCP_TREE);
-        List<List<@Nullable FanoutTurn>> trees = tree == null ? List.of() : List.of(tree);
+        List<@Nullable FanoutTurn> tcpTreeTurns = turns.get(Contestant.TCP_TREE);
+        List<List<@Nullable FanoutTurn>> tcpTreeIfMeasured = tcpTreeTurns == null ? List.of() : List.of(tcpTreeTurns);
         ToDoubleFunction<FanoutTurn> p99 = turn -> turn.latencies().p99Millis();
-        boolean timed = options.pace().measuresLatency();
+        boolean hasLatencies = options.pace().measuresLatency();
         return new Comparison(
-                medianRatio(own, rivals, FanoutTurn::slowestPerSecond, Math::max),
-                medianRatio(own, trees, FanoutTurn::slowestPerSecond, Math::max),
-                medianRatio(own, rivals, FanoutTurn::cpuMicrosPerDelivery, Math::min),
-                medianRatio(own, trees, FanoutTurn::cpuMicrosPerDelivery, Math::min),
-                timed ? medianRatio(own, rivals, p99, Math::min) : null,
-                timed ? medianRatio(own, trees, p99, Math::min) : null);
+                medianRatio(banyanTurns, rivals, FanoutTurn::slowestPerSecond, Math::max),
+                medianRatio(banyanTurns, tcpTreeIfMeasured, FanoutTurn::slowestPerSecond, Math::max),
+                medianRatio(banyanTurns, rivals, FanoutTurn::cpuMicrosPerDelivery, Math::min),
+                medianRatio(banyanTurns, tcpTreeIfMeasured, FanoutTurn::cpuMicrosPerDelivery, Math::min),
+                hasLatencies ? medianRatio(banyanTurns, rivals, p99, Math::min) : null,
+                hasLatencies ? medianRatio(banyanTurns, tcpTreeIfMeasured, p99, Math::min) : null);
     }
 
     private static @Nullable Double medianRatio(
-            List<@Nullable FanoutTurn> own,
+            List<@Nullable FanoutTurn> banyanTurns,
             Collection<List<@Nullable FanoutTurn>> others,
             ToDoubleFunction<FanoutTurn> figure,
             BinaryOperator<Double> better) {
         List<Double> ratios = new ArrayList<>();
-        IntStream.range(0, own.size()).forEach(round -> {
-            FanoutTurn turn = own.get(round);
+        IntStream.range(0, banyanTurns.size()).forEach(round -> {
+            FanoutTurn turn = banyanTurns.get(round);
             OptionalDouble best = best(others, round, figure, better);
             if (turn != null && best.isPresent()) {
                 ratios.add(figure.applyAsDouble(turn) / best.getAsDouble());
             }
         });
-        return ratios.isEmpty() ? null : Summary.of(ratios).rounded(DIGITS).median();
+        return ratios.isEmpty() ? null : Summary.of(ratios).rounded(DECIMALS).median();
     }
 
     private static OptionalDouble best(

@@ -52,18 +52,18 @@ public interface Peer extends AutoCloseable {
     /**
      * Starts the member.
      *
-     * @param publisher the contact details that the publisher's {@code open} returned; a {@code MissingNode} for the publisher itself,
+     * @param publisherDetails the contact details that the publisher's {@code open} returned; a {@code MissingNode} for the publisher itself,
      *     and if the system's members are opened concurrently
      * @return the contact details that the other members need
      */
-    JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) throws Exception;
+    JsonNode open(Setup setup, JsonNode publisherDetails, Receiver receiver) throws Exception;
 
     /**
      * Connects the member once all members are open. When all calls have returned, new messages reach every subscriber.
      *
-     * @param all the results of {@link #open}, by index
+     * @param contactDetails the results of {@link #open}, by index
      */
-    void connect(List<JsonNode> all) throws Exception;
+    void connect(List<JsonNode> contactDetails) throws Exception;
 
     /** Publishes the whole buffer, which is reused afterwards. Blocks under back-pressure. */
     void publish(ByteBuffer message) throws Exception;

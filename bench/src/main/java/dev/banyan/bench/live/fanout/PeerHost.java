@@ -19,33 +19,34 @@ final class PeerHost implements Worker.WithChildren {
     /** The results of {@link Peer#open} and {@link Peer#busyWhenIdle}. */
     record Opened(JsonNode contact, boolean busyWhenIdle) {}
 
-    private final Tally tally = new Tally(this::reached);
+    private final Tally tally = new Tally(this::recordProgress);
     private @Nullable Peer peer;
     private @Nullable Publisher publisher;
     /** Where a subscriber records its progress for the publisher's flow control; null on the publisher. */
     private volatile @Nullable Positions positions;
+
     private int subscriberIndex;
 
     /** @param publisherContact how to reach the publisher; null on the publisher, or if all peers start at once */
     Opened open(String peerClass, Peer.Setup setup, Path positionsFile, @Nullable JsonNode publisherContact)
             throws Exception {
-        Peer opened = Peer.create(peerClass);
-        peer = opened;
+        Peer newPeer = Peer.create(peerClass);
+        peer = newPeer;
         subscriberIndex = setup.index() - 1;
-        Positions shared = Positions.open(positionsFile, setup.subscribers());
-        positions = setup.publishes() ? null : shared;
+        Positions sharedPositions = Positions.open(positionsFile, setup.subscribers());
+        positions = setup.publishes() ? null : sharedPositions;
         JsonNode contact =
-                opened.open(setup, publisherContact == null ? MissingNode.getInstance() : publisherContact, tally);
+                newPeer.open(setup, publisherContact == null ? MissingNode.getInstance() : publisherContact, tally);
         if (setup.publishes()) {
-            publisher = new Publisher(opened, setup.sizeBytes(), shared);
+            publisher = new Publisher(newPeer, setup.sizeBytes(), sharedPositions);
         }
-        return new Opened(contact, opened.busyWhenIdle());
+        return new Opened(contact, newPeer.busyWhenIdle());
     }
 
-    private void reached(long next) {
-        Positions shared = positions;
-        if (shared != null) {
-            shared.set(subscriberIndex, next);
+    private void recordProgress(long nextNumber) {
+        Positions sharedPositions = positions;
+        if (sharedPositions != null) {
+            sharedPositions.set(subscriberIndex, nextNumber);
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Sends messages through JGroups and NATS in this JVM, so that the class data sharing (CDS) archive includes their classes. */
 public final class PeerWarmUp {
-    private static final List<Contestant> RIVALS = List.of(Contestant.JGROUPS, Contestant.NATS);
+    private static final List<Contestant> CONTESTANTS = List.of(Contestant.JGROUPS, Contestant.NATS);
     private static final int MESSAGES = 1000;
     private static final int MESSAGE_BYTES = 100;
 
@@ -24,20 +24,20 @@ public final class PeerWarmUp {
      * @throws BenchException if one of them fails
      */
     public static void run(Path directory) {
-        for (Contestant rival : RIVALS) {
-            if (rival.unavailableReason().isEmpty()) {
+        for (Contestant contestant : CONTESTANTS) {
+            if (contestant.unavailableReason().isEmpty()) {
                 try {
-                    exercise(rival, directory);
+                    exercise(contestant, directory);
                 } catch (Exception e) {
-                    throw new BenchException(rival.label() + ": " + e, e);
+                    throw new BenchException(contestant.label() + ": " + e, e);
                 }
             }
         }
     }
 
-    private static void exercise(Contestant rival, Path directory) throws Exception {
-        try (Peer publisher = Peer.create(rival.peerClass());
-                Peer subscriber = Peer.create(rival.peerClass())) {
+    private static void exercise(Contestant contestant, Path directory) throws Exception {
+        try (Peer publisher = Peer.create(contestant.peerClass());
+                Peer subscriber = Peer.create(contestant.peerClass())) {
             List<JsonNode> contacts = new ArrayList<>();
             contacts.add(publisher.open(setup(0, directory), MissingNode.getInstance(), (_, _) -> {}));
             contacts.add(subscriber.open(setup(1, directory), contacts.getFirst(), (_, _) -> {}));

@@ -20,33 +20,34 @@ final class Positions {
     private static final VarHandle LONG = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     private final ByteBuffer memory;
-    private final int subscribers;
+    private final int subscriberCount;
 
-    private Positions(ByteBuffer memory, int subscribers) {
+    private Positions(ByteBuffer memory, int subscriberCount) {
         this.memory = memory;
-        this.subscribers = subscribers;
+        this.subscriberCount = subscriberCount;
     }
 
     /** Maps the file. If it is new, all positions are 0. */
-    static Positions open(Path file, int subscribers) throws IOException {
+    static Positions open(Path file, int subscriberCount) throws IOException {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             return new Positions(
-                    channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) subscribers * CACHE_LINE_BYTES), subscribers);
+                    channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) subscriberCount * CACHE_LINE_BYTES),
+                    subscriberCount);
         }
     }
 
     /** Sets the position of the subscriber with this zero-based index to its highest received message number plus one. */
-    void set(int subscriber, long next) {
-        LONG.setRelease(memory, subscriber * CACHE_LINE_BYTES, next);
+    void set(int subscriber, long position) {
+        LONG.setRelease(memory, subscriber * CACHE_LINE_BYTES, position);
     }
 
     /** Returns the smallest position. */
     long slowest() {
-        long least = Long.MAX_VALUE;
-        for (int i = 0; i < subscribers; i++) {
-            least = Math.min(least, (long) LONG.getAcquire(memory, i * CACHE_LINE_BYTES));
+        long minimum = Long.MAX_VALUE;
+        for (int i = 0; i < subscriberCount; i++) {
+            minimum = Math.min(minimum, (long) LONG.getAcquire(memory, i * CACHE_LINE_BYTES));
         }
-        return least;
+        return minimum;
     }
 }

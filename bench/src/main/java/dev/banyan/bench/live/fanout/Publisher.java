@@ -23,7 +23,7 @@ final class Publisher {
     private volatile boolean stopped;
     private volatile @Nullable Exception failure;
     private long nextNumber;
-    private long slowest;
+    private long slowestPosition;
 
     Publisher(Peer peer, int sizeBytes, Positions positions) {
         this.peer = peer;
@@ -38,7 +38,7 @@ final class Publisher {
     }
 
     private void run(Pace pace) {
-        slowest = positions.slowest();
+        slowestPosition = positions.slowest();
         try {
             if (pace.perSecond() == 0) {
                 publishUnpaced(pace.aheadMax());
@@ -64,19 +64,19 @@ final class Publisher {
         long begin = System.nanoTime();
         for (long count = 0; !stopped; ) {
             long now = System.nanoTime();
-            long due = due(begin, count, pace.perSecond());
-            if (due > now) {
+            long dueNanos = scheduledNanos(begin, count, pace.perSecond());
+            if (dueNanos > now) {
                 peer.flush();
-                LockSupport.parkNanos(due - System.nanoTime());
+                LockSupport.parkNanos(dueNanos - System.nanoTime());
             }
-            while (due <= now && awaitRoom(pace.aheadMax())) {
-                publish(due);
-                due = due(begin, ++count, pace.perSecond());
+            while (dueNanos <= now && awaitRoom(pace.aheadMax())) {
+                publish(dueNanos);
+                dueNanos = scheduledNanos(begin, ++count, pace.perSecond());
             }
         }
     }
 
-    private static long due(long begin, long count, long perSecond) {
+    private static long scheduledNanos(long begin, long count, long perSecond) {
         return begin + count * TimeUnit.SECONDS.toNanos(1) / perSecond;
     }
 
@@ -87,27 +87,27 @@ final class Publisher {
      * @throws IOException if a subscriber stalls
      */
     private boolean awaitRoom(int aheadMax) throws Exception {
-        if (aheadMax == 0 || nextNumber - slowest < aheadMax) {
+        if (aheadMax == 0 || nextNumber - slowestPosition < aheadMax) {
             return true;
         }
-        slowest = positions.slowest();
-        if (nextNumber - slowest < aheadMax) {
+        slowestPosition = positions.slowest();
+        if (nextNumber - slowestPosition < aheadMax) {
             return true;
         }
         peer.flush();
-        long since = System.nanoTime();
+        long lastProgressNanos = System.nanoTime();
         while (!stopped) {
             LockSupport.parkNanos(POLL_NANOS);
-            long before = slowest;
-            slowest = positions.slowest();
-            if (nextNumber - slowest < aheadMax) {
+            long before = slowestPosition;
+            slowestPosition = positions.slowest();
+            if (nextNumber - slowestPosition < aheadMax) {
                 return true;
             }
-            if (slowest > before) {
-                since = System.nanoTime();
-            } else if (System.nanoTime() - since > STALL_TIMEOUT.toNanos()) {
+            if (slowestPosition > before) {
+                lastProgressNanos = System.nanoTime();
+            } else if (System.nanoTime() - lastProgressNanos > STALL_TIMEOUT.toNanos()) {
                 throw new IOException("a subscriber received nothing for " + STALL_TIMEOUT.toSeconds() + " s while "
-                        + (nextNumber - slowest) + " messages were in flight; they were lost");
+                        + (nextNumber - slowestPosition) + " messages were in flight; they were lost");
             }
         }
         return false;

@@ -16,15 +16,15 @@ final class Tally implements Peer.Receiver {
     private final Latencies latencies = new Latencies();
     private SequenceCheck sequence = new SequenceCheck(0);
     private final AtomicInteger waiters = new AtomicInteger();
-    private final LongConsumer progress;
+    private final LongConsumer progressListener;
     private boolean recordsLatency;
     private long firstNumber;
     private boolean begun;
     private long firstAtNanos;
 
-    /** @param progress receives the highest received number plus one, under the lock */
-    Tally(LongConsumer progress) {
-        this.progress = progress;
+    /** @param progressListener receives the highest received number plus one, under the lock */
+    Tally(LongConsumer progressListener) {
+        this.progressListener = progressListener;
     }
 
     /**
@@ -48,7 +48,7 @@ final class Tally implements Peer.Receiver {
             recordsLatency = false;
             latencies.clear();
             firstNumber = first;
-            progress.accept(first);
+            progressListener.accept(first);
             return first;
         });
     }
@@ -74,7 +74,7 @@ final class Tally implements Peer.Receiver {
         if (sequence.accept(number) && recordsLatency) {
             latencies.add(System.nanoTime() - MessageLayout.sentNanos(buffer, offset));
         }
-        progress.accept(sequence.next());
+        progressListener.accept(sequence.next());
     }
 
     State beginMeasurement(boolean withLatencies) {
@@ -85,7 +85,7 @@ final class Tally implements Peer.Receiver {
         });
     }
 
-    State end() {
+    State endMeasurement() {
         return locked(() -> {
             recordsLatency = false;
             return state(latencies.encoded());

@@ -32,7 +32,7 @@ public final class TcpTree implements Peer {
     private @Nullable Receiver receiver;
 
     @Override
-    public JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) throws IOException {
+    public JsonNode open(Setup setup, JsonNode publisherDetails, Receiver receiver) throws IOException {
         this.setup = setup;
         this.receiver = receiver;
         batch = ByteBuffer.allocateDirect(Math.max(BATCH_BYTES, LENGTH_BYTES + setup.sizeBytes()));
@@ -41,49 +41,50 @@ public final class TcpTree implements Peer {
     }
 
     @Override
-    public void connect(List<JsonNode> all) throws IOException {
-        Setup own = Objects.requireNonNull(setup);
+    public void connect(List<JsonNode> contactDetails) throws IOException {
+        Setup ownSetup = Objects.requireNonNull(setup);
         ServerSocketChannel listening = Objects.requireNonNull(server);
-        if (!own.publishes()) {
-            JsonNode above = all.get((own.index() - 1) / own.fanOut());
+        if (!ownSetup.publishes()) {
+            JsonNode parentDetails = contactDetails.get((ownSetup.index() - 1) / ownSetup.fanOut());
             parent = SocketChannel.open(new InetSocketAddress(
-                            above.path("host").asText(), above.path("port").asInt()))
+                            parentDetails.path("host").asText(),
+                            parentDetails.path("port").asInt()))
                     .setOption(StandardSocketOptions.TCP_NODELAY, true);
         }
-        int firstChild = own.index() * own.fanOut() + 1;
-        for (int child = firstChild; child < firstChild + own.fanOut() && child < all.size(); child++) {
+        int firstChild = ownSetup.index() * ownSetup.fanOut() + 1;
+        for (int child = firstChild; child < firstChild + ownSetup.fanOut() && child < contactDetails.size(); child++) {
             children.add(listening.accept());
         }
         if (parent != null) {
-            SocketChannel from = parent;
-            Parallel.startDaemon("relay", () -> relay(from));
+            SocketChannel parentChannel = parent;
+            Parallel.startDaemon("relay", () -> relay(parentChannel));
         }
     }
 
-    private void relay(SocketChannel from) throws IOException {
-        Receiver to = Objects.requireNonNull(receiver);
+    private void relay(SocketChannel parentChannel) throws IOException {
+        Receiver target = Objects.requireNonNull(receiver);
         ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + batch.capacity());
         int forwardedBytes = 0; // the buffered bytes of an incomplete message, already forwarded
-        while (from.read(buffer) >= 0) {
+        while (parentChannel.read(buffer) >= 0) {
             buffer.flip();
             for (SocketChannel child : children) {
                 buffer.position(forwardedBytes);
                 writeAll(child, buffer);
             }
             buffer.position(0);
-            deliver(buffer, to);
+            deliver(buffer, target);
             forwardedBytes = buffer.remaining();
             buffer.compact();
         }
     }
 
-    private static void deliver(ByteBuffer buffer, Receiver to) {
+    private static void deliver(ByteBuffer buffer, Receiver target) {
         while (buffer.remaining() >= LENGTH_BYTES) {
             int length = buffer.getInt(buffer.position());
             if (buffer.remaining() < LENGTH_BYTES + length) {
                 return;
             }
-            to.received(buffer, buffer.position() + LENGTH_BYTES);
+            target.received(buffer, buffer.position() + LENGTH_BYTES);
             buffer.position(buffer.position() + LENGTH_BYTES + length);
         }
     }
@@ -106,9 +107,9 @@ public final class TcpTree implements Peer {
         batch.clear();
     }
 
-    private static void writeAll(SocketChannel to, ByteBuffer buffer) throws IOException {
+    private static void writeAll(SocketChannel channel, ByteBuffer buffer) throws IOException {
         while (buffer.hasRemaining()) {
-            to.write(buffer);
+            channel.write(buffer);
         }
     }
 

@@ -11,8 +11,8 @@ public class TlsBanyanPeer extends BanyanPeer {
     }
 
     @Override
-    Map<String, Object> settings(Setup own) {
-        return own.publishes()
+    Map<String, Object> extraSettings(Setup setup) {
+        return setup.publishes()
                 ? Map.of()
                 : Map.of("banyan.topic.from", Map.of(restrictedTopics(), List.of(nodeName(0))));
     }

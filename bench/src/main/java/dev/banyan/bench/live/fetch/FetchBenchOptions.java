@@ -53,8 +53,8 @@ public record FetchBenchOptions(
                 description = "Measurements per case, 1 to 100 (default: ${DEFAULT-VALUE}).")
         int rounds)
         implements BenchOptions {
-    private static final double START_SECONDS = 30;
-    private static final double BYTES_PER_SECOND = 80e6;
+    private static final double ESTIMATED_STARTUP_SECONDS = 30;
+    private static final double ESTIMATED_BYTES_PER_SECOND = 80e6;
 
     /** A group of measurements that share their nodes. */
     public enum Case {
@@ -91,6 +91,7 @@ public record FetchBenchOptions(
 
     @Override
     public Duration expectedTime() {
-        return BenchOptions.ofSeconds(cases.size() * (START_SECONDS + (rounds + 1) * sizeBytes / BYTES_PER_SECOND));
+        return BenchOptions.ofSeconds(
+                cases.size() * (ESTIMATED_STARTUP_SECONDS + (rounds + 1) * sizeBytes / ESTIMATED_BYTES_PER_SECOND));
     }
 }

@@ -28,16 +28,16 @@ final class GetCases {
         this.testbed = testbed;
         this.rounds = rounds;
         this.bytes = bytes;
-        this.file = testbed.randomFile(bytes);
+        this.file = testbed.writeRandomFile(bytes);
         this.output = testbed.path("output");
     }
 
     /** Measures one node that gets the file first from the origin, and then from its cache. */
     void measureUnlimited() throws IOException {
         startOrigin(0);
-        StandaloneNode node = node(0);
+        StandaloneNode node = startNode(0);
         rounds.run("get", round -> {
-            double start = testbed.timeCommand(node, "status");
+            double startupSeconds = testbed.timeCommand(node, "status");
             double curl = verifyOutput(Rounds.timeCommand(
                     "sh",
                     "-c",
@@ -48,9 +48,10 @@ final class GetCases {
             double copy = verifyOutput(
                     Rounds.timeCommand("sh", "-c", "cp \"$0\" \"$1\" && openssl dgst -sha256 \"$1\"", file, output));
             double cached = verifyOutput(testbed.timeCommand(node, "get", url("file-" + round), "-o", output));
-            rounds.record("get (s)", cold, "curl | tee | openssl", curl);
-            rounds.record("get minus command start (s)", cold - start, "curl | tee | openssl", curl);
-            rounds.record("get from the cache (s)", cached, "cp; openssl", copy);
+            rounds.recordUnlessWarmUp("get (s)", cold, "curl | tee | openssl", curl);
+            rounds.recordUnlessWarmUp(
+                    "get minus command start (s)", cold - startupSeconds, "curl | tee | openssl", curl);
+            rounds.recordUnlessWarmUp("get from the cache (s)", cached, "cp; openssl", copy);
         });
     }
 
@@ -59,19 +60,19 @@ final class GetCases {
         startOrigin(CONNECTION_BYTES_PER_SECOND);
         List<StandaloneNode> nodes = new ArrayList<>();
         for (int index = 0; index < SHARING_NODES; index++) {
-            nodes.add(node(index));
+            nodes.add(startNode(index));
         }
         rounds.run("ranges", round -> {
             double get = verifyOutput(testbed.timeCommand(nodes.getFirst(), "get", url("file-" + round), "-o", output));
             if (round > 0) {
-                rounds.record(
+                rounds.recordUnlessWarmUp(
                         "get, 20 MB/s per connection (s)",
                         get,
                         "curl",
                         verifyOutput(Rounds.timeCommand("curl", "-fs", "--noproxy", "*", "-o", output, url("curl"))));
             }
             getTogether(nodes, "shared-" + round);
-            rounds.record(
+            rounds.recordUnlessWarmUp(
                     "origin copies for " + SHARING_NODES + " nodes",
                     copiesFromOrigin("shared-" + round),
                     "one copy",
@@ -80,11 +81,11 @@ final class GetCases {
     }
 
     private void getTogether(List<StandaloneNode> nodes, String name) throws IOException {
-        Function<StandaloneNode, Path> copy =
+        Function<StandaloneNode, Path> outputOf =
                 node -> testbed.path("output-" + node.launcher().name());
-        Parallel.forEach(nodes, node -> testbed.timeCommand(node, "get", url(name), "-o", copy.apply(node)));
+        Parallel.forEach(nodes, node -> testbed.timeCommand(node, "get", url(name), "-o", outputOf.apply(node)));
         for (StandaloneNode node : nodes) {
-            Rounds.verifyAndDelete(file, copy.apply(node));
+            Rounds.verifyAndDelete(file, outputOf.apply(node));
         }
     }
 
@@ -99,8 +100,8 @@ final class GetCases {
     }
 
     /** Starts a node whose cache holds only one file, which bounds the memory that the benchmark needs. */
-    private StandaloneNode node(int index) {
-        return testbed.node("node-" + index, Map.of("banyan.origin.limit", bytes + bytes / 2));
+    private StandaloneNode startNode(int index) {
+        return testbed.startNode("node-" + index, Map.of("banyan.origin.limit", bytes + bytes / 2));
     }
 
     /** Verifies and deletes the output of a timed command, and passes its time through. */

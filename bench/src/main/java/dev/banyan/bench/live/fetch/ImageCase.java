@@ -23,17 +23,23 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
         int port = startRegistry();
         try (DelayingProxy proxy = new DelayingProxy(port, ROUND_TRIP)) {
             Endpoints direct = new Endpoints(port, proxy.port());
-            Endpoints plain = mirror("plain", direct, "0s");
-            Endpoints reusing = mirror("reusing", direct, "60s");
-            Endpoints third = mirror("third", direct, "60s");
+            Endpoints withoutAuthReuse = startMirror("plain", direct, "0s");
+            Endpoints withAuthReuse = startMirror("reusing", direct, "60s");
+            Endpoints servedByGroup = startMirror("third", direct, "60s");
             rounds.run("image", round -> {
                 String first = push(port, 2 * round);
                 String second = push(port, 2 * round + 1);
-                double near = pull(direct.near(), first);
-                double far = pull(direct.far(), first);
-                rounds.record("image, cold (s)", pull(plain.near(), first), "direct pull", near);
-                rounds.record("image in the group, 50 ms, reuse (s)", pull(third.far(), first), "direct pull", far);
-                rounds.record("image, cold, 50 ms, reuse (s)", pull(reusing.far(), second), "direct pull", far);
+                double near = timePull(direct.near(), first);
+                double far = timePull(direct.far(), first);
+                rounds.recordUnlessWarmUp(
+                        "image, cold (s)", timePull(withoutAuthReuse.near(), first), "direct pull", near);
+                rounds.recordUnlessWarmUp(
+                        "image in the group, 50 ms, reuse (s)",
+                        timePull(servedByGroup.far(), first),
+                        "direct pull",
+                        far);
+                rounds.recordUnlessWarmUp(
+                        "image, cold, 50 ms, reuse (s)", timePull(withAuthReuse.far(), second), "direct pull", far);
             });
         }
     }
@@ -50,18 +56,19 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
         return port;
     }
 
-    private Endpoints mirror(String name, Endpoints registry, String reuse) {
+    private Endpoints startMirror(String name, Endpoints registry, String authReuseTime) {
         Endpoints mirror = new Endpoints(Loopback.freePort(), Loopback.freePort());
         Map<String, String> ports = Map.of(
                 Integer.toString(mirror.near()),
                 "http://127.0.0.1:" + registry.near(),
                 Integer.toString(mirror.far()),
                 "http://127.0.0.1:" + registry.far());
-        testbed.node(name, Map.of("banyan.mirror.ports", ports, "banyan.origin.reuse-authorization", reuse));
+        testbed.startNode(
+                name, Map.of("banyan.mirror.ports", ports, "banyan.origin.reuse-authorization", authReuseTime));
         return mirror;
     }
 
-    private double pull(int port, String image) throws IOException {
+    private double timePull(int port, String image) throws IOException {
         // skopeo pulls into an OCI layout with six parallel requests. Use a new directory, because skopeo skips blobs
         // that are already there.
         Path layout = Files.createTempDirectory(testbed.path(""), "pulled");

@@ -15,47 +15,50 @@ import java.util.Map;
 /** Runs a warm-up and the measured rounds, and collects Banyan's and the baseline's values. Not thread-safe. */
 final class Rounds {
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(20);
-    private static final int DIGITS = 3;
+    private static final int DECIMAL_PLACES = 3;
 
     /** One round; number 0 is the warm-up. */
     @FunctionalInterface
     interface Round {
-        void run(int number) throws IOException;
+        void run(int roundNumber) throws IOException;
     }
 
     private record Sample(String baselineName, double banyan, double baseline) {}
 
     private final Map<String, List<Sample>> samples = new LinkedHashMap<>();
-    private final int count;
+    private final int measuredRoundCount;
     private final Watcher watcher;
-    private int number;
+    private int roundNumber;
 
-    Rounds(int count, Watcher watcher) {
-        this.count = count;
+    Rounds(int measuredRoundCount, Watcher watcher) {
+        this.measuredRoundCount = measuredRoundCount;
         this.watcher = watcher;
     }
 
     void run(String name, Round round) throws IOException {
-        for (number = 0; number <= count; number++) {
-            watcher.progress(number, count + 1, name + (number == 0 ? ", warm-up" : ", round " + number));
-            round.run(number);
+        for (roundNumber = 0; roundNumber <= measuredRoundCount; roundNumber++) {
+            watcher.progress(
+                    roundNumber,
+                    measuredRoundCount + 1,
+                    name + (roundNumber == 0 ? ", warm-up" : ", round " + roundNumber));
+            round.run(roundNumber);
         }
     }
 
-    void record(String name, double banyan, String baselineName, double baseline) {
-        if (number > 0) {
-            samples.computeIfAbsent(name, _ -> new ArrayList<>()).add(new Sample(baselineName, banyan, baseline));
+    void recordUnlessWarmUp(String metric, double banyan, String baselineName, double baseline) {
+        if (roundNumber > 0) {
+            samples.computeIfAbsent(metric, _ -> new ArrayList<>()).add(new Sample(baselineName, banyan, baseline));
         }
     }
 
     List<FetchReport.Row> rows() {
         List<FetchReport.Row> rows = new ArrayList<>();
-        samples.forEach((name, values) -> rows.add(new FetchReport.Row(
-                name,
+        samples.forEach((metric, values) -> rows.add(new FetchReport.Row(
+                metric,
                 values.getFirst().baselineName(),
-                Summary.of(values, Sample::banyan, DIGITS),
-                Summary.of(values, Sample::baseline, DIGITS),
-                Summary.of(values, sample -> sample.banyan() / sample.baseline(), DIGITS))));
+                Summary.of(values, Sample::banyan, DECIMAL_PLACES),
+                Summary.of(values, Sample::baseline, DECIMAL_PLACES),
+                Summary.of(values, sample -> sample.banyan() / sample.baseline(), DECIMAL_PLACES))));
         return rows;
     }
 

@@ -24,22 +24,23 @@ record SendCase(Testbed testbed, Rounds rounds, long bytes) {
     private static final double TICK_SECONDS = 0.01;
 
     void run(boolean tls) throws IOException {
-        Path file = testbed.randomFile(bytes);
+        Path file = testbed.writeRandomFile(bytes);
         Path received = Files.createDirectory(testbed.path("received"));
         Certificates authority = new Certificates(testbed.path("certificates"));
-        Function<String, Map<String, Object>> security = node -> tls ? authority.issue(node) : Map.of();
-        StandaloneNode source = testbed.node("source", security.apply("source"));
-        Map<String, Object> settings = new TreeMap<>(security.apply("member"));
+        Function<String, Map<String, Object>> tlsSettings = node -> tls ? authority.issue(node) : Map.of();
+        StandaloneNode source = testbed.startNode("source", tlsSettings.apply("source"));
+        Map<String, Object> settings = new TreeMap<>(tlsSettings.apply("member"));
         settings.put("banyan.bulk.receive-directory", received.toString());
-        testbed.node("member", settings);
+        testbed.startNode("member", settings);
         Worker<SocketCopy> sender = testbed.harness().startWorker("sender", Jvm.tuned(), SocketCopy::new);
         Worker<SocketCopy> receiver = testbed.harness().startWorker("receiver", Jvm.tuned(), SocketCopy::new);
         String name = tls ? "send with TLS" : "send";
         rounds.run(name, round -> {
-            double baseline = socketCopy(sender, receiver, file);
+            double baseline = measureSocketCopyCpuSeconds(sender, receiver, file);
             double before = testbed.cpuSeconds();
             testbed.timeCommand(source, "send", file, "--name", "file-" + round);
-            rounds.record(name + " (CPU s)", testbed.cpuSeconds() - before, "plain socket copy with SHA-256", baseline);
+            rounds.recordUnlessWarmUp(
+                    name + " (CPU s)", testbed.cpuSeconds() - before, "plain socket copy with SHA-256", baseline);
             Path copy = received.resolve("file-" + round);
             Rounds.timeCommand("cmp", file, copy);
             // Truncate the copy: the member keeps it open to serve late joiners, so deleting it would not free its
@@ -48,16 +49,17 @@ record SendCase(Testbed testbed, Rounds rounds, long bytes) {
         });
     }
 
-    private double socketCopy(Worker<SocketCopy> sender, Worker<SocketCopy> receiver, Path file) throws IOException {
+    private double measureSocketCopyCpuSeconds(Worker<SocketCopy> sender, Worker<SocketCopy> receiver, Path file)
+            throws IOException {
         Path copy = testbed.path("copy");
         SocketCopy.Expected expected = new SocketCopy.Expected(copy, bytes, true);
-        Reading<InetSocketAddress> listening =
+        Reading<InetSocketAddress> receiverBefore =
                 receiver.measure(host -> host.listen("127.0.0.1", expected, null), TIMEOUT);
-        Reading<?> idle = sender.reading();
-        sender.call(host -> host.send(file, List.of(listening.value()), true));
+        Reading<?> senderBefore = sender.reading();
+        sender.call(host -> host.send(file, List.of(receiverBefore.value()), true));
         double seconds =
-                receiver.measure(host -> host.awaitFile("copy"), TIMEOUT).cpuSecondsSince(listening)
-                        + sender.reading().cpuSecondsSince(idle);
+                receiver.measure(host -> host.awaitFile("copy"), TIMEOUT).cpuSecondsSince(receiverBefore)
+                        + sender.reading().cpuSecondsSince(senderBefore);
         Rounds.verifyAndDelete(file, copy);
         return Math.max(TICK_SECONDS, seconds);
     }

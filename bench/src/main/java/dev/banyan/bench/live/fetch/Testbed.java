@@ -41,13 +41,13 @@ final class Testbed implements AutoCloseable {
         return harness.scratch().resolve(name);
     }
 
-    Path randomFile(long bytes) {
+    Path writeRandomFile(long bytes) {
         RandomFile.write(path("file"), bytes);
         return path("file");
     }
 
     /** Starts a node, and waits until it has joined the tree of the earlier nodes. */
-    StandaloneNode node(String name, Map<String, Object> moreSettings) {
+    StandaloneNode startNode(String name, Map<String, Object> moreSettings) {
         Map<String, Object> settings = new TreeMap<>(moreSettings);
         settings.putAll(Map.of("banyan.seed-nodes", seeds, "banyan.origin.proxy", "none", "banyan.admin.port", 0));
         StandaloneNode node =

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 public record CommandCost(double wallMillis, double cpuMillis) {
     private static final int DIGITS = 1;
     /** Repeats a command. Java cannot read the CPU time of a process that has exited, so the shell's {@code times} reports it. */
-    private static final String REPEAT =
+    private static final String REPEAT_SCRIPT =
             "n=$1; shift; while [ \"$n\" -gt 0 ]; do \"$@\" >/dev/null || exit 1; n=$((n - 1)); done; times";
 
     private static final Pattern TIME = Pattern.compile("(\\d+)m(\\d+[.,]\\d+)s");
@@ -26,21 +26,22 @@ public record CommandCost(double wallMillis, double cpuMillis) {
      *
      * @throws BenchException if it fails
      */
-    static CommandCost of(int times, List<String> command) {
+    static CommandCost of(int runCount, List<String> command) {
         run(1, command);
         long begin = System.nanoTime();
-        String output = run(times, command);
+        String output = run(runCount, command);
         double millis = (System.nanoTime() - begin) / 1e6;
         return new CommandCost(
-                Summary.round(millis / times, DIGITS), Summary.round(childrenSeconds(output) * 1e3 / times, DIGITS));
+                Summary.round(millis / runCount, DIGITS),
+                Summary.round(childrenCpuSeconds(output) * 1e3 / runCount, DIGITS));
     }
 
-    private static String run(int times, List<String> command) {
-        return Shell.run("sh", "-c", REPEAT, "sh", times, command);
+    private static String run(int runCount, List<String> command) {
+        return Shell.run("sh", "-c", REPEAT_SCRIPT, "sh", runCount, command);
     }
 
     /** Parses the output of {@code times}: the shell's own user and system time, then those of its children. */
-    static double childrenSeconds(String output) {
+    static double childrenCpuSeconds(String output) {
         List<MatchResult> all = TIME.matcher(output).results().toList();
         if (all.size() < 4) {
             throw new BenchException("the shell reported no CPU times: " + output.strip());

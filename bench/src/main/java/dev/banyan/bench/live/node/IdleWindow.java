@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
  * @param threads each thread's activity, by the operating system's thread ID
  */
 record IdleWindow(double seconds, Map<Long, ThreadCounters> threads) {
-    private static final int SHOWN_THREADS = 12;
+    private static final int SHOWN_POOLS = 12;
     private static final int DIGITS = 3;
-    private static final double NANOS_PER_PERCENT = 1e7;
+    private static final double NANOS_PER_PERCENT_OF_SECOND = 1e7;
     private static final String UNKNOWN = "exited or unnamed";
     private static final Pattern LAST_NUMBER = Pattern.compile("[-#]?\\d+(?=\\D*$)");
 
@@ -34,7 +34,7 @@ record IdleWindow(double seconds, Map<Long, ThreadCounters> threads) {
     }
 
     private double cpuPercent(ThreadCounters work) {
-        return work.cpuNanos() / seconds / NANOS_PER_PERCENT;
+        return work.cpuNanos() / seconds / NANOS_PER_PERCENT_OF_SECOND;
     }
 
     double wakeUpsPerSecond() {
@@ -45,17 +45,17 @@ record IdleWindow(double seconds, Map<Long, ThreadCounters> threads) {
     List<NodeCosts.Threads> busiestPools(Map<Long, String> names) {
         Map<String, List<ThreadCounters>> pools = new TreeMap<>();
         threads.forEach((thread, work) -> pools.computeIfAbsent(
-                        kind(names.getOrDefault(thread, UNKNOWN)), _ -> new ArrayList<>())
+                        poolName(names.getOrDefault(thread, UNKNOWN)), _ -> new ArrayList<>())
                 .add(work));
         return pools.entrySet().stream()
-                .map(kind -> figures(kind.getKey(), kind.getValue()))
+                .map(pool -> summarizePool(pool.getKey(), pool.getValue()))
                 .sorted(Comparator.comparingDouble(NodeCosts.Threads::wakeUpsPerSecond)
                         .reversed())
-                .limit(SHOWN_THREADS)
+                .limit(SHOWN_POOLS)
                 .toList();
     }
 
-    private NodeCosts.Threads figures(String name, List<ThreadCounters> all) {
+    private NodeCosts.Threads summarizePool(String name, List<ThreadCounters> all) {
         ThreadCounters work = all.stream().reduce(ThreadCounters.NONE, ThreadCounters::plus);
         return new NodeCosts.Threads(
                 name,
@@ -65,7 +65,7 @@ record IdleWindow(double seconds, Map<Long, ThreadCounters> threads) {
     }
 
     /** Removes the last number from a thread's name, which leaves the name of its pool. */
-    static String kind(String name) {
+    static String poolName(String name) {
         return LAST_NUMBER.matcher(name).replaceFirst("");
     }
 }

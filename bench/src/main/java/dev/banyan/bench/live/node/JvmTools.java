@@ -65,12 +65,14 @@ public final class JvmTools {
 
     /** Thread names by the operating system's thread ID. Empty without a {@code jcmd}. */
     Map<Long, String> threadNames(long pid) {
-        return runJcmd(pid, "Thread.print").map(JvmTools::names).orElse(Map.of());
+        return runJcmd(pid, "Thread.print").map(JvmTools::parseThreadNames).orElse(Map.of());
     }
 
-    static Map<Long, String> names(String threads) {
+    static Map<Long, String> parseThreadNames(String threadDump) {
         Map<Long, String> names = new TreeMap<>();
-        THREAD.matcher(threads).results().forEach(thread -> names.put(Long.valueOf(thread.group(2)), thread.group(1)));
+        THREAD.matcher(threadDump)
+                .results()
+                .forEach(thread -> names.put(Long.valueOf(thread.group(2)), thread.group(1)));
         return names;
     }
 

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 public final class NodeBench {
     private final NodeBenchOptions options;
     private final Watcher watcher;
-    private final Map<String, NodeCosts> contestants = new LinkedHashMap<>();
-    private final Map<String, CommandCost> commands = new LinkedHashMap<>();
+    private final Map<String, NodeCosts> costsByContestant = new LinkedHashMap<>();
+    private final Map<String, CommandCost> costsByCommand = new LinkedHashMap<>();
 
     public NodeBench(NodeBenchOptions options, Watcher watcher) {
         this.options = options;
@@ -32,33 +32,34 @@ public final class NodeBench {
         Installation installation = Installation.current();
         options.contestants().forEach(contestant -> measure(contestant, installation));
 
-        if (contestants.values().stream()
-                .noneMatch(figures -> figures.failures().isEmpty())) {
+        if (costsByContestant.values().stream()
+                .noneMatch(costs -> costs.failures().isEmpty())) {
             throw new BenchException("all systems failed: " + describeFailures());
         }
         return new NodeReport(
                 options.nodes(),
                 options.settling().toMillis() / 1e3,
-                options.window().toMillis() / 1e3,
-                contestants,
-                commands,
+                options.idleTime().toMillis() / 1e3,
+                costsByContestant,
+                costsByCommand,
                 Machine.current());
     }
 
     private void measure(Contestant contestant, Installation installation) {
-        Optional<String> obstacle = contestant.unavailableReason();
-        if (obstacle.isPresent()) {
-            watcher.note(contestant.label() + " is skipped: " + obstacle.get());
-            contestants.put(contestant.label(), NodeCosts.failed("skipped: " + obstacle.get()));
+        Optional<String> skipReason = contestant.unavailableReason();
+        if (skipReason.isPresent()) {
+            watcher.note(contestant.label() + " is skipped: " + skipReason.get());
+            costsByContestant.put(contestant.label(), NodeCosts.failed("skipped: " + skipReason.get()));
             return;
         }
-        int done = contestants.size();
+        int done = costsByContestant.size();
         try (NodeTurn turn = new NodeTurn(
                 contestant,
                 options,
                 installation,
-                what -> watcher.progress(done, options.contestants().size(), contestant.label() + ", " + what))) {
-            contestants.put(contestant.label(), turn.measure());
+                activity ->
+                        watcher.progress(done, options.contestants().size(), contestant.label() + ", " + activity))) {
+            costsByContestant.put(contestant.label(), turn.measure());
             measureCommands(turn);
         } catch (BenchException | IOException e) {
             if (Thread.currentThread().isInterrupted()) {
@@ -66,15 +67,15 @@ public final class NodeBench {
             }
             String why = e instanceof IOException ? e.toString() : String.valueOf(e.getMessage());
             watcher.note(contestant.label() + " failed: " + why);
-            contestants.put(contestant.label(), NodeCosts.failed(why));
+            costsByContestant.put(contestant.label(), NodeCosts.failed(why));
         }
     }
 
     /** Measures the status commands. One that fails is skipped, so that the nodes' costs are still reported. */
     private void measureCommands(NodeTurn turn) throws IOException {
-        for (Map.Entry<String, List<String>> command : turn.commands().entrySet()) {
+        for (Map.Entry<String, List<String>> command : turn.statusCommands().entrySet()) {
             try {
-                commands.put(command.getKey(), CommandCost.of(options.commands(), command.getValue()));
+                costsByCommand.put(command.getKey(), CommandCost.of(options.commands(), command.getValue()));
             } catch (BenchException e) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -85,7 +86,7 @@ public final class NodeBench {
     }
 
     private String describeFailures() {
-        return contestants.entrySet().stream()
+        return costsByContestant.entrySet().stream()
                 .map(each ->
                         each.getKey() + ": " + String.join("; ", each.getValue().failures()))
                 .collect(Collectors.joining("; "));

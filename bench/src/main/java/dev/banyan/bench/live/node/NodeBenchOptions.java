@@ -42,7 +42,7 @@ public record NodeBenchOptions(
                 defaultValue = "15s",
                 converter = SecondsConverter.class,
                 description = "Duration of the idle measurement (default: ${DEFAULT-VALUE}).")
-        Duration window,
+        Duration idleTime,
 
         @Option(
                 names = "--commands",
@@ -80,8 +80,8 @@ public record NodeBenchOptions(
                 contestantLabels.stream().map(Contestant::of).toList());
         Require.between("--nodes", 1, 32, nodes);
         Require.between("--commands", 1, 20, commands);
-        if (window.toMillis() < 100) {
-            throw new IllegalArgumentException("--idle must be at least 100ms, was " + window.toMillis() + "ms");
+        if (idleTime.toMillis() < 100) {
+            throw new IllegalArgumentException("--idle must be at least 100ms, was " + idleTime.toMillis() + "ms");
         }
     }
 
@@ -91,10 +91,10 @@ public record NodeBenchOptions(
 
     @Override
     public Duration expectedTime() {
-        double turn =
-                nodes * (START_SECONDS + MEMORY_SECONDS) + settling.plus(window).toMillis() / 1e3;
-        double requests = contestants().contains(Contestant.BANYAN) ? commands * COMMAND_SECONDS : 0;
-        double seed = contestants().contains(Contestant.EDGE) ? START_SECONDS : 0;
-        return BenchOptions.ofSeconds(contestants().size() * turn + requests + seed);
+        double secondsPerSystem = nodes * (START_SECONDS + MEMORY_SECONDS)
+                + settling.plus(idleTime).toMillis() / 1e3;
+        double requestSeconds = contestants().contains(Contestant.BANYAN) ? commands * COMMAND_SECONDS : 0;
+        double seedStartSeconds = contestants().contains(Contestant.EDGE) ? START_SECONDS : 0;
+        return BenchOptions.ofSeconds(contestants().size() * secondsPerSystem + requestSeconds + seedStartSeconds);
     }
 }

@@ -43,7 +43,7 @@ final class NodeTurn implements AutoCloseable {
                     address,
                     process.secondsSinceStart(),
                     ProcessCounters.of(process.pid())
-                            .map(work -> work.total().cpuNanos() / 1e9)
+                            .map(counters -> counters.total().cpuNanos() / 1e9)
                             .orElse(Double.NaN));
         }
 
@@ -82,7 +82,7 @@ final class NodeTurn implements AutoCloseable {
             members.add(start("node-" + i));
         }
         progress.accept("idle");
-        List<IdleWindow> idle = watchIdle();
+        List<IdleWindow> idle = measureIdle();
         members.forEach(member -> member.process().requireAlive());
         nodes.forEach(node -> node.process().requireAlive());
         progress.accept("measuring memory");
@@ -107,8 +107,8 @@ final class NodeTurn implements AutoCloseable {
         return Member.await(process, () -> LibraryMember.address(harness.log(name)));
     }
 
-    private Member startNode(String name, Map<String, Object> role) {
-        Map<String, Object> settings = new TreeMap<>(role);
+    private Member startNode(String name, Map<String, Object> roleSettings) {
+        Map<String, Object> settings = new TreeMap<>(roleSettings);
         settings.put("banyan.admin.port", 0);
         StandaloneNode node = harness.startNode(
                 new NodeLauncher(name, installation, List.of(), harness.logs().resolve(name)).configure(settings));
@@ -117,11 +117,11 @@ final class NodeTurn implements AutoCloseable {
     }
 
     /** Waits for the members to settle, then measures each while idle. Empty if the OS has no thread counters. */
-    private List<IdleWindow> watchIdle() {
+    private List<IdleWindow> measureIdle() {
         Pause.of(options.settling());
         List<Optional<ProcessCounters>> begin =
                 members.stream().map(member -> ProcessCounters.of(member.pid())).toList();
-        Pause.of(options.window());
+        Pause.of(options.idleTime());
         List<IdleWindow> windows = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             Optional<ProcessCounters> end = ProcessCounters.of(members.get(i).pid());
@@ -138,7 +138,7 @@ final class NodeTurn implements AutoCloseable {
         List<Long> resident = pids.stream()
                 .flatMap(pid -> ProcessUsage.residentBytes(pid).stream())
                 .toList();
-        long last = pids.getLast();
+        long lastPid = pids.getLast();
         boolean firstFoundedCluster = contestant != Contestant.EDGE;
         return new NodeCosts(
                 firstFoundedCluster ? Summary.round(members.getFirst().startSeconds(), DIGITS) : null,
@@ -162,7 +162,7 @@ final class NodeTurn implements AutoCloseable {
                         .flatMap(pid -> tools.clusterClasses(pid).stream())
                         .toList()),
                 summary(idle.stream().map(window -> window.threads().size()).toList()),
-                idle.isEmpty() ? List.of() : idle.getLast().busiestPools(tools.threadNames(last)),
+                idle.isEmpty() ? List.of() : idle.getLast().busiestPools(tools.threadNames(lastPid)),
                 List.of());
     }
 
@@ -171,7 +171,7 @@ final class NodeTurn implements AutoCloseable {
     }
 
     /** Returns named commands that request the last member's status; empty unless the contestant is Banyan. */
-    Map<String, List<String>> commands() throws IOException {
+    Map<String, List<String>> statusCommands() throws IOException {
         Map<String, List<String>> commands = new LinkedHashMap<>();
         if (contestant == Contestant.BANYAN) {
             StandaloneNode node = nodes.getLast();

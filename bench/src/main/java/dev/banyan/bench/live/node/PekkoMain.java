@@ -42,9 +42,10 @@ public final class PekkoMain {
                                 pekko.remote.artery.canonical.port = 0
                                 """).withFallback(ConfigFactory.load()));
         Cluster cluster = Cluster.get(system);
-        String own = cluster.selfMember().address().toString();
-        cluster.manager().tell(new JoinSeedNodes(List.of(AddressFromURIString.parse(args.length > 1 ? args[1] : own))));
+        String ownAddress = cluster.selfMember().address().toString();
+        cluster.manager()
+                .tell(new JoinSeedNodes(List.of(AddressFromURIString.parse(args.length > 1 ? args[1] : ownAddress))));
         up.await();
-        LibraryMember.announceAndIdle(own);
+        LibraryMember.announceAndIdle(ownAddress);
     }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param threads by the operating system's thread ID
  */
 record ProcessCounters(long atNanos, Map<Long, ThreadCounters> threads) {
-    private static final String WAKE_UPS = "voluntary_ctxt_switches:";
+    private static final String WAKE_UPS_FIELD = "voluntary_ctxt_switches:";
 
     /** Reads the counters; empty if the process has exited or the system does not report threads. */
     static Optional<ProcessCounters> of(long pid) {
@@ -28,7 +28,9 @@ record ProcessCounters(long atNanos, Map<Long, ThreadCounters> threads) {
         Map<Long, ThreadCounters> threads = new TreeMap<>();
         try (Stream<Path> all = Files.list(tasks)) {
             for (Path thread : all.toList()) {
-                read(thread).ifPresent(work -> threads.put(Long.valueOf(String.valueOf(thread.getFileName())), work));
+                read(thread)
+                        .ifPresent(
+                                counters -> threads.put(Long.valueOf(String.valueOf(thread.getFileName())), counters));
             }
         } catch (IOException | UncheckedIOException e) {
             return Optional.empty(); // the process has ended
@@ -40,7 +42,7 @@ record ProcessCounters(long atNanos, Map<Long, ThreadCounters> threads) {
         try {
             String times = Files.readString(thread.resolve("schedstat"));
             long cpuNanos = Long.parseLong(times.substring(0, times.indexOf(' ')));
-            return ProcessUsage.procField(thread.resolve("status"), WAKE_UPS)
+            return ProcessUsage.procField(thread.resolve("status"), WAKE_UPS_FIELD)
                     .map(wakeUps -> new ThreadCounters(cpuNanos, wakeUps));
         } catch (IOException e) {
             return Optional.empty(); // the thread has ended
@@ -54,9 +56,9 @@ record ProcessCounters(long atNanos, Map<Long, ThreadCounters> threads) {
 
     /** Returns the growth of each thread's counters since an earlier reading. */
     Map<Long, ThreadCounters> since(ProcessCounters earlier) {
-        Map<Long, ThreadCounters> done = new TreeMap<>();
-        threads.forEach((thread, work) ->
-                done.put(thread, work.since(earlier.threads.getOrDefault(thread, ThreadCounters.NONE))));
-        return done;
+        Map<Long, ThreadCounters> deltas = new TreeMap<>();
+        threads.forEach((thread, counters) ->
+                deltas.put(thread, counters.since(earlier.threads.getOrDefault(thread, ThreadCounters.NONE))));
+        return deltas;
     }
 }

@@ -30,10 +30,10 @@ final class MemoryWatch {
      * The highest sampled values.
      *
      * @param heapBytes including garbage
-     * @param keptBytes the heap in use after a collection
+     * @param liveHeapBytes the heap in use after a collection
      * @param directBytes the direct memory of the JDK and of Netty
      */
-    record Peak(long heapBytes, long keptBytes, long directBytes) {}
+    record Peak(long heapBytes, long liveHeapBytes, long directBytes) {}
 
     @SuppressWarnings("FutureReturnValueIgnored") // the periodic task ends with the process
     MemoryWatch() {
@@ -47,9 +47,9 @@ final class MemoryWatch {
         liveHeapMax = Math.max(
                 liveHeapMax,
                 heapPools.stream().mapToLong(MemoryWatch::usedAfterGc).sum());
-        long jdk =
+        long jdkDirectBytes =
                 directPools.stream().mapToLong(BufferPoolMXBean::getMemoryUsed).sum();
-        directMax = Math.max(directMax, jdk + Math.max(0, PlatformDependent.usedDirectMemory()));
+        directMax = Math.max(directMax, jdkDirectBytes + Math.max(0, PlatformDependent.usedDirectMemory()));
     }
 
     private static long usedAfterGc(MemoryPoolMXBean pool) {
@@ -58,7 +58,7 @@ final class MemoryWatch {
     }
 
     /** Returns the peaks since the previous call, and resets them. */
-    synchronized Peak peak() {
+    synchronized Peak takePeak() {
         sample();
         Peak peak = new Peak(heapMax, liveHeapMax, directMax);
         heapMax = 0;

@@ -38,7 +38,7 @@ public final class OverloadBench {
         try (Harness harness = new Harness()) {
             int children = options.children();
             int sizeBytes = options.sizeBytes();
-            watcher.progress(0, Step.values().length, "starting " + children + " children");
+            watcher.progress(0, ChildBehaviour.values().length, "starting " + children + " children");
             Worker<OverloadedNode> publisher = harness.startWorker(
                     "publisher",
                     Jvm.tuned("-Xmx" + options.heapMegabytes() + "m", "-XX:+ExitOnOutOfMemoryError"),
@@ -66,7 +66,7 @@ public final class OverloadBench {
     }
 
     /** There is one phase per constant. A frozen child's process is suspended. */
-    private enum Step {
+    private enum ChildBehaviour {
         FAST,
         SLOW,
         FROZEN,
@@ -77,13 +77,13 @@ public final class OverloadBench {
     @SuppressWarnings("EnumOrdinal") // the phases run in declaration order
     private boolean runPhases(Worker<OverloadedNode> publisher, List<Worker<Subscribers>> subscriberJvms) {
         try {
-            for (Step step : Step.values()) {
+            for (ChildBehaviour behaviour : ChildBehaviour.values()) {
                 watcher.progress(
-                        step.ordinal(),
-                        Step.values().length,
-                        "children " + step.name().toLowerCase(Locale.ROOT));
-                prepare(step, subscriberJvms);
-                phases.add(measurePhase(step, publisher));
+                        behaviour.ordinal(),
+                        ChildBehaviour.values().length,
+                        "children " + behaviour.name().toLowerCase(Locale.ROOT));
+                applyBehaviour(behaviour, subscriberJvms);
+                phases.add(measurePhase(behaviour, publisher));
             }
 
             return true;
@@ -96,33 +96,33 @@ public final class OverloadBench {
         }
     }
 
-    private static void prepare(Step step, List<Worker<Subscribers>> subscriberJvms) {
-        switch (step) {
-            case FAST -> setDelay(subscriberJvms, 0);
-            case SLOW -> setDelay(subscriberJvms, SLOW_LISTENER_NANOS);
+    private static void applyBehaviour(ChildBehaviour behaviour, List<Worker<Subscribers>> subscriberJvms) {
+        switch (behaviour) {
+            case FAST -> setListenerDelay(subscriberJvms, 0);
+            case SLOW -> setListenerDelay(subscriberJvms, SLOW_LISTENER_NANOS);
             case FROZEN -> subscriberJvms.forEach(jvm -> jvm.process().freeze());
             case THAWED -> {
                 subscriberJvms.forEach(jvm -> jvm.process().thaw());
-                setDelay(subscriberJvms, 0);
+                setListenerDelay(subscriberJvms, 0);
             }
         }
     }
 
-    private static void setDelay(List<Worker<Subscribers>> subscriberJvms, long nanos) {
+    private static void setListenerDelay(List<Worker<Subscribers>> subscriberJvms, long nanos) {
         Worker.runAll(subscriberJvms, jvm -> jvm.setDelay(nanos));
     }
 
-    private OverloadReport.Phase measurePhase(Step step, Worker<OverloadedNode> publisher) {
+    private OverloadReport.Phase measurePhase(ChildBehaviour behaviour, Worker<OverloadedNode> publisher) {
         Reading<OverloadedNode.Sample> begin = publisher.measure(OverloadedNode::sample, Worker.TIMEOUT);
         Pause.of(options.phaseDuration());
         Reading<OverloadedNode.Sample> end = publisher.measure(OverloadedNode::sample, Worker.TIMEOUT);
         MemoryWatch.Peak peak = end.value().peak();
         return new OverloadReport.Phase(
-                step.name().toLowerCase(Locale.ROOT),
+                behaviour.name().toLowerCase(Locale.ROOT),
                 Summary.round((end.value().published() - begin.value().published()) / end.secondsSince(begin), 0),
                 publisher.call(host -> host.node.tree().children()),
                 peak.heapBytes(),
-                peak.keptBytes(),
+                peak.liveHeapBytes(),
                 peak.directBytes());
     }
 

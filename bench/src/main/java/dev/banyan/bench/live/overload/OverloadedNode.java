@@ -18,8 +18,8 @@ final class OverloadedNode {
     private @Nullable LoadPublisher publisher;
     private final MemoryWatch memory = new MemoryWatch();
 
-    OverloadedNode(int children) {
-        node = new EmbeddedNode("publisher", Map.of("banyan.tree.fan-out", children, "banyan.tree.root-preference", 1));
+    OverloadedNode(int fanOut) {
+        node = new EmbeddedNode("publisher", Map.of("banyan.tree.fan-out", fanOut, "banyan.tree.root-preference", 1));
         node.join();
     }
 
@@ -31,6 +31,6 @@ final class OverloadedNode {
     }
 
     Sample sample() {
-        return new Sample(Objects.requireNonNull(publisher, "not flooding").published(), memory.peak());
+        return new Sample(Objects.requireNonNull(publisher, "not flooding").published(), memory.takePeak());
     }
 }

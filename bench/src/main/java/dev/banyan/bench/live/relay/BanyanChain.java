@@ -23,29 +23,29 @@ import org.jspecify.annotations.Nullable;
 final class BanyanChain {
     private static final Duration TREE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final Jvm MEASURED = Jvm.tuned("-Xmx192m");
-    private static final Jvm UNMEASURED = Jvm.tuned("-Xmx192m", Jvm.C1_ONLY);
+    private static final Jvm RELAY_JVM = Jvm.tuned("-Xmx192m");
+    private static final Jvm UNMEASURED_JVM = Jvm.tuned("-Xmx192m", Jvm.C1_ONLY);
     private static final String SOURCE = "source";
 
     private final Harness harness;
-    private final String contestant;
-    private final @Nullable Certificates authority;
+    private final String workerNamePrefix;
+    private final @Nullable Certificates certificateAuthority;
     private List<String> seeds = List.of();
 
-    BanyanChain(Harness harness, String contestant, boolean tls) {
+    BanyanChain(Harness harness, String workerNamePrefix, boolean tls) {
         this.harness = harness;
-        this.contestant = contestant;
-        authority = tls ? new Certificates(harness.scratch()) : null;
+        this.workerNamePrefix = workerNamePrefix;
+        certificateAuthority = tls ? new Certificates(harness.scratch()) : null;
     }
 
     /** Starts the workers, and waits for the tree. A leaf subscribes only when the chain activates it. */
     Chain start(int fanOut) {
-        Worker<ChainNode> source = join(SOURCE, UNMEASURED, 1);
+        Worker<ChainNode> source = startAndJoin(SOURCE, UNMEASURED_JVM, 1);
         seeds = List.of(source.<String>call(host -> host.node.overlay().controlAddress()));
-        Worker<ChainNode> relay = join("relay", MEASURED, fanOut);
+        Worker<ChainNode> relay = startAndJoin("relay", RELAY_JVM, fanOut);
         awaitChildren(relay, 0); // attach the relay first, so that no leaf takes the source's only child slot
         List<Worker<ChainNode>> leaves = IntStream.range(0, fanOut)
-                .mapToObj(i -> join("leaf-" + i, UNMEASURED, 0))
+                .mapToObj(i -> startAndJoin("leaf-" + i, UNMEASURED_JVM, 0))
                 .toList();
         awaitChildren(relay, fanOut);
         return new Chain(source, relay, leaves, leaf -> {
@@ -54,13 +54,14 @@ final class BanyanChain {
         });
     }
 
-    private Worker<ChainNode> join(String name, Jvm jvm, int fanOut) {
-        Map<String, Object> settings = new TreeMap<>(authority == null ? Map.of() : authority.issue(name));
+    private Worker<ChainNode> startAndJoin(String name, Jvm jvm, int fanOut) {
+        Map<String, Object> settings =
+                new TreeMap<>(certificateAuthority == null ? Map.of() : certificateAuthority.issue(name));
         settings.put("banyan.seed-nodes", seeds);
         settings.put("banyan.tree.fan-out", fanOut);
         settings.put("banyan.tree.root-preference", name.equals(SOURCE) ? 1 : 0);
         Worker<ChainNode> worker = harness.startWorker(
-                contestant + "-" + name, jvm, () -> new ChainNode(new EmbeddedNode(name, settings)));
+                workerNamePrefix + "-" + name, jvm, () -> new ChainNode(new EmbeddedNode(name, settings)));
         worker.run(host -> host.node.join());
         return worker;
     }
@@ -78,7 +79,7 @@ final class BanyanChain {
     private static final class ChainNode implements Chain.Source, Chain.Leaf {
         final EmbeddedNode node;
         private @Nullable LoadPublisher publisher;
-        private volatile long bytes;
+        private volatile long receivedBytes;
 
         ChainNode(EmbeddedNode node) {
             this.node = node;
@@ -95,7 +96,7 @@ final class BanyanChain {
         void subscribe() {
             node.listen(SubscribeOptions.latest(), delivery -> {
                 if (delivery instanceof Delivery.Message<byte[]> message) {
-                    bytes += message.value().length;
+                    receivedBytes += message.value().length;
                 }
             });
         }
@@ -112,7 +113,7 @@ final class BanyanChain {
 
         @Override
         public long receivedBytes() {
-            return bytes;
+            return receivedBytes;
         }
     }
 }

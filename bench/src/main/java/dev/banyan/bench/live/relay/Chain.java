@@ -46,11 +46,11 @@ final class Chain {
 
     /** Runs an action while the source sends messages. */
     void whileSending(int sizeBytes, Runnable action) {
-        source.run(host -> host.startSending(sizeBytes));
+        source.run(sender -> sender.startSending(sizeBytes));
         try {
             action.run();
         } finally {
-            source.run(host -> host.stop());
+            source.run(sender -> sender.stop());
         }
     }
 

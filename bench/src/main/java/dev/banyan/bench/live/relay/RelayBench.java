@@ -20,9 +20,9 @@ import java.util.Map;
 public final class RelayBench {
 
     /** The longest wait for JIT compilation before the first cell (message size and fan-out). A Banyan node can need all of it. */
-    private static final Duration FIRST_WARM_UP_MAX = Duration.ofSeconds(100);
+    private static final Duration FIRST_JIT_WAIT_MAX = Duration.ofSeconds(100);
     /** The longest wait for JIT compilation before each later cell. */
-    private static final Duration NEXT_WARM_UP_MAX = Duration.ofSeconds(14);
+    private static final Duration LATER_JIT_WAIT_MAX = Duration.ofSeconds(14);
     /** The duration of the load before each measurement, during which the buffers fill and the rate settles. */
     private static final Duration WARM_UP = Duration.ofMillis(700);
 
@@ -45,8 +45,8 @@ public final class RelayBench {
         try (Harness harness = new Harness()) {
             Map<String, Chain> chains = new LinkedHashMap<>();
             for (String contestant : options.contestants()) {
-                progress("starting " + contestant);
-                chains.put(contestant, chain(harness, contestant, fanOutMax));
+                reportProgress("starting " + contestant);
+                chains.put(contestant, startChain(harness, contestant, fanOutMax));
             }
             options.cells().stream()
                     .sorted(Comparator.comparingInt(RelayOptions.CellKey::fanOut))
@@ -55,7 +55,7 @@ public final class RelayBench {
         return RelayReport.of(options, turns);
     }
 
-    private static Chain chain(Harness harness, String contestant, int fanOut) {
+    private static Chain startChain(Harness harness, String contestant, int fanOut) {
         return switch (contestant) {
             case RelayOptions.NIO -> SocketChain.start(harness, contestant, NioRelay::new, fanOut);
             case RelayOptions.NETTY -> SocketChain.start(harness, contestant, NettyRelay::new, fanOut);
@@ -67,19 +67,20 @@ public final class RelayBench {
 
     private Map<String, List<RelayTurn>> measure(RelayOptions.CellKey key, Map<String, Chain> chains) {
         Map<String, List<RelayTurn>> turns = new LinkedHashMap<>();
-        Duration warmUp = turnsDone == 0 ? FIRST_WARM_UP_MAX : NEXT_WARM_UP_MAX;
+        Duration jitWaitMax = turnsDone == 0 ? FIRST_JIT_WAIT_MAX : LATER_JIT_WAIT_MAX;
         for (Map.Entry<String, Chain> each : chains.entrySet()) {
-            progress("warming up " + each.getKey());
+            reportProgress("warming up " + each.getKey());
             Chain chain = each.getValue();
             chain.growTo(key.fanOut());
-            chain.whileSending(key.sizeBytes(), () -> WarmUp.awaitSettled(List.of(chain.relay()), warmUp));
+            chain.whileSending(key.sizeBytes(), () -> WarmUp.awaitSettled(List.of(chain.relay()), jitWaitMax));
         }
         for (int round = 1; round <= options.rounds(); round++) {
             for (Map.Entry<String, Chain> each : chains.entrySet()) {
-                progress(each.getKey() + ", " + key.sizeBytes() + " bytes to " + key.fanOut() + ", round " + round);
+                reportProgress(
+                        each.getKey() + ", " + key.sizeBytes() + " bytes to " + key.fanOut() + ", round " + round);
                 Chain chain = each.getValue();
-                List<RelayTurn> own = turns.computeIfAbsent(each.getKey(), _ -> new ArrayList<>());
-                chain.whileSending(key.sizeBytes(), () -> own.add(measureTurn(chain)));
+                List<RelayTurn> contestantTurns = turns.computeIfAbsent(each.getKey(), _ -> new ArrayList<>());
+                chain.whileSending(key.sizeBytes(), () -> contestantTurns.add(measureTurn(chain)));
                 turnsDone++;
             }
         }
@@ -96,7 +97,7 @@ public final class RelayBench {
         return RelayTurn.between(relayBegin, relayEnd, leavesBegin, leavesEnd);
     }
 
-    private void progress(String what) {
+    private void reportProgress(String what) {
         watcher.progress(
                 turnsDone, options.cells().size() * options.contestants().size() * options.rounds(), what);
     }

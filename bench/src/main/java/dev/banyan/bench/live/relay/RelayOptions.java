@@ -75,12 +75,12 @@ public record RelayOptions(
     public static final String BANYAN_TLS = "banyan-tls";
 
     private static final List<String> CONTESTANTS = List.of(BANYAN, BANYAN_TLS, NIO, NETTY);
-    private static final double TURN_OVERHEAD_SECONDS = 0.8;
+    private static final double MEASUREMENT_OVERHEAD_SECONDS = 0.8;
 
     /** The estimated warm-up for the first cell, averaged over the contestants. Banyan's is by far the longest. */
     private static final double FIRST_WARM_UP_SECONDS = 45;
 
-    private static final double NEXT_WARM_UP_SECONDS = 8;
+    private static final double LATER_WARM_UP_SECONDS = 8;
 
     /** A cell of the report: one combination of message size and fan-out, the relay's number of children. */
     public record CellKey(int sizeBytes, int fanOut) {}
@@ -137,8 +137,8 @@ public record RelayOptions(
     @Override
     public Duration expectedTime() {
         int cells = cells().size();
-        double warmUps = FIRST_WARM_UP_SECONDS + (cells - 1) * NEXT_WARM_UP_SECONDS;
+        double warmUps = FIRST_WARM_UP_SECONDS + (cells - 1) * LATER_WARM_UP_SECONDS;
         return BenchOptions.ofSeconds(
-                contestants.size() * (warmUps + (seconds + TURN_OVERHEAD_SECONDS) * cells * rounds));
+                contestants.size() * (warmUps + (seconds + MEASUREMENT_OVERHEAD_SECONDS) * cells * rounds));
     }
 }

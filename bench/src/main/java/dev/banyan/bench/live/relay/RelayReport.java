@@ -72,21 +72,24 @@ public record RelayReport(
 
     private static Cell cell(RelayOptions.CellKey key, Map<String, List<RelayTurn>> turns) {
         Map<String, Figures> contestants = new LinkedHashMap<>();
-        turns.forEach((name, own) -> contestants.put(name, figures(own, turns.get(RelayOptions.NIO))));
+        turns.forEach((name, contestantTurns) ->
+                contestants.put(name, figures(contestantTurns, turns.get(RelayOptions.NIO))));
         return new Cell(key.sizeBytes(), key.fanOut(), contestants);
     }
 
-    private static Figures figures(List<RelayTurn> own, @Nullable List<RelayTurn> nio) {
+    private static Figures figures(List<RelayTurn> contestantTurns, @Nullable List<RelayTurn> nioTurns) {
         return new Figures(
-                Summary.of(own, RelayTurn::cpuSecondsPerGb, DIGITS),
-                Summary.of(own, RelayTurn::megabytesPerSecond, 0),
-                nio == null ? null : Summary.of(ratios(own, nio)).rounded(DIGITS));
+                Summary.of(contestantTurns, RelayTurn::cpuSecondsPerGb, DIGITS),
+                Summary.of(contestantTurns, RelayTurn::megabytesPerSecond, 0),
+                nioTurns == null
+                        ? null
+                        : Summary.of(cpuRatios(contestantTurns, nioTurns)).rounded(DIGITS));
     }
 
-    private static List<Double> ratios(List<RelayTurn> own, List<RelayTurn> nio) {
-        return IntStream.range(0, own.size())
-                .mapToObj(round ->
-                        own.get(round).cpuSecondsPerGb() / nio.get(round).cpuSecondsPerGb())
+    private static List<Double> cpuRatios(List<RelayTurn> contestantTurns, List<RelayTurn> nioTurns) {
+        return IntStream.range(0, contestantTurns.size())
+                .mapToObj(round -> contestantTurns.get(round).cpuSecondsPerGb()
+                        / nioTurns.get(round).cpuSecondsPerGb())
                 .toList();
     }
 

@@ -18,7 +18,7 @@ final class SocketSource implements Chain.Source, AutoCloseable {
     private final SocketChannel channel;
     private @Nullable Thread sender;
     private volatile boolean stopped;
-    private long number;
+    private long nextMessageNumber;
 
     SocketSource(int port) throws IOException {
         channel = Loopback.connect(port);
@@ -37,7 +37,7 @@ final class SocketSource implements Chain.Source, AutoCloseable {
             messages.clear();
             long now = System.nanoTime();
             for (int i = 0; i < count; i++) {
-                MessageLayout.write(messages, i * size, number++, now);
+                MessageLayout.write(messages, i * size, nextMessageNumber++, now);
             }
             while (messages.hasRemaining()) {
                 channel.write(messages);

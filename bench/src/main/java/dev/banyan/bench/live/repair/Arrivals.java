@@ -11,7 +11,7 @@ final class Arrivals {
     /** About 14 minutes of messages at the default rate. Later messages are counted, but their times are not recorded. */
     private static final int CAPACITY_MAX = 1 << 24;
 
-    private long first;
+    private long firstNumber;
     private SequenceCheck sequence = new SequenceCheck(0);
     /** Arrival times, indexed by the message number minus {@code firstNumber}; 0 if the message has not arrived. */
     private long[] arrivalNanos = new long[INITIAL_CAPACITY];
@@ -44,7 +44,7 @@ final class Arrivals {
 
     /** Begins a run whose first message has the given number. */
     synchronized void beginRun(long number) {
-        first = number;
+        firstNumber = number;
         sequence = new SequenceCheck(number);
         Arrays.fill(arrivalNanos, 0);
         timingStalls = false;
@@ -59,15 +59,15 @@ final class Arrivals {
     }
 
     synchronized void arrived(long number, long nowNanos) {
-        if (number < first) {
+        if (number < firstNumber) {
             return; // a message of an earlier run
         }
         if (timingStalls) {
             longestStallNanos = Math.max(longestStallNanos, nowNanos - lastNanos);
             lastNanos = nowNanos;
         }
-        if (sequence.accept(number) && number - first < CAPACITY_MAX) {
-            int index = (int) (number - first);
+        if (sequence.accept(number) && number - firstNumber < CAPACITY_MAX) {
+            int index = (int) (number - firstNumber);
             if (index >= arrivalNanos.length) {
                 arrivalNanos = Arrays.copyOf(
                         arrivalNanos, Math.min(CAPACITY_MAX, Math.max(2 * arrivalNanos.length, index + 1)));
@@ -110,17 +110,19 @@ final class Arrivals {
      * for longer than {@code pauseMaxNanos} between the receipt and the message. Such a pause means that the
      * subscriber's node had nothing to deliver, and thus lacked the message.
      *
-     * @param pauseNanos the longest idle time that is attributed to CPU contention
+     * @param pauseMaxNanos the longest idle time that is attributed to CPU contention
      */
-    synchronized long countFalseReceipts(List<Confirmed> receipts, long pauseNanos) {
-        return receipts.stream().filter(receipt -> isFalse(receipt, pauseNanos)).count();
+    synchronized long countFalseReceipts(List<Confirmed> receipts, long pauseMaxNanos) {
+        return receipts.stream()
+                .filter(receipt -> isFalse(receipt, pauseMaxNanos))
+                .count();
     }
 
     /** Returns the longest time by which a receipt preceded the arrival of its message; 0 if none did. */
     synchronized double maxReceiptLeadMillis(List<Confirmed> receipts) {
         long maxNanos = 0;
         for (Confirmed receipt : receipts) {
-            long index = receipt.number() - first;
+            long index = receipt.number() - firstNumber;
             if (index >= 0 && index < arrivalNanos.length && arrivalNanos[(int) index] != 0) {
                 maxNanos = Math.max(maxNanos, arrivalNanos[(int) index] - receipt.atNanos());
             }
@@ -128,8 +130,8 @@ final class Arrivals {
         return maxNanos / (double) TimeUnit.MILLISECONDS.toNanos(1);
     }
 
-    private boolean isFalse(Confirmed receipt, long pauseNanos) {
-        long index = receipt.number() - first;
+    private boolean isFalse(Confirmed receipt, long pauseMaxNanos) {
+        long index = receipt.number() - firstNumber;
         if (index < 0 || index >= CAPACITY_MAX) {
             return false; // the message is from an earlier run, or its arrival time was not recorded
         }
@@ -141,11 +143,11 @@ final class Arrivals {
         for (int before = (int) index - 1; before >= 0 && later > receipt.atNanos(); before--) {
             // A lost message has no arrival time, and is counted elsewhere.
             long earlier = arrivalNanos[before] == 0 ? later : Math.max(arrivalNanos[before], receipt.atNanos());
-            if (later - earlier > pauseNanos) {
+            if (later - earlier > pauseMaxNanos) {
                 return true;
             }
             later = earlier;
         }
-        return later - receipt.atNanos() > pauseNanos;
+        return later - receipt.atNanos() > pauseMaxNanos;
     }
 }

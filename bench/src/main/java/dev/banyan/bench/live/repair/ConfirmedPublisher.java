@@ -28,19 +28,19 @@ final class ConfirmedPublisher {
     record Receipts(List<Arrivals.Confirmed> confirmed, int missing) {}
 
     private final Publisher<byte[]> publisher;
-    private final LoadPublisher unconfirmed;
+    private final LoadPublisher publisherWithoutReceipts;
     /** Guarded by itself. */
     private final List<Arrivals.Confirmed> confirmed = new ArrayList<>();
 
     private final AtomicInteger pendingReceipts = new AtomicInteger();
-    private final AtomicInteger failed = new AtomicInteger();
+    private final AtomicInteger failedReceipts = new AtomicInteger();
     private @Nullable Thread sender;
     private volatile boolean stopped;
     private volatile long nextNumber;
 
     ConfirmedPublisher(Topic<byte[]> topic) {
         publisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.members(1));
-        unconfirmed = new LoadPublisher(publisher);
+        publisherWithoutReceipts = new LoadPublisher(publisher);
     }
 
     void start(int size, long perSecond, int receiptEvery) {
@@ -48,21 +48,21 @@ final class ConfirmedPublisher {
         synchronized (confirmed) {
             confirmed.clear();
         }
-        failed.set(0);
+        failedReceipts.set(0);
         sender = Parallel.startDaemon("publisher", () -> publish(size, perSecond, receiptEvery));
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
     private void publish(int size, long perSecond, int receiptEvery) {
         byte[] message = new byte[size];
-        ByteBuffer layout = ByteBuffer.wrap(message);
+        ByteBuffer messageBuffer = ByteBuffer.wrap(message);
         long begin = System.nanoTime();
         for (long count = 0; !stopped; count++) {
             long due = begin + count * TimeUnit.SECONDS.toNanos(1) / perSecond;
             Pause.until(due);
-            MessageLayout.write(layout, 0, nextNumber, due);
+            MessageLayout.write(messageBuffer, 0, nextNumber, due);
             if (nextNumber % receiptEvery != 0) {
-                unconfirmed.publish(message);
+                publisherWithoutReceipts.publish(message);
             } else if (!publishConfirmed(message, nextNumber)) {
                 return;
             }
@@ -72,29 +72,29 @@ final class ConfirmedPublisher {
 
     /** Retries while the buffer is full. Returns false if the publisher is stopped before the message is accepted. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    private boolean publishConfirmed(byte[] message, long sent) {
-        CompletableFuture<Receipt> accepted = publisher.publish(message).toCompletableFuture();
-        while (accepted.isCompletedExceptionally()) {
+    private boolean publishConfirmed(byte[] message, long number) {
+        CompletableFuture<Receipt> receiptFuture = publisher.publish(message).toCompletableFuture();
+        while (receiptFuture.isCompletedExceptionally()) {
             if (stopped) {
                 return false;
             }
             LoadPublisher.pauseBeforeRetry();
-            accepted = publisher.publish(message).toCompletableFuture();
+            receiptFuture = publisher.publish(message).toCompletableFuture();
         }
         pendingReceipts.incrementAndGet();
-        accepted.whenComplete((receipt, error) -> {
+        receiptFuture.whenComplete((receipt, error) -> {
             long now = System.nanoTime();
             if (error == null) {
                 synchronized (confirmed) {
                     confirmed.add(new Arrivals.Confirmed(
-                            sent,
+                            number,
                             now,
                             receipt.departed().stream()
                                     .map(Receipt.Departed::member)
                                     .toList()));
                 }
             } else {
-                failed.incrementAndGet();
+                failedReceipts.incrementAndGet();
             }
             pendingReceipts.decrementAndGet();
         });
@@ -118,7 +118,7 @@ final class ConfirmedPublisher {
     Receipts awaitReceipts() {
         Await.until(RECEIPTS_TIMEOUT, POLL_INTERVAL, () -> pendingReceipts.get() == 0);
         synchronized (confirmed) {
-            return new Receipts(List.copyOf(confirmed), pendingReceipts.get() + failed.get());
+            return new Receipts(List.copyOf(confirmed), pendingReceipts.get() + failedReceipts.get());
         }
     }
 }

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /** The TCP connections of this process, as Linux lists them in {@code /proc}. */
 final class Connections {
-    private static final Path OWN_FILES = Path.of("/proc/self/fd");
-    private static final List<Path> TABLES = List.of(Path.of("/proc/self/net/tcp"), Path.of("/proc/self/net/tcp6"));
+    private static final Path DESCRIPTOR_DIRECTORY = Path.of("/proc/self/fd");
+    private static final List<Path> TCP_TABLES = List.of(Path.of("/proc/self/net/tcp"), Path.of("/proc/self/net/tcp6"));
     private static final String ESTABLISHED = "01";
     private static final int STATE_COLUMN = 3;
     private static final int INODE_COLUMN = 9;
@@ -22,14 +22,14 @@ final class Connections {
 
     /** Shuts down all established connections. Listening sockets are not affected. */
     static void cutAll() throws IOException {
-        if (!Files.isDirectory(OWN_FILES) || !Epoll.isAvailable()) {
+        if (!Files.isDirectory(DESCRIPTOR_DIRECTORY) || !Epoll.isAvailable()) {
             throw new IOException("connections can be cut only on Linux; choose another --fault");
         }
-        Set<String> established = established();
+        Set<String> established = establishedSockets();
 
-        try (Stream<Path> files = Files.list(OWN_FILES)) {
+        try (Stream<Path> files = Files.list(DESCRIPTOR_DIRECTORY)) {
             for (Path file : files.toList()) {
-                if (established.contains(target(file))) {
+                if (established.contains(linkTarget(file))) {
                     new Socket(Integer.parseInt(file.getFileName().toString())).shutdown(true, true);
                 }
             }
@@ -37,9 +37,9 @@ final class Connections {
     }
 
     /** Returns the established sockets, each as {@code socket:[INODE]}, like the links in {@code /proc/self/fd}. */
-    private static Set<String> established() throws IOException {
+    private static Set<String> establishedSockets() throws IOException {
         Set<String> found = new HashSet<>();
-        for (Path table : TABLES) {
+        for (Path table : TCP_TABLES) {
             if (Files.isReadable(table)) {
                 Files.readAllLines(table).stream()
                         .map(line -> line.strip().split("\\s+"))
@@ -50,7 +50,7 @@ final class Connections {
         return found;
     }
 
-    private static String target(Path file) {
+    private static String linkTarget(Path file) {
         try {
             return Files.readSymbolicLink(file).toString();
         } catch (IOException e) {

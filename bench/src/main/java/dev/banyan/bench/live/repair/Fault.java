@@ -12,15 +12,15 @@ public enum Fault {
     /** All TCP connections of the relay are closed at once; the relay keeps running and reconnects. */
     CUT(Duration.ofSeconds(5));
 
-    private final Duration observation;
+    private final Duration observationTime;
 
-    Fault(Duration observation) {
-        this.observation = observation;
+    Fault(Duration observationTime) {
+        this.observationTime = observationTime;
     }
 
     /** Returns how long the subscribers are observed after the fault. */
-    Duration observation() {
-        return observation;
+    Duration observationTime() {
+        return observationTime;
     }
 
     /** Returns the name on the command line and in reports. */

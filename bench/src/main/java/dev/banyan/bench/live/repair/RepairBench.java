@@ -54,20 +54,20 @@ public final class RepairBench {
     private static final long PAUSE_MAX_NANOS = Duration.ofMillis(100).toNanos();
 
     /** The results of {@link Arrivals#countFalseReceipts} and {@link Arrivals#maxReceiptLeadMillis}. */
-    private record ReceiptCheck(long falseReceipts, double aheadMillis) {}
+    private record ReceiptCheck(long falseReceipts, double leadMillis) {}
 
     private final RepairOptions options;
     /** Whether the subscribers, and so the victims, are edge nodes. The publisher is always a core node. */
-    private final boolean edges;
+    private final boolean usesEdgeNodes;
 
     private final Watcher watcher;
     private final List<Worker<RepairNode>> subscribers = new ArrayList<>();
     private int startedCount;
     private long nextNumber;
 
-    private RepairBench(RepairOptions options, boolean edges, Watcher watcher) {
+    private RepairBench(RepairOptions options, boolean usesEdgeNodes, Watcher watcher) {
         this.options = options;
-        this.edges = edges;
+        this.usesEdgeNodes = usesEdgeNodes;
         this.watcher = watcher;
     }
 
@@ -88,7 +88,7 @@ public final class RepairBench {
             progress(0, "starting " + options.nodes() + " nodes");
             Worker<RepairNode> publisher = start(harness, "publisher", Map.of("banyan.tree.root-preference", 1));
             publisher.run(host -> host.node.join());
-            Map<String, Object> role = edges
+            Map<String, Object> roleSettings = usesEdgeNodes
                     ? NodeHandle.edgeSettings(
                             publisher.call(host -> host.node.overlay().dataAddress()))
                     : Map.of(
@@ -96,7 +96,7 @@ public final class RepairBench {
                             List.of(publisher.<String>call(
                                     host -> host.node.overlay().controlAddress())));
             while (runs.size() < options.runs()) {
-                startMissingSubscribers(harness, role);
+                startMissingSubscribers(harness, roleSettings);
                 awaitTree(publisher);
                 progress(runs.size(), options.fault().label());
                 runs.add(run(publisher, runs.isEmpty() ? FIRST_WARM_UP_MAX : WARM_UP_MAX));
@@ -107,23 +107,23 @@ public final class RepairBench {
 
     private void progress(int runsDone, String what) {
         watcher.progress(
-                (edges ? options.runs() : 0) + runsDone,
+                (usesEdgeNodes ? options.runs() : 0) + runsDone,
                 (options.compareEdges() ? 2 : 1) * options.runs(),
-                (edges ? "edge nodes: " : "") + what);
+                (usesEdgeNodes ? "edge nodes: " : "") + what);
     }
 
-    private Worker<RepairNode> start(Harness harness, String name, Map<String, Object> role) {
-        Map<String, Object> settings = new TreeMap<>(role);
+    private Worker<RepairNode> start(Harness harness, String name, Map<String, Object> roleSettings) {
+        Map<String, Object> settings = new TreeMap<>(roleSettings);
         settings.put("banyan.tree.fan-out", options.fanOut());
         Worker<RepairNode> worker = harness.startWorker(name, JVM, () -> new RepairNode(name, settings));
         worker.reading(); // blocks until the node has started, because nodes time out if too many start at once
         return worker;
     }
 
-    private void startMissingSubscribers(Harness harness, Map<String, Object> role) {
+    private void startMissingSubscribers(Harness harness, Map<String, Object> roleSettings) {
         List<Worker<RepairNode>> added = new ArrayList<>();
         while (subscribers.size() + added.size() < options.nodes() - 1) {
-            added.add(start(harness, "node-" + ++startedCount, role));
+            added.add(start(harness, "node-" + ++startedCount, roleSettings));
         }
         Worker.runAll(added, host -> host.node.join());
         Worker.runAll(added, RepairNode::subscribe);
@@ -187,7 +187,7 @@ public final class RepairBench {
         Instant faultTime = Instant.ofEpochMilli(System.currentTimeMillis());
         long faultNanos = System.nanoTime();
         inject(victimWorker);
-        Pause.of(options.fault().observation());
+        Pause.of(options.fault().observationTime());
         Worker.runAll(subscribers, host -> host.arrivals.stopStallTimer(System.nanoTime()));
         long end = publisher.call(host -> host.publisher().stop());
         nextNumber = end;
@@ -218,7 +218,7 @@ public final class RepairBench {
                 receipts.size(),
                 outcome.missing(),
                 sum(checks, ReceiptCheck::falseReceipts),
-                max(checks, ReceiptCheck::aheadMillis),
+                max(checks, ReceiptCheck::leadMillis),
                 max(repairs, Repairs::noticedMillis),
                 max(repairs, Repairs::attachedMillis),
                 max(states, Arrivals.State::longestStallMillis));
@@ -234,12 +234,12 @@ public final class RepairBench {
 
     /** Checks receipts against a subscriber's arrivals. Skips receipts that list it as departed, e.g. as too slow. */
     private static ReceiptCheck checkReceipts(Worker<RepairNode> subscriber, Stream<Arrivals.Confirmed> receipts) {
-        List<Arrivals.Confirmed> binding = receipts.filter(
+        List<Arrivals.Confirmed> applicable = receipts.filter(
                         receipt -> !receipt.departed().contains(subscriber.name()))
                 .toList();
         return subscriber.call(host -> new ReceiptCheck(
-                host.arrivals.countFalseReceipts(binding, PAUSE_MAX_NANOS),
-                host.arrivals.maxReceiptLeadMillis(binding)));
+                host.arrivals.countFalseReceipts(applicable, PAUSE_MAX_NANOS),
+                host.arrivals.maxReceiptLeadMillis(applicable)));
     }
 
     private static <T> double max(List<T> items, ToDoubleFunction<T> figure) {

@@ -33,15 +33,15 @@ final class RepairNode {
         });
     }
 
-    /** Waits for the messages numbered below {@code end}, and returns the subscriber's counts. */
-    Arrivals.State drain(long end) {
-        awaitReached(end, DRAIN_TIMEOUT);
-        return arrivals.state(end);
+    /** Waits for the messages numbered below {@code endNumber}, and returns the subscriber's counts. */
+    Arrivals.State drain(long endNumber) {
+        awaitReached(endNumber, DRAIN_TIMEOUT);
+        return arrivals.state(endNumber);
     }
 
-    /** Returns whether the message before {@code end}, or a later one, arrives in time. */
-    boolean awaitReached(long end, Duration timeout) {
-        return Await.until(timeout, POLL_INTERVAL, () -> arrivals.hasReached(end));
+    /** Returns whether the message before {@code endNumber}, or a later one, arrives in time. */
+    boolean awaitReached(long endNumber, Duration timeout) {
+        return Await.until(timeout, POLL_INTERVAL, () -> arrivals.hasReached(endNumber));
     }
 
     ConfirmedPublisher publisher() {

@@ -72,7 +72,7 @@ public record RepairOptions(
         boolean compareEdges)
         implements BenchOptions {
     /** The estimated time until the tree has formed and JIT compilation has settled. */
-    private static final double START_SECONDS = 160;
+    private static final double WARM_UP_SECONDS = 160;
 
     private static final double RUN_SECONDS = 27;
 
@@ -87,6 +87,6 @@ public record RepairOptions(
 
     @Override
     public Duration expectedTime() {
-        return BenchOptions.ofSeconds((compareEdges ? 2 : 1) * (START_SECONDS + runs * RUN_SECONDS));
+        return BenchOptions.ofSeconds((compareEdges ? 2 : 1) * (WARM_UP_SECONDS + runs * RUN_SECONDS));
     }
 }

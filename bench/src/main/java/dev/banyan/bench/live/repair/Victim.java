@@ -10,7 +10,7 @@ import java.util.TreeMap;
 record Victim(String name, int children) {
     /** Chooses the victim from the root's view, or throws a {@link BenchException} if only the root has children. */
     static Victim of(EmbeddedNode.TreeView tree) {
-        return childrenByParent(tree).entrySet().stream()
+        return childCountsExceptRoot(tree).entrySet().stream()
                 .max(Comparator.comparing(Map.Entry<String, Integer>::getValue)
                         .thenComparing(Map.Entry::getKey, Comparator.reverseOrder()))
                 .map(node -> new Victim(node.getKey(), node.getValue()))
@@ -20,13 +20,13 @@ record Victim(String name, int children) {
 
     /** Returns whether some node other than the root has children, so that {@link #of} succeeds. */
     static boolean exists(EmbeddedNode.TreeView tree) {
-        return !childrenByParent(tree).isEmpty();
+        return !childCountsExceptRoot(tree).isEmpty();
     }
 
-    private static Map<String, Integer> childrenByParent(EmbeddedNode.TreeView tree) {
-        Map<String, Integer> children = new TreeMap<>();
-        tree.parents().values().forEach(parent -> children.merge(parent, 1, Integer::sum));
-        children.remove(tree.root());
-        return children;
+    private static Map<String, Integer> childCountsExceptRoot(EmbeddedNode.TreeView tree) {
+        Map<String, Integer> childCounts = new TreeMap<>();
+        tree.parents().values().forEach(parent -> childCounts.merge(parent, 1, Integer::sum));
+        childCounts.remove(tree.root());
+        return childCounts;
     }
 }

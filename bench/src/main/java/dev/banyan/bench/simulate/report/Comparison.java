@@ -14,9 +14,9 @@ import java.util.TreeMap;
 /** Compares runs with an earlier output of {@code banyan simulate --json}, matched by protocol and size. */
 public final class Comparison {
     /** The protocol that is assumed if an earlier run has no {@code protocol} field. */
-    private static final String NICE = "nice";
+    private static final String DEFAULT_PROTOCOL = "nice";
 
-    private final TreeMap<String, Map<String, JsonNode>> earlier = new TreeMap<>();
+    private final TreeMap<String, Map<String, JsonNode>> earlierMetricsByRun = new TreeMap<>();
 
     private Comparison(JsonNode json) {
         JsonNode runs = json.get("runs");
@@ -33,7 +33,9 @@ public final class Comparison {
             throw new IllegalArgumentException("it has no 'members' field; create it with --json");
         }
         JsonNode protocol = run.get("protocol");
-        earlier.put(name(members.intValue(), protocol == null ? NICE : protocol.asText()), FlatMetrics.of(run));
+        earlierMetricsByRun.put(
+                runLabel(members.intValue(), protocol == null ? DEFAULT_PROTOCOL : protocol.asText()),
+                FlatMetrics.of(run));
     }
 
     /**
@@ -41,7 +43,7 @@ public final class Comparison {
      *
      * @throws IllegalArgumentException with the reason, if it is neither
      */
-    public static Comparison with(String json) {
+    public static Comparison withEarlier(String json) {
         try {
             return new Comparison(new ObjectMapper().readTree(json));
         } catch (JsonProcessingException e) {
@@ -53,56 +55,57 @@ public final class Comparison {
     public List<String> lines(List<SimulationMetrics> runs) {
         List<String> lines = new ArrayList<>();
         for (SimulationMetrics run : runs) {
-            String name = name(run.members(), run.protocol());
-            Map<String, JsonNode> before = earlier.get(name);
+            String runLabel = runLabel(run.members(), run.protocol());
+            Map<String, JsonNode> before = earlierMetricsByRun.get(runLabel);
             if (before == null) {
-                lines.add(name + ": no earlier run with this size and protocol");
+                lines.add(runLabel + ": no earlier run with this size and protocol");
             } else {
-                lines.addAll(lines(name, before, FlatMetrics.of(run)));
+                lines.addAll(lines(runLabel, before, FlatMetrics.of(run)));
             }
         }
         return lines;
     }
 
-    private static List<String> lines(String name, Map<String, JsonNode> before, Map<String, JsonNode> now) {
+    private static List<String> lines(String runLabel, Map<String, JsonNode> before, Map<String, JsonNode> after) {
         List<String> lines = new ArrayList<>();
-        int same = 0;
-        for (Map.Entry<String, JsonNode> figure : now.entrySet()) {
-            JsonNode was = before.getOrDefault(figure.getKey(), MissingNode.getInstance());
-            if (isSame(was, figure.getValue())) {
-                same++;
+        int unchangedCount = 0;
+        for (Map.Entry<String, JsonNode> metric : after.entrySet()) {
+            JsonNode oldValue = before.getOrDefault(metric.getKey(), MissingNode.getInstance());
+            if (isSame(oldValue, metric.getValue())) {
+                unchangedCount++;
             } else {
-                lines.add(figure.getKey() + "  " + text(was) + " -> " + text(figure.getValue())
-                        + percentChange(was, figure.getValue()));
+                lines.add(metric.getKey() + "  " + text(oldValue) + " -> " + text(metric.getValue())
+                        + percentChange(oldValue, metric.getValue()));
             }
         }
-        for (String gone : before.keySet()) {
-            if (!now.containsKey(gone)) {
-                lines.add(gone + "  " + text(before.getOrDefault(gone, MissingNode.getInstance())) + " -> none");
+        for (String removedMetric : before.keySet()) {
+            if (!after.containsKey(removedMetric)) {
+                lines.add(removedMetric + "  " + text(before.getOrDefault(removedMetric, MissingNode.getInstance()))
+                        + " -> none");
             }
         }
-        lines.add(0, name + ": " + lines.size() + " metrics differ, " + same + " are unchanged");
+        lines.add(0, runLabel + ": " + lines.size() + " metrics differ, " + unchangedCount + " are unchanged");
         return lines;
     }
 
-    private static String name(int members, String protocol) {
+    private static String runLabel(int members, String protocol) {
         return members + " members with " + protocol;
     }
 
-    private static boolean isSame(JsonNode was, JsonNode is) {
-        return (was.isNumber() && is.isNumber())
-                ? was.decimalValue().compareTo(is.decimalValue()) == 0
-                : was.equals(is);
+    private static boolean isSame(JsonNode oldValue, JsonNode newValue) {
+        return (oldValue.isNumber() && newValue.isNumber())
+                ? oldValue.decimalValue().compareTo(newValue.decimalValue()) == 0
+                : oldValue.equals(newValue);
     }
 
     private static String text(JsonNode value) {
         return value.isMissingNode() || value.isNull() ? "none" : value.asText();
     }
 
-    private static String percentChange(JsonNode was, JsonNode is) {
-        if (!was.isNumber() || !is.isNumber() || was.doubleValue() == 0) {
+    private static String percentChange(JsonNode oldValue, JsonNode newValue) {
+        if (!oldValue.isNumber() || !newValue.isNumber() || oldValue.doubleValue() == 0) {
             return "";
         }
-        return String.format(Locale.ROOT, "  (%+.1f %%)", 100 * (is.doubleValue() / was.doubleValue() - 1));
+        return String.format(Locale.ROOT, "  (%+.1f %%)", 100 * (newValue.doubleValue() / oldValue.doubleValue() - 1));
     }
 }

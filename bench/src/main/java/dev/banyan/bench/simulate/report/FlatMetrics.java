@@ -22,13 +22,13 @@ public final class FlatMetrics {
 
     private FlatMetrics() {}
 
-    static Map<String, JsonNode> of(SimulationMetrics figures) {
-        return of(MAPPER.valueToTree(figures));
+    static Map<String, JsonNode> of(SimulationMetrics metrics) {
+        return of(MAPPER.valueToTree(metrics));
     }
 
-    static Map<String, JsonNode> of(JsonNode figures) {
+    static Map<String, JsonNode> of(JsonNode metrics) {
         Map<String, JsonNode> flat = new LinkedHashMap<>();
-        flatten("", figures, flat);
+        flatten("", metrics, flat);
         return flat;
     }
 
@@ -57,12 +57,16 @@ public final class FlatMetrics {
 
     /** Returns the union of the metric names of all runs. */
     static List<String> names(List<Map<String, JsonNode>> runs) {
-        Map<String, JsonNode> widest = new LinkedHashMap<>();
-        runs.forEach(run -> run.forEach(widest::putIfAbsent));
+        Map<String, JsonNode> union = new LinkedHashMap<>();
+        runs.forEach(run -> run.forEach(union::putIfAbsent));
         // A nested record that is null in one run appears there under its own name, which is not a column.
-        TreeSet<String> parts = new TreeSet<>();
-        widest.keySet().stream().filter(n -> n.contains(".")).forEach(n -> parts.add(n.substring(0, n.indexOf('.'))));
-        return widest.keySet().stream().filter(n -> !parts.contains(n)).toList();
+        TreeSet<String> nestedRecordNames = new TreeSet<>();
+        union.keySet().stream()
+                .filter(n -> n.contains("."))
+                .forEach(n -> nestedRecordNames.add(n.substring(0, n.indexOf('.'))));
+        return union.keySet().stream()
+                .filter(n -> !nestedRecordNames.contains(n))
+                .toList();
     }
 
     /** Returns the text of a value; empty if it is missing or null. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class HtmlReport {
     private static final String TREE_PREFIX = "Banyan with ";
     private static final String PAPER_PREFIX = "forwarding of ";
-    private static final Axis MEMBERS = new Axis("members", true);
+    private static final Axis MEMBERS_AXIS = new Axis("members", true);
 
     private final List<SimulationRun> runs;
     private final String command;
@@ -39,14 +39,14 @@ public final class HtmlReport {
 
     private String page() {
         StringBuilder page =
-                new StringBuilder(PlotPage.start("banyan simulate", "Banyan simulation", command, plots()));
+                new StringBuilder(PlotPage.upToEndOfPlots("banyan simulate", "Banyan simulation", command, plots()));
         page.append("<p>Stretch: delay along the tree divided by the direct delay. ")
                 .append(stressExplanation());
         page.append(" Forwarding of nice: as in its paper (Banerjee et al. 2002), each packet is sent to all"
                 + " cluster peers, over the same clusters at the same moment, with unbounded fan-out."
                 + " Forwarding of narada: as in its paper (Chu et al. 2000), along one tree per source in"
                 + " the mesh, over all sources. Control: bytes of all messages that a member sends.</p>\n");
-        table(page);
+        appendTable(page);
         return page.append(PlotPage.END).toString();
     }
 
@@ -61,24 +61,28 @@ public final class HtmlReport {
         if (sizeCount() > 1) {
             addSweepPlots(plots);
         }
-        List<SimulationRun> largest = largest();
-        String of = sizeCount() > 1 ? ", " + largest.getFirst().figures().members() + " members" : "";
-        Plot stretch = new Plot("Stretch" + of, new Axis("stretch", true), new Axis("fraction of members", false));
-        largest.forEach(run -> stretch.curve(treeLabel(run), run.curves().stretch()));
-        largest.forEach(run -> stretch.curve(paperLabel(run), run.curves().plainStretch()));
+        List<SimulationRun> largestRuns = largestRuns();
+        String titleSuffix =
+                sizeCount() > 1 ? ", " + largestRuns.getFirst().figures().members() + " members" : "";
+        Plot stretch =
+                new Plot("Stretch" + titleSuffix, new Axis("stretch", true), new Axis("fraction of members", false));
+        largestRuns.forEach(run -> stretch.curve(treeLabel(run), run.curves().stretch()));
+        largestRuns.forEach(run -> stretch.curve(paperLabel(run), run.curves().plainStretch()));
         plots.add(stretch);
         Plot convergence = new Plot(
-                "Convergence" + of,
+                "Convergence" + titleSuffix,
                 new Axis("virtual time (s)", false),
                 new Axis("mean delay along the tree (ms)", false));
-        largest.forEach(run -> convergence.curve(treeLabel(run), run.curves().meanDelayMillis()));
+        largestRuns.forEach(
+                run -> convergence.curve(treeLabel(run), run.curves().meanDelayMillis()));
         plots.add(convergence);
-        if (largest.getFirst().figures().faults() != null) {
+        if (largestRuns.getFirst().figures().faults() != null) {
             Plot delivery = new Plot(
-                    "Delivery during " + largest.getFirst().figures().scenario() + of,
+                    "Delivery during " + largestRuns.getFirst().figures().scenario() + titleSuffix,
                     new Axis("virtual send time (s)", false),
                     new Axis("fraction of members reached", false));
-            largest.forEach(run -> delivery.curve(treeLabel(run), run.curves().delivery()));
+            largestRuns.forEach(
+                    run -> delivery.curve(treeLabel(run), run.curves().delivery()));
             plots.add(delivery);
         }
         return plots;
@@ -109,7 +113,7 @@ public final class HtmlReport {
                 SimulationMetrics::stretchP90,
                 PathMetrics::stretchP90,
                 MeshMetrics::rdpP90));
-        Plot control = new Plot("Control traffic", MEMBERS, new Axis("bytes per member and second", false));
+        Plot control = new Plot("Control traffic", MEMBERS_AXIS, new Axis("bytes per member and second", false));
         for (String protocol : protocols()) {
             control.curve("mean with " + protocol, points(protocol, SimulationMetrics::controlBytesPerMemberPerSecond))
                     .curve(
@@ -125,30 +129,30 @@ public final class HtmlReport {
             String unit,
             Function<SimulationMetrics, @Nullable Number> ofTree,
             Function<PathMetrics, @Nullable Number> ofNice,
-            Function<MeshMetrics, @Nullable Number> ofMesh) {
-        Plot plot = new Plot(title, MEMBERS, new Axis(unit, false));
+            Function<MeshMetrics, @Nullable Number> ofNarada) {
+        Plot plot = new Plot(title, MEMBERS_AXIS, new Axis(unit, false));
         for (String protocol : protocols()) {
             plot.curve(TREE_PREFIX + protocol, points(protocol, ofTree));
         }
         for (String protocol : protocols()) {
-            plot.curve(PAPER_PREFIX + protocol, points(protocol, figures -> paperFigure(figures, ofNice, ofMesh)));
+            plot.curve(PAPER_PREFIX + protocol, points(protocol, metrics -> paperMetric(metrics, ofNice, ofNarada)));
         }
         return plot;
     }
 
-    private static @Nullable Number paperFigure(
-            SimulationMetrics figures,
+    private static @Nullable Number paperMetric(
+            SimulationMetrics metrics,
             Function<PathMetrics, @Nullable Number> ofNice,
-            Function<MeshMetrics, @Nullable Number> ofMesh) {
-        PathMetrics nice = figures.plainNice();
-        MeshMetrics mesh = figures.mesh();
-        return nice != null ? ofNice.apply(nice) : mesh != null ? ofMesh.apply(mesh) : null;
+            Function<MeshMetrics, @Nullable Number> ofNarada) {
+        PathMetrics nice = metrics.plainNice();
+        MeshMetrics mesh = metrics.mesh();
+        return nice != null ? ofNice.apply(nice) : mesh != null ? ofNarada.apply(mesh) : null;
     }
 
-    private List<Point> points(String protocol, Function<SimulationMetrics, @Nullable Number> figure) {
+    private List<Point> points(String protocol, Function<SimulationMetrics, @Nullable Number> metric) {
         List<Point> points = new ArrayList<>();
         for (SimulationRun run : runs) {
-            Number y = figure.apply(run.figures());
+            Number y = metric.apply(run.figures());
             if (y != null && run.figures().protocol().equals(protocol)) {
                 points.add(new Point(run.figures().members(), y.doubleValue()));
             }
@@ -166,9 +170,11 @@ public final class HtmlReport {
     }
 
     /** The runs of the largest group, one of each protocol. */
-    private List<SimulationRun> largest() {
-        int most = runs.getLast().figures().members();
-        return runs.stream().filter(run -> run.figures().members() == most).toList();
+    private List<SimulationRun> largestRuns() {
+        int largestSize = runs.getLast().figures().members();
+        return runs.stream()
+                .filter(run -> run.figures().members() == largestSize)
+                .toList();
     }
 
     private static String treeLabel(SimulationRun run) {
@@ -179,7 +185,7 @@ public final class HtmlReport {
         return PAPER_PREFIX + run.figures().protocol();
     }
 
-    private void table(StringBuilder page) {
+    private void appendTable(StringBuilder page) {
         List<Map<String, JsonNode>> columns =
                 runs.stream().map(run -> FlatMetrics.of(run.figures())).toList();
         page.append("<div class=\"table\"><table>\n");

@@ -20,15 +20,15 @@ public final class Lanes {
     private record Bar(int colour, double from, double to, String description) {}
 
     private final String title;
-    private final String axis;
+    private final String axisLabel;
     private final List<String> legend;
     private final Map<String, List<Bar>> lanes = new LinkedHashMap<>();
-    private double end = 1;
+    private double axisEnd = 1;
 
     /** @param legend the meaning of each colour; at most {@link Plot#CURVES_MAX} */
-    public Lanes(String title, String axis, List<String> legend) {
+    public Lanes(String title, String axisLabel, List<String> legend) {
         this.title = title;
-        this.axis = axis;
+        this.axisLabel = axisLabel;
         this.legend = List.copyOf(legend);
     }
 
@@ -39,7 +39,7 @@ public final class Lanes {
      */
     public void add(String lane, int colour, double from, double to, String description) {
         lanes.computeIfAbsent(lane, _ -> new ArrayList<>()).add(new Bar(colour, from, to, description));
-        end = Math.max(end, to);
+        axisEnd = Math.max(axisEnd, to);
     }
 
     String svg() {
@@ -50,12 +50,12 @@ public final class Lanes {
             svg.add("<rect class=\"c%d\" x=\"%d\" y=\"28\" width=\"12\" height=\"10\"/>\n", i + 1, x);
             svg.add("<text x=\"%d\" y=\"37\">%s</text>\n", x + 18, legend.get(i));
         }
-        for (double tick : Plot.ticks(new Plot.Axis(axis, false), 0, end)) {
+        for (double tick : Plot.ticks(new Plot.Axis(axisLabel, false), 0, axisEnd)) {
             double x = x(tick);
             svg.add("<line class=\"grid\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\"/>\n", x, x, TOP, bottom);
             svg.add("<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>\n", x, bottom + 16, Svg.number(tick));
         }
-        svg.add("<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>\n", WIDTH / 2, bottom + 36, axis);
+        svg.add("<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>\n", WIDTH / 2, bottom + 36, axisLabel);
         int y = TOP;
         for (Map.Entry<String, List<Bar>> lane : lanes.entrySet()) {
             draw(svg, lane.getKey(), lane.getValue(), y);
@@ -76,6 +76,6 @@ public final class Lanes {
     }
 
     private double x(double time) {
-        return LEFT + time / end * (WIDTH - LEFT - RIGHT);
+        return LEFT + time / axisEnd * (WIDTH - LEFT - RIGHT);
     }
 }

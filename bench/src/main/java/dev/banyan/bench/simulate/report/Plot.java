@@ -13,17 +13,17 @@ public final class Plot {
 
     private static final int WIDTH = 560;
     private static final int HEIGHT = 356;
-    private static final int LEFT = 64;
-    private static final int RIGHT = 16;
-    private static final int TOP = 68;
-    private static final int BOTTOM = 48;
-    private static final int TICKS = 6;
+    private static final int MARGIN_LEFT = 64;
+    private static final int MARGIN_RIGHT = 16;
+    private static final int MARGIN_TOP = 68;
+    private static final int MARGIN_BOTTOM = 48;
+    private static final int TARGET_TICK_COUNT = 6;
     /** With more points, markers would hide the line. */
     private static final int MARKED_POINTS_MAX = 16;
 
     private static final int LEGEND_COLUMNS = 2;
-    private static final int LEGEND_STEP = 230;
-    private static final int LEGEND_LINE = 16;
+    private static final int LEGEND_COLUMN_WIDTH = 230;
+    private static final int LEGEND_ROW_HEIGHT = 16;
     private static final String X_LABEL = "<text class=\"label\" x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>\n";
     private static final String Y_LABEL =
             "<text class=\"label\" transform=\"translate(14 %d) rotate(-90)\" text-anchor=\"middle\">%s</text>\n";
@@ -45,8 +45,8 @@ public final class Plot {
     private record Curve(String name, List<Point> points) {}
 
     private final String title;
-    private final Axis x;
-    private final Axis y;
+    private final Axis xAxis;
+    private final Axis yAxis;
     private final List<Curve> curves = new ArrayList<>();
     // The range of the points, after Axis.scaled has been applied.
     private double xMin = Double.POSITIVE_INFINITY;
@@ -55,11 +55,11 @@ public final class Plot {
     private double yMax = Double.NEGATIVE_INFINITY;
 
     /** Creates a plot without curves. */
-    public Plot(String title, Axis x, Axis y) {
+    public Plot(String title, Axis xAxis, Axis yAxis) {
         this.title = title;
-        this.x = x;
-        this.y = y;
-        this.yMin = y.logarithmic() ? Double.POSITIVE_INFINITY : 0;
+        this.xAxis = xAxis;
+        this.yAxis = yAxis;
+        this.yMin = yAxis.logarithmic() ? Double.POSITIVE_INFINITY : 0;
     }
 
     /** Adds a curve, unless it has no points. Colours are assigned in the order of addition. */
@@ -69,10 +69,10 @@ public final class Plot {
         }
         curves.add(new Curve(name, points));
         for (Point point : points) {
-            xMin = Math.min(xMin, x.scaled(point.x()));
-            xMax = Math.max(xMax, x.scaled(point.x()));
-            yMin = Math.min(yMin, y.scaled(point.y()));
-            yMax = Math.max(yMax, y.scaled(point.y()));
+            xMin = Math.min(xMin, xAxis.scaled(point.x()));
+            xMax = Math.max(xMax, xAxis.scaled(point.x()));
+            yMin = Math.min(yMin, yAxis.scaled(point.y()));
+            yMax = Math.max(yMax, yAxis.scaled(point.y()));
         }
         return this;
     }
@@ -84,11 +84,11 @@ public final class Plot {
         }
         xMax = xMax > xMin ? xMax : xMin + 1;
         yMax = yMax > yMin ? yMax : yMin + 1;
-        Svg svg = new Svg(WIDTH, HEIGHT, LEFT, title);
-        ticks(x, xMin, xMax).forEach(tick -> xTick(svg, xAt(tick), label(x, tick)));
-        ticks(y, yMin, yMax).forEach(tick -> yTick(svg, yAt(tick), label(y, tick)));
-        svg.add(X_LABEL, (LEFT + WIDTH - RIGHT) / 2, HEIGHT - 8, x.label());
-        svg.add(Y_LABEL, (TOP + HEIGHT - BOTTOM) / 2, y.label());
+        Svg svg = new Svg(WIDTH, HEIGHT, MARGIN_LEFT, title);
+        ticks(xAxis, xMin, xMax).forEach(tick -> drawXTick(svg, pixelX(tick), label(xAxis, tick)));
+        ticks(yAxis, yMin, yMax).forEach(tick -> drawYTick(svg, pixelY(tick), label(yAxis, tick)));
+        svg.add(X_LABEL, (MARGIN_LEFT + WIDTH - MARGIN_RIGHT) / 2, HEIGHT - 8, xAxis.label());
+        svg.add(Y_LABEL, (MARGIN_TOP + HEIGHT - MARGIN_BOTTOM) / 2, yAxis.label());
         for (int i = 0; i < curves.size(); i++) {
             draw(svg, curves.get(i), i);
         }
@@ -98,31 +98,37 @@ public final class Plot {
     private void draw(Svg svg, Curve curve, int index) {
         String colour = "c" + (index + 1);
         String line = curve.points().stream()
-                .map(point ->
-                        String.format(Locale.ROOT, "%.1f,%.1f", xAt(x.scaled(point.x())), yAt(y.scaled(point.y()))))
+                .map(point -> String.format(
+                        Locale.ROOT, "%.1f,%.1f", pixelX(xAxis.scaled(point.x())), pixelY(yAxis.scaled(point.y()))))
                 .collect(Collectors.joining(" "));
         svg.add("<polyline class=\"line %s\" points=\"%s\"/>\n", colour, line);
         if (curve.points().size() <= MARKED_POINTS_MAX) {
             for (Point point : curve.points()) {
                 String tooltip = curve.name() + ": " + Svg.number(point.x()) + ", " + Svg.number(point.y());
-                svg.add(MARKER, colour, xAt(x.scaled(point.x())), yAt(y.scaled(point.y())), tooltip);
+                svg.add(MARKER, colour, pixelX(xAxis.scaled(point.x())), pixelY(yAxis.scaled(point.y())), tooltip);
             }
         }
-        int left = LEFT + index % LEGEND_COLUMNS * LEGEND_STEP;
-        int top = 29 + index / LEGEND_COLUMNS * LEGEND_LINE;
+        int left = MARGIN_LEFT + index % LEGEND_COLUMNS * LEGEND_COLUMN_WIDTH;
+        int top = 29 + index / LEGEND_COLUMNS * LEGEND_ROW_HEIGHT;
         svg.add("<rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"12\" height=\"4\"/>", colour, left, top);
         svg.add("<text class=\"legend\" x=\"%d\" y=\"%d\">%s</text>\n", left + 18, top + 6, curve.name());
     }
 
-    private static void xTick(Svg svg, double at, String label) {
-        int bottom = HEIGHT - BOTTOM;
-        svg.add("<line class=\"grid\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\"/>", at, at, TOP, bottom);
-        svg.add("<text class=\"tick\" x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>\n", at, bottom + 16, label);
+    private static void drawXTick(Svg svg, double pixel, String label) {
+        int bottom = HEIGHT - MARGIN_BOTTOM;
+        svg.add("<line class=\"grid\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\"/>", pixel, pixel, MARGIN_TOP, bottom);
+        svg.add(
+                "<text class=\"tick\" x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>\n",
+                pixel, bottom + 16, label);
     }
 
-    private static void yTick(Svg svg, double at, String label) {
-        svg.add("<line class=\"grid\" x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\"/>", LEFT, WIDTH - RIGHT, at, at);
-        svg.add("<text class=\"tick\" x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s</text>\n", LEFT - 8, at + 4, label);
+    private static void drawYTick(Svg svg, double pixel, String label) {
+        svg.add(
+                "<line class=\"grid\" x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\"/>",
+                MARGIN_LEFT, WIDTH - MARGIN_RIGHT, pixel, pixel);
+        svg.add(
+                "<text class=\"tick\" x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s</text>\n",
+                MARGIN_LEFT - 8, pixel + 4, label);
     }
 
     private static String label(Axis axis, double tick) {
@@ -131,11 +137,15 @@ public final class Plot {
 
     /** Returns about six round values within the range. */
     static List<Double> ticks(Axis axis, double min, double max) {
-        double raw = (max - min) / TICKS;
-        double power = Math.pow(10, Math.floor(Math.log10(raw)));
+        double rawStep = (max - min) / TARGET_TICK_COUNT;
+        double magnitude = Math.pow(10, Math.floor(Math.log10(rawStep)));
         double step = axis.logarithmic()
-                ? Math.max(1, Math.ceil(raw))
-                : raw <= power ? power : raw <= 2 * power ? 2 * power : raw <= 5 * power ? 5 * power : 10 * power;
+                ? Math.max(1, Math.ceil(rawStep))
+                : rawStep <= magnitude
+                        ? magnitude
+                        : rawStep <= 2 * magnitude
+                                ? 2 * magnitude
+                                : rawStep <= 5 * magnitude ? 5 * magnitude : 10 * magnitude;
         List<Double> ticks = new ArrayList<>();
         for (double i = Math.ceil(min / step - 1e-9); i * step <= max + step * 1e-9; i++) {
             ticks.add(i * step);
@@ -143,11 +153,11 @@ public final class Plot {
         return ticks;
     }
 
-    private double xAt(double scaled) {
-        return LEFT + (scaled - xMin) / (xMax - xMin) * (WIDTH - LEFT - RIGHT);
+    private double pixelX(double scaled) {
+        return MARGIN_LEFT + (scaled - xMin) / (xMax - xMin) * (WIDTH - MARGIN_LEFT - MARGIN_RIGHT);
     }
 
-    private double yAt(double scaled) {
-        return HEIGHT - BOTTOM - (scaled - yMin) / (yMax - yMin) * (HEIGHT - TOP - BOTTOM);
+    private double pixelY(double scaled) {
+        return HEIGHT - MARGIN_BOTTOM - (scaled - yMin) / (yMax - yMin) * (HEIGHT - MARGIN_TOP - MARGIN_BOTTOM);
     }
 }

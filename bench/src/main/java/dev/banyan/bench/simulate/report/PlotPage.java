@@ -41,23 +41,23 @@ public final class PlotPage {
 
     /** Returns a page with the command, its plots and its text report. */
     public static String of(String title, String command, List<Plot> plots, List<String> report) {
-        return start(title, title, command, plots) + reportAndEnd(report);
+        return upToEndOfPlots(title, title, command, plots) + reportAndEnd(report);
     }
 
     /** Like {@link #of(String, String, List, List)}, with a timeline above the plots. */
     public static String of(String title, String command, Lanes timeline, List<Plot> plots, List<String> report) {
-        return heading(title, title, command) + timeline.svg() + grid(plots) + reportAndEnd(report);
+        return headAndHeading(title, title, command) + timeline.svg() + grid(plots) + reportAndEnd(report);
     }
 
     private static String reportAndEnd(List<String> report) {
         return "<pre class=\"table\">" + Svg.escaped(String.join("\n", report)) + "</pre>\n" + END;
     }
 
-    static String start(String title, String heading, String command, List<Plot> plots) {
-        return heading(title, heading, command) + grid(plots);
+    static String upToEndOfPlots(String title, String heading, String command, List<Plot> plots) {
+        return headAndHeading(title, heading, command) + grid(plots);
     }
 
-    private static String heading(String title, String heading, String command) {
+    private static String headAndHeading(String title, String heading, String command) {
         return HEAD.replace("TITLE", Svg.escaped(title)) + "<h1>" + Svg.escaped(heading) + "</h1>\n<p><code>"
                 + Svg.escaped(command) + "</code></p>\n";
     }

@@ -20,10 +20,10 @@ final class Svg {
     /** Appends formatted markup, and escapes the arguments that are strings. */
     @SuppressWarnings("AnnotateFormatMethod") // the annotation's library is not a dependency
     void add(String format, Object... arguments) {
-        Object[] safe = Stream.of(arguments)
-                .map(one -> one instanceof String text ? escaped(text) : one)
+        Object[] escapedArguments = Stream.of(arguments)
+                .map(argument -> argument instanceof String text ? escaped(text) : argument)
                 .toArray();
-        markup.append(String.format(Locale.ROOT, format, safe));
+        markup.append(String.format(Locale.ROOT, format, escapedArguments));
     }
 
     String end() {

@@ -84,7 +84,7 @@ class FanoutReportTest {
             tally.received(ByteBuffer.allocate(16).putLong(0, number), 0);
         }
 
-        assertThat(tally.end().received()).isEqualTo(3);
+        assertThat(tally.endMeasurement().received()).isEqualTo(3);
         assertThat(tally.hasReached(14)).isTrue();
         assertThat(tally.anomalies(14)).isEqualTo(new Tally.Anomalies(1, 1, 0));
     }

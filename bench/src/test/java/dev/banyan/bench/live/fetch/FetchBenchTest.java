@@ -22,7 +22,7 @@ class FetchBenchTest implements Watcher {
     @Test
     void ratiosPairTheValuesOfOneRoundAndOmitTheWarmUp() throws IOException {
         Rounds rounds = new Rounds(3, this);
-        rounds.run("case", round -> rounds.record("case", round * round, "baseline", round));
+        rounds.run("case", round -> rounds.recordUnlessWarmUp("case", round * round, "baseline", round));
         assertThat(rounds.rows()).extracting(FetchReport.Row::ratio).containsExactly(new Summary(2, 1, 3, 3));
     }
 

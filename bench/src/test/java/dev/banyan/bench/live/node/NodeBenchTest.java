@@ -137,16 +137,17 @@ class NodeBenchTest {
 
     @Test
     void readsTheNumbersOfThreadsFromAThreadDump() {
-        assertThat(JvmTools.names("""
+        assertThat(JvmTools.parseThreadNames("""
                         "main" #1 [31] prio=5 os_prio=0 cpu=1.0ms elapsed=2s tid=0x00007f nid=31 waiting on condition  [0x0]
                         "worker \\"x\\"" #12 [32] daemon prio=5 os_prio=0 cpu=1.0ms elapsed=2s tid=0x00007f nid=32 runnable  [0x0]
                         "GC Thread#0" os_prio=0 cpu=0.55ms elapsed=2s tid=0x00007f nid=33 runnable
-                        """)).isEqualTo(Map.of(31L, "main", 32L, "worker \\\"x\\\"", 33L, "GC Thread#0"));
+                        """))
+                .isEqualTo(Map.of(31L, "main", 32L, "worker \\\"x\\\"", 33L, "GC Thread#0"));
     }
 
     @Test
     void addsTheTimesOfWhatAShellRan() {
-        assertThat(CommandCost.childrenSeconds("0m0.00s 0m0.01s\n1m1.250s 0m0,5s\n"))
+        assertThat(CommandCost.childrenCpuSeconds("0m0.00s 0m0.01s\n1m1.250s 0m0,5s\n"))
                 .isEqualTo(61.75);
     }
 }

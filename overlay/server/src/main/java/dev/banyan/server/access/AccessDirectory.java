@@ -39,7 +39,7 @@ public record AccessDirectory(Path path) {
     private static final int SECRET_BYTES = 32;
 
     /** Excludes other threads, because a file lock excludes only other processes. */
-    private static final Object PROCESS_LOCK = new Object();
+    private static final Object IN_PROCESS_LOCK = new Object();
 
     private record GrantFile(int format, Grant grant) {}
 
@@ -71,11 +71,13 @@ public record AccessDirectory(Path path) {
             if (stored.path("format").asInt() > FORMAT) {
                 throw new IOException(file + " was written by a later release; upgrade, or remove the grant");
             }
-            GrantFile read = JSON.treeToValue(stored, GrantFile.class);
-            if (read == null || read.grant() == null || !read.grant().name().equals(name)) {
+            GrantFile parsed = JSON.treeToValue(stored, GrantFile.class);
+            if (parsed == null
+                    || parsed.grant() == null
+                    || !parsed.grant().name().equals(name)) {
                 throw new IOException(damageMessage(name));
             }
-            return Optional.of(read.grant());
+            return Optional.of(parsed.grant());
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (JsonProcessingException e) {
@@ -118,8 +120,8 @@ public record AccessDirectory(Path path) {
                 && AtomicFile.at(grantFile(name)).delete();
     }
 
-    private Path grantFile(String grant) {
-        return path.resolve("grants").resolve(grant + SUFFIX);
+    private Path grantFile(String name) {
+        return path.resolve("grants").resolve(name + SUFFIX);
     }
 
     /** Returns the CA of the remote port's TLS certificates, created on first use. Nodes do not trust this CA. */
@@ -152,7 +154,7 @@ public record AccessDirectory(Path path) {
 
     /** Runs a change while no other thread or process runs one. Not reentrant. */
     public <T> T locked(Change<T> change) throws IOException {
-        synchronized (PROCESS_LOCK) {
+        synchronized (IN_PROCESS_LOCK) {
             SecretFiles.createDirectory(path);
             Path lock = path.resolve("lock");
             try (FileChannel channel = FileChannel.open(

@@ -115,7 +115,7 @@ public final class AuditLog {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
             ByteBuffer bytes = ByteBuffer.allocate(line.length + 1);
-            if (endsWithinLine(channel)) {
+            if (endsWithPartialLine(channel)) {
                 bytes.put((byte) '\n');
             }
             bytes.put(line).flip();
@@ -126,7 +126,7 @@ public final class AuditLog {
     }
 
     /** Whether the file ends with a partial line, which a power failure or a full disk can leave. */
-    private static boolean endsWithinLine(FileChannel channel) throws IOException {
+    private static boolean endsWithPartialLine(FileChannel channel) throws IOException {
         ByteBuffer last = ByteBuffer.allocate(1);
         return channel.size() > 0 && channel.read(last, channel.size() - 1) == 1 && last.get(0) != '\n';
     }
@@ -160,7 +160,7 @@ public final class AuditLog {
         }
     }
 
-    private Path file(Part part, String generation) {
-        return directory.resolve(part.name().toLowerCase(Locale.ROOT) + generation + ".jsonl");
+    private Path file(Part part, String rotationSuffix) {
+        return directory.resolve(part.name().toLowerCase(Locale.ROOT) + rotationSuffix + ".jsonl");
     }
 }

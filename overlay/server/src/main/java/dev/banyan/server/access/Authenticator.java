@@ -68,17 +68,20 @@ public final class Authenticator {
      * Exchanges an ID token for a session, which survives restarts of the node. The stage fails with an {@link
      * UnauthenticatedException}, or with an {@link IssuerUnavailableException}.
      */
-    public CompletionStage<Session> openSession(String name, String jwt) {
-        return CompletableFuture.completedStage(name).thenCompose(_ -> {
-            Grant grant = grant(name).filter(found -> found.oidc() != null).orElseThrow(() -> grantRemoved(name));
+    public CompletionStage<Session> openSession(String grantName, String jwt) {
+        return CompletableFuture.completedStage(grantName).thenCompose(_ -> {
+            Grant grant =
+                    grant(grantName).filter(found -> found.oidc() != null).orElseThrow(() -> grantRemoved(grantName));
             requireUnexpired(Caller.of(grant));
             return idTokens.verify(grant, jwt).thenApply(claims -> {
-                long end = clock.millis() + SESSION_LIFETIME.toMillis();
+                long sessionEndMillis = clock.millis() + SESSION_LIFETIME.toMillis();
                 Caller caller = new Caller(
                         grant,
-                        PlainText.of(name + ":" + CiClaims.subject(claims)),
+                        PlainText.of(grantName + ":" + CiClaims.subject(claims)),
                         PlainText.of(CiClaims.job(claims)),
-                        grant.expiresMillis() == 0 ? end : Math.min(end, grant.expiresMillis()));
+                        grant.expiresMillis() == 0
+                                ? sessionEndMillis
+                                : Math.min(sessionEndMillis, grant.expiresMillis()));
                 return new Session(caller, sessions.sign(caller));
             });
         });

@@ -31,8 +31,8 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     }
 
     /** Returns this caller with the CI job that the client reports, unless the ID token has already identified the job. */
-    public Caller withReportedJob(String stated) {
-        return job.isEmpty() ? new Caller(grant, subject, stated, expiresMillis) : this;
+    public Caller withReportedJob(String reportedJob) {
+        return job.isEmpty() ? new Caller(grant, subject, reportedJob, expiresMillis) : this;
     }
 
     /** Returns a copy of this caller whose only verb is {@link Verb#READ}. */
@@ -122,7 +122,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
 
     /** Whether a member with these labels is within the grant. */
     public boolean includesMember(Map<String, String> labels) {
-        return grantSelector().map(limit -> limit.matches(labels)).orElse(true);
+        return grantSelector().map(granted -> granted.matches(labels)).orElse(true);
     }
 
     /** Whether a selector, which is empty for all members, can match only members within the grant. */
@@ -140,14 +140,14 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
             return grantSelector();
         }
         String given = requested.get().toString();
-        String limit = grant.permissions().selector();
+        String granted = grant.permissions().selector();
         if (coversSelector(given)) {
             return requested;
         }
-        if (Selectors.areDisjoint(limit, given)) {
-            throw refusal("include the members with " + PlainText.of(given), limit);
+        if (Selectors.areDisjoint(granted, given)) {
+            throw refusal("include the members with " + PlainText.of(given), granted);
         }
-        return Optional.of(Selector.parse(Selectors.intersection(limit, given)));
+        return Optional.of(Selector.parse(Selectors.intersection(granted, given)));
     }
 
     /** As {@link #restrict(Optional)}, for the recipients of a transfer. */

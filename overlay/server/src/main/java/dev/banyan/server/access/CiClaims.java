@@ -20,10 +20,10 @@ final class CiClaims {
 
     /** Returns the URL of the job; empty if the claims do not identify one. */
     static String job(JWTClaimsSet claims) {
-        return gitHubRun(claims).or(() -> gitLabJob(claims)).orElse("");
+        return gitHubRunUrl(claims).or(() -> gitLabJobUrl(claims)).orElse("");
     }
 
-    private static Optional<String> gitHubRun(JWTClaimsSet claims) {
+    private static Optional<String> gitHubRunUrl(JWTClaimsSet claims) {
         String host = URI.create(claims.getIssuer()).getHost();
         String server = host.equals("token.actions.githubusercontent.com")
                 ? "github.com"
@@ -37,7 +37,7 @@ final class CiClaims {
                                         .orElse("")));
     }
 
-    private static Optional<String> gitLabJob(JWTClaimsSet claims) {
+    private static Optional<String> gitLabJobUrl(JWTClaimsSet claims) {
         return text(claims, "job_project_path")
                 .or(() -> text(claims, "project_path"))
                 .flatMap(project -> text(claims, "job_id")

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /** Verifies OIDC ID tokens against the {@link OidcTrust} of an access {@link Grant}. Thread-safe; no method blocks. */
 record IdTokens(IssuerKeys keys, InstantSource clock) {
     /** HMAC is excluded: the issuer's public key would serve as its secret, so anyone could forge a token. */
-    private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
+    private static final Set<JWSAlgorithm> RSA_AND_ECDSA_ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
             JWSAlgorithm.RS384,
             JWSAlgorithm.RS512,
@@ -68,10 +68,10 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
     CompletionStage<JWTClaimsSet> verify(Grant grant, String jwt) {
         OidcTrust trust = Objects.requireNonNull(grant.oidc());
         SignedJWT token = parse(grant, jwt);
-        Optional<JWTClaimsSet> signed =
+        Optional<JWTClaimsSet> verifiedWithCachedKeys =
                 keys.cached(trust.issuer(), IssuerKeys.FRESH_AGE_MAX).flatMap(cached -> claimsIfSigned(token, cached));
-        CompletionStage<JWTClaimsSet> claims = signed.isPresent()
-                ? CompletableFuture.completedStage(signed.get())
+        CompletionStage<JWTClaimsSet> claims = verifiedWithCachedKeys.isPresent()
+                ? CompletableFuture.completedStage(verifiedWithCachedKeys.get())
                 : verifyWithNewKeys(grant, trust.issuer(), token);
         return claims.thenApply(verified -> requireValidClaims(grant, trust, verified));
     }
@@ -86,7 +86,8 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
             throw refusal(grant, "is not a signed JWT");
         }
         JWSHeader header = token.getHeader();
-        if (!ALGORITHMS.contains(header.getAlgorithm()) && !EDDSA_ALGORITHMS.contains(header.getAlgorithm())) {
+        if (!RSA_AND_ECDSA_ALGORITHMS.contains(header.getAlgorithm())
+                && !EDDSA_ALGORITHMS.contains(header.getAlgorithm())) {
             throw refusal(grant, "is not signed with RSA, ECDSA or EdDSA");
         }
         if (header.getType() != null
@@ -102,8 +103,8 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
     /** Downloads the keys, in case the issuer has rotated them, and verifies. Uses stale keys if the download fails. */
     private CompletionStage<JWTClaimsSet> verifyWithNewKeys(Grant grant, String issuer, SignedJWT token) {
         return keys.download(issuer)
-                .handle((current, failure) -> failure == null
-                        ? claimsIfSigned(token, current)
+                .handle((downloaded, failure) -> failure == null
+                        ? claimsIfSigned(token, downloaded)
                                 .orElseThrow(() -> refusal(grant, "is not signed by its issuer"))
                         : keys.cached(issuer, IssuerKeys.STALE_AGE_MAX)
                                 .flatMap(stale -> claimsIfSigned(token, stale))
@@ -114,7 +115,8 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
 
     private static Optional<JWTClaimsSet> claimsIfSigned(SignedJWT token, JWKSet keys) {
         DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
-        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
+        processor.setJWSKeySelector(
+                new JWSVerificationKeySelector<>(RSA_AND_ECDSA_ALGORITHMS, new ImmutableJWKSet<>(keys)));
         processor.setJWSTypeVerifier((_, _) -> {});
         // The claims are checked afterwards, so that a refusal can name the claim.
         processor.setJWTClaimsSetVerifier((_, _) -> {});

@@ -50,14 +50,14 @@ public final class IssuerKeys {
     private static final int OK = 200;
 
     private final Supplier<OriginClient> client;
-    private final Executor blocking;
+    private final Executor blockingExecutor;
     private final InstantSource clock;
     private final Map<String, Issuer> issuers = new ConcurrentHashMap<>();
 
     /** @param client supplies the HTTP client, which uses the node's proxies and trusted CAs */
-    public IssuerKeys(Supplier<OriginClient> client, Executor blocking, InstantSource clock) {
+    public IssuerKeys(Supplier<OriginClient> client, Executor blockingExecutor, InstantSource clock) {
         this.client = client;
-        this.blocking = blocking;
+        this.blockingExecutor = blockingExecutor;
         this.clock = clock;
     }
 
@@ -81,10 +81,10 @@ public final class IssuerKeys {
         private Instant downloadedAt = Instant.EPOCH;
         private Instant attemptedAt = Instant.EPOCH;
         private Instant warnedAt = Instant.EPOCH;
-        private @Nullable CompletableFuture<JWKSet> result;
+        private @Nullable CompletableFuture<JWKSet> downloadResult;
 
-        /** Tracked apart from {@link #result}, because a download can still be running after its result has timed out. */
-        private boolean isRunning;
+        /** Tracked apart from {@link #downloadResult}, because a download can still be running after its result has timed out. */
+        private boolean isDownloading;
 
         Issuer(String url) {
             this.url = url;
@@ -95,16 +95,16 @@ public final class IssuerKeys {
         }
 
         synchronized CompletionStage<JWKSet> download() {
-            if (result == null || !isRunning) {
-                isRunning = true;
+            if (downloadResult == null || !isDownloading) {
+                isDownloading = true;
                 long waitMillis = DOWNLOAD_INTERVAL.minus(since(attemptedAt)).toMillis();
-                result = CompletableFuture.supplyAsync(
+                downloadResult = CompletableFuture.supplyAsync(
                                 this::fetchAndCache,
-                                CompletableFuture.delayedExecutor(waitMillis, TimeUnit.MILLISECONDS, blocking))
+                                CompletableFuture.delayedExecutor(waitMillis, TimeUnit.MILLISECONDS, blockingExecutor))
                         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .exceptionally(this::warnAndThrow);
             }
-            return result;
+            return downloadResult;
         }
 
         private JWKSet fetchAndCache() {
@@ -120,7 +120,7 @@ public final class IssuerKeys {
             } finally {
                 synchronized (this) {
                     attemptedAt = clock.instant();
-                    isRunning = false;
+                    isDownloading = false;
                 }
             }
         }
@@ -147,19 +147,21 @@ public final class IssuerKeys {
     private JWKSet fetch(String issuer) throws IOException {
         URI discovery = URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration");
         boolean isLoopbackHttp = !OidcTrust.isSecureUrl(discovery, false);
-        OriginResponse answer = client.get().sendToUri(discovery, FetchOptions.defaults(), "GET");
-        JsonNode configuration = readJson(discovery, answer, isLoopbackHttp);
+        OriginResponse originResponse = client.get().sendToUri(discovery, FetchOptions.defaults(), "GET");
+        JsonNode configuration = readJson(discovery, originResponse, isLoopbackHttp);
         if (!configuration.path("issuer").asText().equals(issuer)) {
             throw new IOException(discovery + " names the issuer " + configuration.get("issuer")
                     + "; create the grant with exactly that value");
         }
-        URI location = OriginClient.requireUri(configuration.path("jwks_uri").asText());
-        if (!OidcTrust.isSecureUrl(location, isLoopbackHttp)) {
-            throw new IOException("its jwks_uri does not use HTTPS: " + location);
+        URI jwksUri = OriginClient.requireUri(configuration.path("jwks_uri").asText());
+        if (!OidcTrust.isSecureUrl(jwksUri, isLoopbackHttp)) {
+            throw new IOException("its jwks_uri does not use HTTPS: " + jwksUri);
         }
         List<JWK> keys = new ArrayList<>();
         for (JsonNode key : readJson(
-                        location, client.get().getUriNamedBy(answer, location, FetchOptions.defaults()), isLoopbackHttp)
+                        jwksUri,
+                        client.get().getUriNamedBy(originResponse, jwksUri, FetchOptions.defaults()),
+                        isLoopbackHttp)
                 .path("keys")) {
             try {
                 keys.add(JWK.parse(key.toString()));
@@ -169,22 +171,23 @@ public final class IssuerKeys {
             }
         }
         if (keys.isEmpty()) {
-            throw new IOException(location + " has no supported key");
+            throw new IOException(jwksUri + " has no supported key");
         }
         return new JWKSet(keys).toPublicJWKSet();
     }
 
     /** Parses and closes a response. It may come from a loopback HTTP URL only if the issuer's own URL is one ({@code isLoopbackHttp}). */
-    private static JsonNode readJson(URI uri, OriginResponse answer, boolean isLoopbackHttp) throws IOException {
-        try (answer) {
-            if (!answer.responses().stream()
+    private static JsonNode readJson(URI uri, OriginResponse originResponse, boolean isLoopbackHttp)
+            throws IOException {
+        try (originResponse) {
+            if (!originResponse.responses().stream()
                     .allMatch(response -> OidcTrust.isSecureUrl(response.url().toUri(), isLoopbackHttp))) {
                 throw new IOException(uri + " redirects to a URL without HTTPS");
             }
-            if (answer.status() != OK) {
-                throw new IOException(uri + " responded with status " + answer.status());
+            if (originResponse.status() != OK) {
+                throw new IOException(uri + " responded with status " + originResponse.status());
             }
-            byte[] body = answer.body().readNBytes(DOCUMENT_BYTES_MAX + 1);
+            byte[] body = originResponse.body().readNBytes(DOCUMENT_BYTES_MAX + 1);
             if (body.length > DOCUMENT_BYTES_MAX) {
                 throw new IOException(uri + " exceeds " + DOCUMENT_BYTES_MAX + " bytes");
             }

@@ -58,11 +58,11 @@ public final class RemoteCertificates {
                 keys.getPublic(),
                 CertificateAuthority.validFrom(now, LIFETIME, List.of()),
                 now.plus(LIFETIME));
-        boolean isAdvertised = settings.hosts().stream()
+        boolean isNodeNameAdvertised = settings.hosts().stream()
                 .anyMatch(CertificateNames.of(node.signer().certificate())::contains);
         return new RemoteCertificates(
                 new Signer(keys.getPrivate(), List.of(issued, authority.certificate())),
-                isAdvertised ? Optional.of(withAuthority(node)) : Optional.empty(),
+                isNodeNameAdvertised ? Optional.of(withAuthority(node)) : Optional.empty(),
                 node.name());
     }
 

@@ -40,9 +40,9 @@ public record RemoteSettings(
             return Optional.empty();
         }
         ListenSettings link = ListenSettings.from(banyan.section("link"));
-        String given = remote.has("host") ? remote.optionalText("host") : "";
-        String host = given.isEmpty() ? link.host() : host(remote, given);
-        String advertised = given.isEmpty() || Hosts.isWildcard(host) ? link.advertisedHost() : host;
+        String configuredHost = remote.has("host") ? remote.optionalText("host") : "";
+        String host = configuredHost.isEmpty() ? link.host() : host(remote, configuredHost);
+        String advertised = configuredHost.isEmpty() || Hosts.isWildcard(host) ? link.advertisedHost() : host;
         List<String> addresses = remote.texts("addresses", List.of());
         if (addresses.size() > ADDRESSES_MAX) {
             throw remote.invalid("addresses", "must be at most " + ADDRESSES_MAX + " addresses, was " + addresses);
@@ -53,7 +53,7 @@ public record RemoteSettings(
                 addresses.isEmpty()
                         ? List.of(Hosts.withPort(advertised, port))
                         : addresses.stream()
-                                .map(address -> address(remote, address, port))
+                                .map(address -> parseAddress(remote, address, port))
                                 .toList(),
                 supplied(remote),
                 remote.bytesBetween(1, UPLOAD_BYTES_MAX, "upload-limit", UPLOAD_BYTES_DEFAULT)));
@@ -85,7 +85,7 @@ public record RemoteSettings(
         }
     }
 
-    private static String address(Section remote, String text, int port) {
+    private static String parseAddress(Section remote, String text, int port) {
         try {
             boolean hasPort = text.matches("(\\[.*]|[^:]*):[^:]*");
             String address = hasPort ? DataAddress.normalized(text) : Hosts.withPort(Hosts.parse(text), port);

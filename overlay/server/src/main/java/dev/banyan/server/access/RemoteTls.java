@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Server-side TLS for the remote port. Reloading certificates does not affect open connections. Thread-safe. */
 public final class RemoteTls {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
-    private static final int SESSIONS_MAX = 1024;
+    private static final int CACHED_SESSIONS_MAX = 1024;
 
     private final RemoteSettings settings;
     private final AccessDirectory directory;
@@ -35,10 +35,10 @@ public final class RemoteTls {
     private volatile SSLContext context;
 
     /** Guarded by this object. */
-    private ReloadTriggers loaded;
+    private ReloadTriggers triggersAtLastLoad;
 
     /** Any change causes a reload, so {@code day} renews the certificate for the advertised addresses daily. */
-    private record ReloadTriggers(List<X509Certificate> node, List<String> suppliedHashes, LocalDate day) {}
+    private record ReloadTriggers(List<X509Certificate> nodeChain, List<String> suppliedFileHashes, LocalDate day) {}
 
     /** Loads the certificates. Blocks. */
     public RemoteTls(RemoteSettings settings, AccessDirectory directory, Supplier<RemoteCertificates.NodeIdentity> node)
@@ -46,16 +46,16 @@ public final class RemoteTls {
         this.settings = settings;
         this.directory = directory;
         this.node = node;
-        this.loaded = reloadTriggers();
+        this.triggersAtLastLoad = reloadTriggers();
         this.context = contextOf(RemoteCertificates.load(settings, directory, node.get()));
     }
 
     /** Loads the certificates again if they have changed, and keeps the previous ones if that fails. Blocks. */
     public synchronized void refresh() throws IOException {
         ReloadTriggers current = reloadTriggers();
-        if (!current.equals(loaded)) {
+        if (!current.equals(triggersAtLastLoad)) {
             context = contextOf(RemoteCertificates.load(settings, directory, node.get()));
-            loaded = current;
+            triggersAtLastLoad = current;
         }
     }
 
@@ -86,7 +86,7 @@ public final class RemoteTls {
         try {
             SSLContext created = SSLContext.getInstance("TLS");
             created.init(new KeyManager[] {new KeysByHost(certificates)}, new TrustManager[0], null);
-            created.getServerSessionContext().setSessionCacheSize(SESSIONS_MAX);
+            created.getServerSessionContext().setSessionCacheSize(CACHED_SESSIONS_MAX);
             return created;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM does not support TLS", e);

@@ -64,7 +64,7 @@ public record ServerPin(List<String> keyIds, String node) {
                 throws CertificateException {
             if (pin.node.isEmpty() && socket instanceof SSLSocket tls) {
                 tls.setSSLParameters(withHostCheck(tls.getSSLParameters()));
-                validator(chain).checkServerTrusted(chain, type, socket);
+                trustManagerFor(chain).checkServerTrusted(chain, type, socket);
             } else {
                 checkServerTrusted(chain, type);
             }
@@ -75,7 +75,7 @@ public record ServerPin(List<String> keyIds, String node) {
                 throws CertificateException {
             if (pin.node.isEmpty()) {
                 engine.setSSLParameters(withHostCheck(engine.getSSLParameters()));
-                validator(chain).checkServerTrusted(chain, type, engine);
+                trustManagerFor(chain).checkServerTrusted(chain, type, engine);
             } else {
                 checkServerTrusted(chain, type);
             }
@@ -83,7 +83,7 @@ public record ServerPin(List<String> keyIds, String node) {
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            validator(chain).checkServerTrusted(chain, type);
+            trustManagerFor(chain).checkServerTrusted(chain, type);
             if (pin.node.isEmpty() || !CertificateNames.of(chain[0]).contains(pin.node)) {
                 throw new CertificateException("the server is not the node '" + pin.node + "' that issued the token");
             }
@@ -94,7 +94,7 @@ public record ServerPin(List<String> keyIds, String node) {
             return parameters;
         }
 
-        private X509ExtendedTrustManager validator(X509Certificate[] chain) throws CertificateException {
+        private X509ExtendedTrustManager trustManagerFor(X509Certificate[] chain) throws CertificateException {
             List<X509Certificate> anchors = new ArrayList<>();
             for (X509Certificate certificate : chain) {
                 if (pin.keyIds.contains(Certificates.keyId(certificate.getPublicKey()))) {

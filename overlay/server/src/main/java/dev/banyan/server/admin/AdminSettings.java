@@ -47,8 +47,8 @@ public record AdminSettings(
     }
 
     /** Returns a copy with another port, so that a node can bind the same port after replacing its ActorSystem. */
-    public AdminSettings withPort(int other) {
+    public AdminSettings withPort(int newPort) {
         return new AdminSettings(
-                host, other, requestLimitBytes, requestTimeout, streamLimit, readToken, subscriberLimit, topicTokens);
+                host, newPort, requestLimitBytes, requestTimeout, streamLimit, readToken, subscriberLimit, topicTokens);
     }
 }

@@ -11,11 +11,11 @@ public final class OptionalSavings {
 
     private OptionalSavings() {}
 
-    /** Completes with the report that has the savings, or else with {@code plain}. */
-    public static <R> CompletionStage<R> orElse(CompletionStage<R> withSavings, R plain) {
+    /** Completes with the report that has the savings, or else with {@code withoutSavings}. */
+    public static <R> CompletionStage<R> orElse(CompletionStage<R> withSavings, R withoutSavings) {
         return withSavings
-                .exceptionally(_ -> plain)
+                .exceptionally(_ -> withoutSavings)
                 .toCompletableFuture()
-                .completeOnTimeout(plain, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(withoutSavings, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -72,7 +72,7 @@ public interface TopicBackend {
      *
      * @throws dev.banyan.overlay.OverlayException if the name or pattern is invalid
      */
-    CompletionStage<PurgeResult> purge(String topic, boolean pattern);
+    CompletionStage<PurgeResult> purge(String topic, boolean isPattern);
 
     /** Returns the latest purges, newest first. */
     CompletionStage<List<PurgeResult>> purges();

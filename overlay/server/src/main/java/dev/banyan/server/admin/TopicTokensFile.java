@@ -55,13 +55,13 @@ final class TopicTokensFile {
         }
     }
 
-    private static List<TopicToken> tokens(Config file) {
-        require(file.root().size() <= TOKENS_MAX, "there are more than " + TOKENS_MAX + " entries");
+    private static List<TopicToken> tokens(Config config) {
+        require(config.root().size() <= TOKENS_MAX, "there are more than " + TOKENS_MAX + " entries");
         List<TopicToken> tokens = new ArrayList<>();
         Set<String> secrets = new HashSet<>();
-        for (String name : new TreeSet<>(file.root().keySet())) {
+        for (String name : new TreeSet<>(config.root().keySet())) {
             require(NAME.matcher(name).matches(), "a name does not consist of 1 to 32 letters, digits, '_' or '-'");
-            Config entry = file.getConfig(name);
+            Config entry = config.getConfig(name);
             require(KEYS.containsAll(entry.root().keySet()), name + " has an unknown key");
             String secret = entry.hasPath("token") ? entry.getString("token") : "";
             require(

@@ -39,8 +39,8 @@ public final class Console {
     /** Masks and values of the file type in the mode of stat(2). */
     private static final int FILE_TYPE_MASK = 0170000;
 
-    private static final int PIPE = 0010000;
-    private static final int SOCKET = 0140000;
+    private static final int FILE_TYPE_PIPE = 0010000;
+    private static final int FILE_TYPE_SOCKET = 0140000;
     private static final Path STDOUT = Path.of("/dev/stdout");
 
     private final PrintStream out;
@@ -139,7 +139,7 @@ public final class Console {
     /** Linux reports the number of unread bytes in a pipe even at its writing end. */
     private static long unreadBytes(FileInputStream stdout) {
         try {
-            return stdoutType() == PIPE ? stdout.available() : 0;
+            return stdoutType() == FILE_TYPE_PIPE ? stdout.available() : 0;
         } catch (IOException unknown) {
             return 0;
         }
@@ -193,7 +193,7 @@ public final class Console {
 
     /** Writes one line of the result to stdout. */
     public void print(String line) {
-        line(out, line, features.outTerminal());
+        writeLine(out, line, features.outTerminal());
     }
 
     /**
@@ -232,7 +232,9 @@ public final class Console {
      * counts: it has no other cause, and the error text depends on the locale, so it cannot be matched.
      */
     public boolean readerHasGone() {
-        return outFailed() && outPath.isPresent() && (stdoutType() == PIPE || stdoutType() == SOCKET);
+        return outFailed()
+                && outPath.isPresent()
+                && (stdoutType() == FILE_TYPE_PIPE || stdoutType() == FILE_TYPE_SOCKET);
     }
 
     /** Writes a table to stdout, fitted to the terminal. */
@@ -272,7 +274,7 @@ public final class Console {
 
     /** Writes one line that is not part of the result to stderr. */
     public void note(String line) {
-        line(err, line, features.errTerminal());
+        writeLine(err, line, features.errTerminal());
     }
 
     /** Writes an error message to stderr. */
@@ -311,17 +313,17 @@ public final class Console {
                 : new ProgressLog(this, task, totalBytes, rateSuffix);
     }
 
-    private Progress progress(String task, long total, LongFunction<String> amount) {
+    private Progress progress(String task, long total, LongFunction<String> formatAmount) {
         if (!features.errTerminal()) {
             return _ -> {};
         }
         progressShown = true;
         return new ProgressLine(
-                err, features.columns(), task, total, new ProgressText(amount), () -> progressShown = false);
+                err, features.columns(), task, total, new ProgressText(formatAmount), () -> progressShown = false);
     }
 
     /** Erases the progress bar and writes a line. The bar reappears with its next update. A single write prevents interleaving. */
-    private void line(PrintStream stream, String line, boolean isTerminal) {
+    private void writeLine(PrintStream stream, String line, boolean isTerminal) {
         String prefix = isTerminal && progressShown ? "\r" + " ".repeat(features.columns() - 1) + "\r" : "";
         stream.print(prefix + line + System.lineSeparator());
         stream.flush();

@@ -105,9 +105,9 @@ public final class Failures {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        String top = oneLine(error.toString());
-        String why = oneLine(root.toString());
-        return top.contains(why) ? top : top + ": " + why;
+        String outerText = oneLine(error.toString());
+        String rootText = oneLine(root.toString());
+        return outerText.contains(rootText) ? outerText : outerText + ": " + rootText;
     }
 
     private static Optional<String> fileNamedLikeOption(String... arguments) {
@@ -154,19 +154,19 @@ public final class Failures {
             return Optional.empty();
         }
         List<String> words = unmatched.getUnmatched();
-        CommandLine noun = root.getSubcommands().get(words.getFirst().replaceFirst("s$", ""));
-        if (noun == null) {
+        CommandLine commandGroup = root.getSubcommands().get(words.getFirst().replaceFirst("s$", ""));
+        if (commandGroup == null) {
             return Optional.empty();
         }
-        Function<String, Optional<String>> verb =
-                word -> Optional.ofNullable(noun.getSubcommands().get(word))
+        Function<String, Optional<String>> findSubcommand =
+                word -> Optional.ofNullable(commandGroup.getSubcommands().get(word))
                         .map(command -> "'" + command.getCommandSpec().qualifiedName() + "'");
         String plural = root.getCommandName() + " " + words.getFirst();
         return words.stream()
-                .flatMap(word -> correction(plural, word).or(() -> verb.apply(word)).stream())
+                .flatMap(word -> correction(plural, word).or(() -> findSubcommand.apply(word)).stream())
                 .findFirst()
                 .or(() -> correction(root.getCommandName(), words.getFirst()))
-                .or(() -> verb.apply("list"));
+                .or(() -> findSubcommand.apply("list"));
     }
 
     private static Optional<String> correction(String command, String word) {
@@ -175,13 +175,14 @@ public final class Failures {
 
     /** Lists the subcommands of a command group that was typed without a subcommand. */
     private static Optional<String> subcommandHint(ParameterException error) {
-        CommandSpec noun = error.getCommandLine().getCommandSpec();
-        if (noun.parent() == null || !String.valueOf(error.getMessage()).startsWith("Missing required subcommand")) {
+        CommandSpec commandGroup = error.getCommandLine().getCommandSpec();
+        if (commandGroup.parent() == null
+                || !String.valueOf(error.getMessage()).startsWith("Missing required subcommand")) {
             return Optional.empty();
         }
-        return Optional.of(noun.subcommands().values().stream()
+        return Optional.of(commandGroup.subcommands().values().stream()
                 .map(CommandLine::getCommandSpec)
-                .filter(verb -> !verb.usageMessage().hidden())
+                .filter(subcommand -> !subcommand.usageMessage().hidden())
                 .map(CommandSpec::name)
                 .distinct()
                 .sorted()

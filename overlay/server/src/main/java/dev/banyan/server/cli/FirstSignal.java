@@ -13,7 +13,7 @@ public class FirstSignal implements Signals.Receiver {
     private final Signals signals;
     private final LongSupplier nanoClock;
     private final Signals.Receiver receiver;
-    private String first = "";
+    private String firstSignalName = "";
     private long firstNanos;
 
     /** Creates a receiver that forwards the first signal to {@code receiver}, on the signal's thread. */
@@ -33,15 +33,15 @@ public class FirstSignal implements Signals.Receiver {
     }
 
     private synchronized boolean recordIfFirst(String name) {
-        if (!first.isEmpty()) {
+        if (!firstSignalName.isEmpty()) {
             return false;
         }
-        first = name;
+        firstSignalName = name;
         firstNanos = nanoClock.getAsLong();
         return true;
     }
 
     private synchronized boolean isDuplicate(String name) {
-        return name.equals(first) && nanoClock.getAsLong() - firstNanos < DUPLICATE_WINDOW.toNanos();
+        return name.equals(firstSignalName) && nanoClock.getAsLong() - firstNanos < DUPLICATE_WINDOW.toNanos();
     }
 }

@@ -13,19 +13,19 @@ public final class Interruptible {
      * @param message the error message to report after a signal; it should say that the work continues
      */
     public static <T> T await(Signals signals, String message, Supplier<T> wait) {
-        AtomicInteger signal = new AtomicInteger();
-        Thread waiting = Thread.currentThread();
+        AtomicInteger signalNumber = new AtomicInteger();
+        Thread waitingThread = Thread.currentThread();
         signals.redirect(new FirstSignal(signals, System::nanoTime, (_, number) -> {
-            signal.set(number);
-            waiting.interrupt();
+            signalNumber.set(number);
+            waitingThread.interrupt();
         }));
         try {
             return wait.get();
         } catch (CommandFailedException e) {
-            if (signal.get() == 0) {
+            if (signalNumber.get() == 0) {
                 throw e;
             }
-            throw new CommandFailedException(message, ExitCode.ofSignal(signal.get()));
+            throw new CommandFailedException(message, ExitCode.ofSignal(signalNumber.get()));
         } finally {
             Thread.interrupted();
         }

@@ -16,7 +16,7 @@ public final class JvmSignals implements Signals {
     public void redirect(Receiver receiver) {
         for (String name : NAMES) {
             try {
-                handle(name, receiver);
+                installHandler(name, receiver);
             } catch (InvocationTargetException e) {
                 // Windows has no SIGHUP, and -Xrs leaves signals to the operating system. A signal without a handler
                 // terminates the process.
@@ -29,7 +29,7 @@ public final class JvmSignals implements Signals {
         }
     }
 
-    private static void handle(String name, Receiver receiver) throws ReflectiveOperationException {
+    private static void installHandler(String name, Receiver receiver) throws ReflectiveOperationException {
         Class<?> signalType = Class.forName("sun.misc.Signal");
         Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
         Object signal = signalType.getConstructor(String.class).newInstance(name);

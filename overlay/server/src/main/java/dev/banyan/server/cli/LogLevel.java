@@ -71,8 +71,8 @@ public enum LogLevel {
      */
     public static void suppressWarningsOf(String logger) {
         Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        @Nullable Level shown = Level.WARN.equals(root.getLevel()) ? Level.ERROR : null;
-        ((Logger) LoggerFactory.getLogger(logger)).setLevel(shown);
+        @Nullable Level levelOverride = Level.WARN.equals(root.getLevel()) ? Level.ERROR : null;
+        ((Logger) LoggerFactory.getLogger(logger)).setLevel(levelOverride);
     }
 
     public boolean showsStackTraces() {

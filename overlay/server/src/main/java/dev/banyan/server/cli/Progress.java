@@ -9,7 +9,7 @@ public interface Progress extends AutoCloseable {
     void advanceTo(long bytes);
 
     /** States how long the task had run before this display began. The displayed rate includes that time. */
-    default void setPriorElapsed(Duration earlier) {}
+    default void setPriorElapsed(Duration elapsed) {}
 
     /** Corrects the total. */
     default void setTotal(long bytes) {}

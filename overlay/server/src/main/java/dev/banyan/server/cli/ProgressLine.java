@@ -11,8 +11,8 @@ final class ProgressLine implements Progress {
     private static final int UPDATE_MILLIS = 200;
 
     private final ProgressBar bar;
-    private final CloseOnceConsumer line;
-    private final ProgressText text;
+    private final CloseOnceConsumer consumer;
+    private final ProgressText renderer;
     private final Runnable onClose;
 
     /** Makes close() idempotent. The library closes its consumer only if it has drawn the bar, so ProgressLine closes it too. */
@@ -32,18 +32,18 @@ final class ProgressLine implements Progress {
         }
     }
 
-    ProgressLine(PrintStream terminal, int columns, String task, long total, ProgressText text, Runnable onClose) {
+    ProgressLine(PrintStream terminal, int columns, String task, long total, ProgressText renderer, Runnable onClose) {
         this.onClose = onClose;
-        this.text = text;
-        line = new CloseOnceConsumer(terminal, columns - 1);
+        this.renderer = renderer;
+        consumer = new CloseOnceConsumer(terminal, columns - 1);
         bar = new ProgressBarBuilder()
                 .setTaskName(task)
                 .setInitialMax(total)
-                .setRenderer(text)
+                .setRenderer(renderer)
                 .setUpdateIntervalMillis(UPDATE_MILLIS)
                 // Otherwise an update that arrives during a redraw would not appear until the next update.
                 .continuousUpdate()
-                .setConsumer(line)
+                .setConsumer(consumer)
                 .build();
     }
 
@@ -54,7 +54,7 @@ final class ProgressLine implements Progress {
 
     @Override
     public void setPriorElapsed(Duration earlier) {
-        text.setPriorElapsed(earlier);
+        renderer.setPriorElapsed(earlier);
     }
 
     @Override
@@ -70,7 +70,7 @@ final class ProgressLine implements Progress {
     @Override
     public void close() {
         bar.close();
-        line.close();
+        consumer.close();
         onClose.run();
     }
 }

@@ -55,7 +55,7 @@ final class ProgressText implements ProgressBarRenderer {
 
     /** @param remark a short text, such as the number of verified recipients; may be empty */
     String line(String task, long done, long total, Duration elapsed, String remark, int width) {
-        String share = Format.progress(done, total);
+        String percentage = Format.progress(done, total);
         double seconds = elapsed.toMillis() / 1e3;
         boolean moving = done > 0 && seconds > 0;
         List<Part> parts = List.of(
@@ -63,8 +63,8 @@ final class ProgressText implements ProgressBarRenderer {
                 new Part(moving ? formatAmount.apply(Math.round(done / seconds)) + "/s" : "", 3),
                 new Part(moving && done < total ? timeLeft(seconds * (total - done) / done) : "", 2),
                 new Part(remark, 1));
-        String name = Wrapping.shorten(task, width - widthWithGap(share) - widthWithGap(remark));
-        int room = width - name.length() - widthWithGap(share);
+        String name = Wrapping.shorten(task, width - widthWithGap(percentage) - widthWithGap(remark));
+        int room = width - name.length() - widthWithGap(percentage);
         Set<Part> shown = new HashSet<>();
         for (Part part : parts.stream()
                 .filter(part -> !part.text().isEmpty())
@@ -76,7 +76,7 @@ final class ProgressText implements ProgressBarRenderer {
             shown.add(part);
             room -= widthWithGap(part.text());
         }
-        return name + " " + share + bar(done, total, room)
+        return name + " " + percentage + bar(done, total, room)
                 + parts.stream()
                         .filter(shown::contains)
                         .map(part -> "  " + part.text())
@@ -95,8 +95,8 @@ final class ProgressText implements ProgressBarRenderer {
         if (room < BAR_COLUMNS_MIN) {
             return "";
         }
-        int inside = Math.min(room, BAR_COLUMNS_MAX) - 3;
-        int full = done >= total ? inside : (int) (inside * (double) done / total);
-        return " [" + "=".repeat(full) + " ".repeat(inside - full) + "]";
+        int innerColumns = Math.min(room, BAR_COLUMNS_MAX) - 3;
+        int filledColumns = done >= total ? innerColumns : (int) (innerColumns * (double) done / total);
+        return " [" + "=".repeat(filledColumns) + " ".repeat(innerColumns - filledColumns) + "]";
     }
 }

@@ -48,7 +48,7 @@ final class ConfigReloader {
     private final NodeProcess process;
     private final TopicTokens topicTokens;
     /** The values in effect, by key below {@code banyan}. */
-    private final SortedMap<String, ConfigValue> current;
+    private final SortedMap<String, ConfigValue> currentValues;
 
     /** @param settings the settings with which the node was started */
     ConfigReloader(
@@ -61,7 +61,7 @@ final class ConfigReloader {
         this.node = node;
         this.group = group;
         this.process = process;
-        this.current = flatten(settings);
+        this.currentValues = flatten(settings);
     }
 
     private static SortedMap<String, ConfigValue> flatten(OverlaySettings settings) {
@@ -98,21 +98,21 @@ final class ConfigReloader {
         } catch (ConfigException e) {
             throw new OverlayException("invalid configuration, nothing was changed: " + e.getMessage(), e);
         }
-        SortedMap<String, ConfigValue> next = flatten(reloaded);
+        SortedMap<String, ConfigValue> newValues = flatten(reloaded);
         Set<String> reloadable = new TreeSet<>();
         Set<String> needRestart = new TreeSet<>();
-        Stream.concat(current.keySet().stream(), next.keySet().stream())
-                .filter(key -> !Objects.equals(current.get(key), next.get(key)))
+        Stream.concat(currentValues.keySet().stream(), newValues.keySet().stream())
+                .filter(key -> !Objects.equals(currentValues.get(key), newValues.get(key)))
                 .forEach(key -> (isReloadable(key, certificates.isPresent()) ? reloadable : needRestart).add(key));
         ReloadReport report = new ReloadReport(
-                Stream.concat(changes(reloadable, next).stream(), topicTokens.replace(tokens).stream())
+                Stream.concat(changes(reloadable, newValues).stream(), topicTokens.replace(tokens).stream())
                         .toList(),
-                changes(needRestart, next),
+                changes(needRestart, newValues),
                 certificates.flatMap(_ -> node.certificateStatus()).orElse(null));
-        current.keySet().removeAll(reloadable);
-        next.forEach((key, value) -> {
+        currentValues.keySet().removeAll(reloadable);
+        newValues.forEach((key, value) -> {
             if (reloadable.contains(key)) {
-                current.put(key, value);
+                currentValues.put(key, value);
             }
         });
         apply(reloadable, parsed);
@@ -124,14 +124,16 @@ final class ConfigReloader {
         return report;
     }
 
-    private List<Change> changes(Set<String> keys, SortedMap<String, ConfigValue> next) {
+    private List<Change> changes(Set<String> keys, SortedMap<String, ConfigValue> newValues) {
         return keys.stream()
                 .map(key -> new Change(
-                        "banyan." + key, formatValue(key, current.get(key)), formatValue(key, next.get(key))))
+                        "banyan." + key,
+                        formatValue(key, currentValues.get(key)),
+                        formatValue(key, newValues.get(key))))
                 .toList();
     }
 
-    private static boolean isReloadable(String key, boolean encrypted) {
+    private static boolean isReloadable(String key, boolean usesTls) {
         return key.equals(UP_LIMIT)
                 || key.equals(DOWN_LIMIT)
                 || key.equals(SOURCE_LIMIT)
@@ -139,7 +141,7 @@ final class ConfigReloader {
                 || key.equals(LOG_LEVEL)
                 || key.equals(TOPIC_TOKENS)
                 || key.startsWith(LABEL_PREFIX)
-                || (encrypted && CERTIFICATE_KEYS.contains(key));
+                || (usesTls && CERTIFICATE_KEYS.contains(key));
     }
 
     /** Applies only the changed settings, so that limits set at run time with 'banyan limits' otherwise remain. */

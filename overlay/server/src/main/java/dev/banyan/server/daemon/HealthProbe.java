@@ -48,11 +48,12 @@ final class HealthProbe {
     CompletionStage<Health> check() {
         // Read the membership first, so that the other facts cannot predate the node's admission.
         return node.cluster()
-                .thenCompose(cluster -> group.tree().thenCombine(node.hasClusterResponded(), (tree, responses) -> {
-                    List<String> listed = group.lifecycle().session().knownMembers().stream()
+                .thenCompose(cluster -> group.tree().thenCombine(node.hasClusterResponded(), (tree, hasResponded) -> {
+                    List<String> memberNames = group.lifecycle().session().knownMembers().stream()
                             .map(NodeId::name)
                             .toList();
-                    return readiness.evaluate(System.nanoTime(), new Readiness.Facts(cluster, tree, listed, responses));
+                    return readiness.evaluate(
+                            System.nanoTime(), new Readiness.Facts(cluster, tree, memberNames, hasResponded));
                 }));
     }
 }

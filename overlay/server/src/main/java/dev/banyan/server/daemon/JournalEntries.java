@@ -25,15 +25,15 @@ final class JournalEntries {
         Deque<RolloutTakeover> remaining = new ArrayDeque<>(takeovers);
         for (OverlayEvent event : events) {
             while (!remaining.isEmpty() && remaining.getFirst().at().isBefore(event.at())) {
-                takeover(remaining.removeFirst()).ifPresent(entries::add);
+                takeoverEntry(remaining.removeFirst()).ifPresent(entries::add);
             }
             of(event).ifPresent(entries::add);
         }
-        remaining.forEach(takeover -> takeover(takeover).ifPresent(entries::add));
+        remaining.forEach(takeover -> takeoverEntry(takeover).ifPresent(entries::add));
         return entries;
     }
 
-    private static Optional<JournalEntry> takeover(RolloutTakeover takeover) {
+    private static Optional<JournalEntry> takeoverEntry(RolloutTakeover takeover) {
         return entry(
                 takeover.at(),
                 "ROLLOUT_TAKEN_OVER",
@@ -100,13 +100,13 @@ final class JournalEntries {
                 reason.other().orElse(null),
                 JsonNumbers.millis(reason.cost()),
                 reason.turnedDown().stream()
-                        .map(o -> new JournalEntry.TurnedDown(
-                                o.member(),
-                                o.verdict(),
-                                PlacementText.rejectionReason(o.verdict()),
-                                JsonNumbers.millis(o.rtt()),
-                                JsonNumbers.millis(o.delayToRoot()),
-                                JsonNumbers.millis(o.cost())))
+                        .map(option -> new JournalEntry.TurnedDown(
+                                option.member(),
+                                option.verdict(),
+                                PlacementText.rejectionReason(option.verdict()),
+                                JsonNumbers.millis(option.rtt()),
+                                JsonNumbers.millis(option.delayToRoot()),
+                                JsonNumbers.millis(option.cost())))
                         .toList());
     }
 

@@ -198,13 +198,13 @@ final class NodeAdmin implements AdminBackend {
         return node.trust()
                 .revocations()
                 .revoke(parsed)
-                .thenApply(spread -> new RevocationReport(
-                        spread.revocation().name(),
-                        spread.revocation().at().truncatedTo(ChronoUnit.SECONDS).toString(),
-                        spread.progress().attempted(),
-                        spread.progress().confirmed(),
-                        spread.progress().unconfirmed(),
-                        spread.progress().unreachable(),
+                .thenApply(result -> new RevocationReport(
+                        result.revocation().name(),
+                        result.revocation().at().truncatedTo(ChronoUnit.SECONDS).toString(),
+                        result.progress().attempted(),
+                        result.progress().confirmed(),
+                        result.progress().unconfirmed(),
+                        result.progress().unreachable(),
                         List.of()));
     }
 

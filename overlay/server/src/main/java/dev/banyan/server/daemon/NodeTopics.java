@@ -75,8 +75,9 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
 
     @Override
     public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
-        Topic<byte[]> open = group.topic(topic, TopicCodec.bytes());
-        return Flow.<byte[], Receipt, NotUsed>fromMaterializer((_, _) -> publishingFlow(open, options, requirement))
+        Topic<byte[]> bytesTopic = group.topic(topic, TopicCodec.bytes());
+        return Flow.<byte[], Receipt, NotUsed>fromMaterializer(
+                        (_, _) -> publishingFlow(bytesTopic, options, requirement))
                 .mapMaterializedValue(_ -> NotUsed.getInstance());
     }
 
@@ -103,8 +104,8 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
     }
 
     @Override
-    public CompletionStage<PurgeResult> purge(String topic, boolean pattern) {
-        return pattern
+    public CompletionStage<PurgeResult> purge(String topic, boolean isPattern) {
+        return isPattern
                 ? group.topics(topic, TopicCodec.bytes()).purge()
                 : group.topic(topic, TopicCodec.bytes()).purge();
     }

@@ -41,13 +41,13 @@ import org.apache.pekko.util.ByteString;
 final class NodeTransfers implements TransferBackend {
     private final String nodeName;
     private final GroupMember group;
-    private final SubmittedTransfers sent;
+    private final SubmittedTransfers submitted;
 
     NodeTransfers(OverlayNode node, GroupMember group) {
         this.nodeName = node.name();
         this.group = group;
-        this.sent = new SubmittedTransfers(
-                nodeName, group, node.settings().group().directory().endedMax());
+        this.submitted = new SubmittedTransfers(
+                nodeName, group, node.settings().group().coordinator().endedMax());
     }
 
     @Override
@@ -62,10 +62,10 @@ final class NodeTransfers implements TransferBackend {
 
     @Override
     public List<TransferReport> reports() {
-        return group.transfers().stream().map(this::transfer).toList();
+        return group.transfers().stream().map(this::toReport).toList();
     }
 
-    private TransferReport transfer(TransferStatus t) {
+    private TransferReport toReport(TransferStatus t) {
         return new TransferReport(
                 t.id(),
                 t.source(),
@@ -106,7 +106,7 @@ final class NodeTransfers implements TransferBackend {
         return group.history()
                 .transfer(transfer)
                 .map(status -> new TransferMembers(
-                        transfer(status),
+                        toReport(status),
                         status.source().equals(nodeName)
                                 ? group.history().recipients(transfer).stream()
                                         .map(r -> new TransferMembers.Member(
@@ -135,7 +135,7 @@ final class NodeTransfers implements TransferBackend {
 
     @Override
     public SendReport send(Path file, Optional<String> name, SendOptions options) {
-        return sent.register(
+        return submitted.register(
                 group.sender().sendWithWarnings(file, name, options),
                 file.toString(),
                 name.orElse(String.valueOf(file.getFileName())),
@@ -144,7 +144,7 @@ final class NodeTransfers implements TransferBackend {
 
     /** Registers the transfer of an upload, which has just started. */
     SendReport track(Transfer transfer, String name, SendOptions options) {
-        return sent.register(transfer, "the upload of " + name, name, options);
+        return submitted.register(transfer, "the upload of " + name, name, options);
     }
 
     @Override
@@ -155,16 +155,16 @@ final class NodeTransfers implements TransferBackend {
                         1,
                         // Leave the stream's dispatcher: send() can block until the node attaches, and attaching needs
                         // that dispatcher.
-                        all -> CompletableFuture.completedFuture(all.second())
+                        prefixAndTail -> CompletableFuture.completedFuture(prefixAndTail.second())
                                 .thenComposeAsync(
                                         content -> group.send(
                                                 fileName,
                                                 content,
                                                 options,
-                                                started ->
-                                                        sent.register(started, "uploaded content", fileName, options)),
+                                                started -> submitted.register(
+                                                        started, "uploaded content", fileName, options)),
                                         ListenerThreads.POOL)
-                                .thenApply(whole -> sent.report(whole.id()).orElseThrow()));
+                                .thenApply(whole -> submitted.report(whole.id()).orElseThrow()));
     }
 
     @Override
@@ -175,7 +175,7 @@ final class NodeTransfers implements TransferBackend {
     @Override
     public CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options) {
         return group.rollback(directory, version, options)
-                .thenApply(transfer -> sent.register(transfer, "a rollback of " + directory, directory, options));
+                .thenApply(transfer -> submitted.register(transfer, "a rollback of " + directory, directory, options));
     }
 
     @Override
@@ -195,19 +195,22 @@ final class NodeTransfers implements TransferBackend {
     }
 
     @Override
-    public CompletionStage<SendReport> preload(URI uri, FetchOptions options, SendOptions to, int members) {
-        return (members == 0 ? CompletableFuture.completedFuture(to) : toRandomMembers(to, members))
+    public CompletionStage<SendReport> preload(
+            URI uri, FetchOptions options, SendOptions sendOptions, int recipientCount) {
+        return (recipientCount == 0
+                        ? CompletableFuture.completedFuture(sendOptions)
+                        : toRandomMembers(sendOptions, recipientCount))
                 .thenCompose(chosen -> group.preload(uri, options, chosen))
                 .thenApply(transfer -> {
                     String name = group.history()
                             .transfer(TransferId.parse(transfer.id()))
                             .map(TransferStatus::fileName)
                             .orElse(String.valueOf(uri.getHost()));
-                    return sent.register(transfer, name + " from " + uri.getHost(), name, to);
+                    return submitted.register(transfer, name + " from " + uri.getHost(), name, sendOptions);
                 });
     }
 
-    private CompletionStage<SendOptions> toRandomMembers(SendOptions to, int members) {
+    private CompletionStage<SendOptions> toRandomMembers(SendOptions sendOptions, int recipientCount) {
         return group.survey().thenApply(survey -> {
             // A member that is too busy to respond can still receive content.
             List<String> others = new ArrayList<>(survey.silent());
@@ -216,34 +219,34 @@ final class NodeTransfers implements TransferBackend {
             if (others.isEmpty()) {
                 throw new OverlayException("this node is the only known member of its group");
             }
-            if (!to.receivers().isEmpty()) {
-                others.retainAll(Set.copyOf(group.resolve(to.receivers())));
+            if (!sendOptions.receivers().isEmpty()) {
+                others.retainAll(Set.copyOf(group.resolve(sendOptions.receivers())));
             }
             if (others.isEmpty()) {
-                return to; // Only this node matches; group.preload() then reports that error.
+                return sendOptions; // Only this node matches; group.preload() then reports that error.
             }
             Collections.shuffle(others);
-            return to.withReceivers(others.subList(0, Math.min(members, others.size())));
+            return sendOptions.withReceivers(others.subList(0, Math.min(recipientCount, others.size())));
         });
     }
 
     @Override
     public Optional<SendReport> sendReport(String id) {
-        return sent.report(id);
+        return submitted.report(id);
     }
 
     @Override
     public CompletionStage<?> whenEnded(String id, Duration wait) {
-        return sent.awaitEnd(id, wait);
+        return submitted.awaitEnd(id, wait);
     }
 
     @Override
     public Optional<SendReport> limitRate(String id, long bitsPerSecond) {
-        return sent.limit(id, bitsPerSecond);
+        return submitted.limit(id, bitsPerSecond);
     }
 
     @Override
     public Optional<SendReport> cancel(String id) {
-        return sent.cancel(id);
+        return submitted.cancel(id);
     }
 }

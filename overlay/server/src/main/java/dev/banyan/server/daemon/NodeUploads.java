@@ -69,7 +69,8 @@ record NodeUploads(
     }
 
     @Override
-    public PushReport push(InputStream archive, ImageRequest request, String limit, Consumer<String> authorise) {
-        return images.push(archive, limits.bytesMax(), addresses, request, limit, authorise);
+    public PushReport push(
+            InputStream archive, ImageRequest request, String grantSelector, Consumer<String> authorise) {
+        return images.push(archive, limits.bytesMax(), addresses, request, grantSelector, authorise);
     }
 }

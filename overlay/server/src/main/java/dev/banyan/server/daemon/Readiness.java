@@ -20,13 +20,13 @@ final class Readiness {
     /**
      * What a node knows at one moment.
      *
-     * @param listed the names of the group's core nodes according to the cluster, oldest first
-     * @param hasResponses whether the other core nodes have responded; on an edge node, whether any seed responds
+     * @param coreNodes the names of the group's core nodes according to the cluster, oldest first
+     * @param hasClusterResponded whether the other core nodes have responded; on an edge node, whether any seed responds
      */
-    record Facts(ClusterView cluster, TreeSnapshot tree, List<String> listed, boolean hasResponses) {}
+    record Facts(ClusterView cluster, TreeSnapshot tree, List<String> coreNodes, boolean hasClusterResponded) {}
 
     private final boolean isEdge;
-    private @Nullable Long admittedNanos;
+    private @Nullable Long memberSinceNanos;
     private boolean arrived;
 
     Readiness(boolean isEdge) {
@@ -42,18 +42,18 @@ final class Readiness {
         TreeSnapshot tree = facts.tree();
         if (facts.cluster().state() != ClusterView.State.MEMBER) {
             problems.add("not a member of the cluster: " + facts.cluster().state());
-            admittedNanos = null;
+            memberSinceNanos = null;
             arrived = false;
         } else if (isEdge) {
-            if (!facts.hasResponses()
+            if (!facts.hasClusterResponded()
                     && tree.parent().isEmpty()
                     && tree.children().isEmpty()) {
                 problems.add("no seed responds, and no other member is connected");
             }
         } else if (!arrived) {
-            long since = admittedNanos == null ? nowNanos : admittedNanos;
-            admittedNanos = since;
-            if (!facts.hasResponses()) {
+            long since = memberSinceNanos == null ? nowNanos : memberSinceNanos;
+            memberSinceNanos = since;
+            if (!facts.hasClusterResponded()) {
                 problems.add("not yet reached by every core node");
             }
             if (tree.attached() && tree.parent().isEmpty() && mayBeInSeparateTree(facts, nowNanos - since)) {
@@ -74,12 +74,13 @@ final class Readiness {
                         member.reachable() && List.of("Up", "WeaklyUp").contains(member.status()))
                 .map(ClusterView.Member::name)
                 .toList();
-        List<String> listed = facts.listed().stream().filter(live::contains).toList();
+        List<String> coreNodes =
+                facts.coreNodes().stream().filter(live::contains).toList();
         String self = facts.tree().self();
-        if (listed.stream().allMatch(self::equals)) {
+        if (coreNodes.stream().allMatch(self::equals)) {
             return !live.stream().allMatch(self::equals) && memberForNanos < DISCOVERY_NANOS;
         }
-        String oldest = listed.getFirst();
+        String oldest = coreNodes.getFirst();
         return !oldest.equals(self)
                 && facts.tree().subtree().stream().noneMatch(node -> node.name().equals(oldest));
     }

@@ -42,7 +42,7 @@ final class RemotePort {
     private static final Duration BIND_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(5);
 
-    private final AdminSettings admin;
+    private final AdminSettings adminSettings;
     private final NodeAdmin backend;
     private final RemoteGateway gateway;
 
@@ -50,18 +50,18 @@ final class RemotePort {
     private final WarningBackoff warnings = new WarningBackoff();
     private boolean hasServed;
 
-    private RemotePort(RemoteSettings settings, AdminSettings admin, OverlayNode node, NodeAdmin backend)
+    private RemotePort(RemoteSettings settings, AdminSettings adminSettings, OverlayNode node, NodeAdmin backend)
             throws IOException {
-        this.admin = admin;
+        this.adminSettings = adminSettings;
         this.backend = backend;
         AccessDirectory directory =
                 AccessDirectory.in(node.settings().stateDirectory().orElseThrow());
-        NodeTls own = node.trust().tls().orElseThrow();
+        NodeTls nodeTls = node.trust().tls().orElseThrow();
         RemoteTls tls = new RemoteTls(
                 settings,
                 directory,
                 () -> new RemoteCertificates.NodeIdentity(
-                        node.name(), own.signer(), own.trust().trusted()));
+                        node.name(), nodeTls.signer(), nodeTls.trust().trusted()));
         PushRegistry registry = new PushRegistry(
                 node.member(node.settings().mainGroup()).deploymentService().imageCommands(),
                 node.settings().stateDirectory().orElseThrow().resolve(DeploymentService.REGISTRY_UPLOADS),
@@ -84,8 +84,8 @@ final class RemotePort {
     }
 
     /** Checks, before the node joins its cluster, that certificates are configured and that the port is free. */
-    static void checkPreconditions(RemoteSettings settings, OverlaySettings all) {
-        settings.requireCertificates(Section.at(all.config(), "banyan"));
+    static void checkPreconditions(RemoteSettings settings, OverlaySettings overlaySettings) {
+        settings.requireCertificates(Section.at(overlaySettings.config(), "banyan"));
         AdminServer.requireFreeRemotePort(settings);
     }
 
@@ -94,9 +94,9 @@ final class RemotePort {
      *
      * @throws OverlayException if the port cannot be bound or its certificate cannot be read
      */
-    static RemotePort open(RemoteSettings settings, AdminSettings admin, OverlayNode node, NodeAdmin backend) {
+    static RemotePort open(RemoteSettings settings, AdminSettings adminSettings, OverlayNode node, NodeAdmin backend) {
         try {
-            RemotePort port = new RemotePort(settings, admin, node, backend);
+            RemotePort port = new RemotePort(settings, adminSettings, node, backend);
             node.followActorSystem(port::serve);
             return port;
         } catch (IOException e) {
@@ -109,19 +109,19 @@ final class RemotePort {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;
         }
-        CompletionStage<AdminServer> started = AdminServer.startRemote(system, admin, gateway, backend);
+        CompletionStage<AdminServer> started = AdminServer.startRemote(system, adminSettings, gateway, backend);
         try {
             started.toCompletableFuture()
                     .orTimeout(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
-            OverlayException why = e.getCause() instanceof OverlayException known
+            OverlayException failure = e.getCause() instanceof OverlayException known
                     ? known
                     : new OverlayException("the remote port cannot start: " + e.getCause(), e);
             if (!hasServed) {
-                throw why;
+                throw failure;
             }
-            warnIfDue(why.getMessage() + "; retrying");
+            warnIfDue(failure.getMessage() + "; retrying");
             CompletableFuture.delayedExecutor(BIND_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL)
                     .execute(() -> serve(system));
             return;

@@ -43,8 +43,8 @@ public record ServerSettings(
         Optional<RemoteSettings> remote = from(settings).remote();
         // A node that has yet to join has no certificate to check: it obtains one when it starts.
         if (!Enrolment.isPending(settings.config(), System.getenv())) {
-            remote.ifPresent(
-                    port -> port.requireCertificates(Section.at(Enrolment.complete(settings.config()), "banyan")));
+            remote.ifPresent(remoteSettings ->
+                    remoteSettings.requireCertificates(Section.at(Enrolment.complete(settings.config()), "banyan")));
         }
     }
 }

@@ -63,12 +63,12 @@ public final class StandaloneNode implements AutoCloseable {
     private final WarningBackoff adminWarnings = new WarningBackoff();
 
     private final OverlayNode node;
-    private final HostsRefresher hosts = new HostsRefresher();
+    private final HostsRefresher hostsRefresher = new HostsRefresher();
     private final GroupMember group;
     private final AdminSettings adminSettings;
     private final AdminFiles files;
     private final AdminToken token;
-    private final ConsoleSessions consoles = new ConsoleSessions();
+    private final ConsoleSessions consoleSessions = new ConsoleSessions();
     private final NodeAdmin backend;
     private final TopicGateway topics;
     private @Nullable AdminServer admin;
@@ -97,7 +97,7 @@ public final class StandaloneNode implements AutoCloseable {
                     () -> IssuerService.open(node.settings().stateDirectory()),
                     ServerSettings.from(settings).issuer(),
                     adminSettings.requestTimeout());
-            reloadRecords();
+            reloadCaRecords();
             RemotePort port = remote;
             if (port != null) {
                 port.reloadCertificates();
@@ -143,7 +143,7 @@ public final class StandaloneNode implements AutoCloseable {
                     standalone.group::fetchRequests,
                     node.fetchResources(),
                     standalone.group.deploymentService().memberImages());
-            standalone.hosts.start(
+            standalone.hostsRefresher.start(
                     server.mirror(), node.fetchResources().settings().caFile());
             standalone.startIssuerIfAbsent(() -> issuer, server.issuer(), ControlSystem.START_TIMEOUT);
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
@@ -172,13 +172,13 @@ public final class StandaloneNode implements AutoCloseable {
         }
     }
 
-    private synchronized void reloadRecords() {
+    private synchronized void reloadCaRecords() {
         issuer.ifPresent(IssuerService::maintain);
         node.trust().importRecords();
     }
 
     private synchronized void closeServices() {
-        hosts.close();
+        hostsRefresher.close();
         metrics.ifPresent(MetricsServer::close);
         issuer.ifPresent(IssuerService::close);
     }
@@ -201,28 +201,30 @@ public final class StandaloneNode implements AutoCloseable {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;
         }
-        boolean first = admin == null;
-        AdminSettings at = first ? adminSettings : adminSettings.withPort(boundAdminPort());
+        boolean isFirstBind = admin == null;
+        AdminSettings bindSettings = isFirstBind ? adminSettings : adminSettings.withPort(boundAdminPort());
         try {
-            AdminServer server = AdminServer.start(system, at, token, consoles, topics, backend)
+            AdminServer server = AdminServer.start(system, bindSettings, token, consoleSessions, topics, backend)
                     .toCompletableFuture()
                     .get(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             // Write the address file only once: the address never changes, and a full disk must not prevent rebinding.
-            if (first) {
+            if (isFirstBind) {
                 files.writeAddress(server.address());
             }
             admin = server;
         } catch (ExecutionException e) {
             retryAdminOrThrow(
-                    system, first, e.getCause() instanceof OverlayException known ? known : failure(e.getCause()));
+                    system,
+                    isFirstBind,
+                    e.getCause() instanceof OverlayException known ? known : adminStartFailure(e.getCause()));
         } catch (TimeoutException e) {
-            retryAdminOrThrow(system, first, failure(e));
+            retryAdminOrThrow(system, isFirstBind, adminStartFailure(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static OverlayException failure(@Nullable Throwable cause) {
+    private static OverlayException adminStartFailure(@Nullable Throwable cause) {
         return new OverlayException("the admin API cannot start: " + cause, cause);
     }
 
@@ -231,8 +233,8 @@ public final class StandaloneNode implements AutoCloseable {
         return running == null ? adminSettings.port() : running.address().getPort();
     }
 
-    private void retryAdminOrThrow(ActorSystem<?> system, boolean first, OverlayException why) {
-        if (first) {
+    private void retryAdminOrThrow(ActorSystem<?> system, boolean isFirstBind, OverlayException why) {
+        if (isFirstBind) {
             throw why;
         }
         if (adminWarnings.shouldLog(System.nanoTime())) {
@@ -300,7 +302,7 @@ public final class StandaloneNode implements AutoCloseable {
 
     /** Returns the event loops of the links, the actors and the mirrors. Does not block. */
     public List<Executor> eventLoops() {
-        List<Executor> loops = new ArrayList<>(node.eventLoops());
+        List<Executor> loops = new ArrayList<>(node.nonBlockingExecutors());
         MirrorServer running = mirror;
         if (running != null) {
             loops.addAll(running.eventLoops());

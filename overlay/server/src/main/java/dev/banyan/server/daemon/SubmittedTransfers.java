@@ -72,46 +72,48 @@ final class SubmittedTransfers {
      * @param description describes the content, for the log
      */
     SendReport register(Transfer transfer, String description, String fileName, SendOptions options) {
-        Submission entry = new Submission(transfer, transfer.completion().toCompletableFuture(), fileName, options);
+        Submission submission =
+                new Submission(transfer, transfer.completion().toCompletableFuture(), fileName, options);
         LOG.info("{} {} as transfer {}", options.rehearsal() ? "dry run of" : "sending", description, transfer.id());
         transfer.completion().whenComplete((result, failure) -> {
             if (result != null) {
-                logEnd(entry, result);
+                recordRateAndLogEnd(submission, result);
             } else {
                 LOG.warn("{}: {}", transfer.id(), String.valueOf(failure.getMessage()));
             }
         });
         synchronized (submissions) {
-            submissions.put(transfer.id(), entry);
-            Iterator<Submission> oldest = submissions.values().iterator();
-            while (submissions.size() > retainedMax && oldest.hasNext()) {
-                if (oldest.next().completion().isDone()) {
-                    oldest.remove();
+            submissions.put(transfer.id(), submission);
+            Iterator<Submission> oldestFirst = submissions.values().iterator();
+            while (submissions.size() > retainedMax && oldestFirst.hasNext()) {
+                if (oldestFirst.next().completion().isDone()) {
+                    oldestFirst.remove();
                 }
             }
         }
-        return report(entry);
+        return report(submission);
     }
 
-    private void logEnd(Submission entry, TransferResult result) {
-        if (entry.options().rehearsal()) {
+    private void recordRateAndLogEnd(Submission submission, TransferResult result) {
+        if (submission.options().rehearsal()) {
             return;
         }
-        long compressedAway = entry.transfer().savings().compressionBytes() / Math.max(1, result.verified());
-        long sentBytes = Math.min(result.fileBytes(), result.bytesSent()) - compressedAway;
+        long savedBytesPerRecipient =
+                submission.transfer().savings().compressionBytes() / Math.max(1, result.verified());
+        long sentBytes = Math.min(result.fileBytes(), result.bytesSent()) - savedBytesPerRecipient;
         if (sentBytes >= RATE_SAMPLE_BYTES_MIN) {
             lastBytesPerSecond = sentBytes / (result.elapsed().toNanos() / 1e9);
         }
-        String early = group.history()
+        String cancellationNote = group.history()
                 .transfer(TransferId.parse(result.id()))
                 .filter(status -> status.outcome().equals(Optional.of(TransferStatus.Outcome.CANCELLED)))
                 .map(status -> " ended early, " + status.detail())
                 .orElse("");
         LOG.info(
                 "{} ({}){}: delivered to {} of {} members{}",
-                entry.fileName(),
+                submission.fileName(),
                 result.id(),
-                early,
+                cancellationNote,
                 result.verified(),
                 result.members().size(),
                 result.hookFailures().isEmpty()
@@ -126,13 +128,13 @@ final class SubmittedTransfers {
 
     /** Completes when the transfer has ended or {@code wait} has passed; at once if the transfer is not registered. */
     CompletionStage<?> awaitEnd(String id, Duration wait) {
-        Optional<Submission> entry = find(id);
-        if (entry.isEmpty() || wait.isZero()) {
+        Optional<Submission> submission = find(id);
+        if (submission.isEmpty() || wait.isZero()) {
             return CompletableFuture.completedStage(id);
         }
         // A callback would stay attached to the transfer's future after the timeout; anyOf detaches itself.
         return CompletableFuture.anyOf(
-                        entry.get().completion(),
+                        submission.get().completion(),
                         new CompletableFuture<String>().completeOnTimeout(id, wait.toNanos(), TimeUnit.NANOSECONDS))
                 .exceptionally(_ -> id);
     }
@@ -165,19 +167,19 @@ final class SubmittedTransfers {
             LOG.info("cancelling transfer {} on request", id);
             transfer.cancel(reason);
         });
-        return known.isPresent() ? known : cancelFetch(TransferId.parse(id), reason);
+        return known.isPresent() ? known : cancelDownload(TransferId.parse(id), reason);
     }
 
     /** Cancels a download that this node has started; empty if there is none. Downloads have transfer IDs, but are not registered here. */
-    private Optional<SendReport> cancelFetch(TransferId id, String reason) {
-        Optional<TransferStatus> fetch = group.history()
+    private Optional<SendReport> cancelDownload(TransferId id, String reason) {
+        Optional<TransferStatus> download = group.history()
                 .transfer(id)
                 .filter(status -> status.source().equals(nodeName) && status.state() == TransferStatus.State.RECEIVING);
-        fetch.ifPresent(status -> {
+        download.ifPresent(status -> {
             LOG.info("cancelling download {} of {} on request", id, status.fileName());
             group.fetches().cancel(id, reason);
         });
-        return fetch.map(status -> new SendReport(
+        return download.map(status -> new SendReport(
                 status.id(),
                 status.fileName(),
                 status.fileBytes(),
@@ -209,26 +211,27 @@ final class SubmittedTransfers {
     }
 
     private Optional<SendReport> applyAndReport(String id, Consumer<Transfer> action) {
-        Optional<Submission> entry = find(id);
-        entry.ifPresent(found -> action.accept(found.transfer()));
-        return entry.map(this::report);
+        Optional<Submission> submission = find(id);
+        submission.ifPresent(found -> action.accept(found.transfer()));
+        return submission.map(this::report);
     }
 
-    private SendReport report(Submission entry) {
-        Transfer transfer = entry.transfer();
-        CompletableFuture<TransferResult> completion = entry.completion();
+    private SendReport report(Submission submission) {
+        Transfer transfer = submission.transfer();
+        CompletableFuture<TransferResult> completion = submission.completion();
         String error = null;
         List<SendReport.Missing> missing = List.of();
         List<SendReport.HookFailure> failures = List.of();
         SendReport.DryRun dryRun = null;
         boolean done = completion.isDone();
         // Read the progress after isDone(), so that a finished transfer has its final figures.
-        TransferProgress p = transfer.progressNow();
+        TransferProgress progress = transfer.progressNow();
         if (done) {
             try {
                 missing = missingMembers(completion.join());
                 failures = failedHooks(completion.join());
-                dryRun = entry.options().rehearsal() ? dryRun(completion.join(), entry.options()) : null;
+                dryRun =
+                        submission.options().rehearsal() ? dryRunReport(completion.join(), submission.options()) : null;
             } catch (CompletionException e) {
                 error = String.valueOf(
                         e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
@@ -236,13 +239,13 @@ final class SubmittedTransfers {
         }
         return new SendReport(
                 transfer.id(),
-                entry.fileName(),
-                p.fileBytes(),
-                p.members(),
-                p.verified(),
-                p.failed(),
-                p.verifiedBytes(),
-                p.bytesSent(),
+                submission.fileName(),
+                progress.fileBytes(),
+                progress.members(),
+                progress.verified(),
+                progress.failed(),
+                progress.verifiedBytes(),
+                progress.bytesSent(),
                 transfer.elapsed().toNanos() / 1e9,
                 done,
                 error,
@@ -253,33 +256,33 @@ final class SubmittedTransfers {
                                 .toList(),
                 missing,
                 transfer.notes(),
-                p.hooks().members() == 0
+                progress.hooks().members() == 0
                         ? null
                         : new SendReport.Hooks(
-                                p.hooks().running(),
-                                p.hooks().worked(),
-                                p.hooks().failed(),
+                                progress.hooks().running(),
+                                progress.hooks().worked(),
+                                progress.hooks().failed(),
                                 failures),
                 dryRun,
                 transfer.rollbackVersion().orElse(null),
-                crossSite(dryRun),
+                crossSiteTraffic(dryRun),
                 transfer.savings());
     }
 
-    private @Nullable CrossSite crossSite(SendReport.@Nullable DryRun dryRun) {
+    private @Nullable CrossSite crossSiteTraffic(SendReport.@Nullable DryRun dryRun) {
         Map<String, String> sites = group.sites();
         CrossSite unmeasured = CrossSite.unmeasuredOrNull(sites);
         if (unmeasured == null || dryRun == null) {
             return unmeasured;
         }
-        Set<String> dialOut = group.members().stream()
+        Set<String> outboundOnlyMembers = group.members().stream()
                 .filter(member -> member.address().equals(NodeId.OUTBOUND))
                 .map(MemberInfo::name)
                 .collect(Collectors.toSet());
-        return CrossSite.estimate(dryRun, nodeName, sites, dialOut);
+        return CrossSite.estimate(dryRun, nodeName, sites, outboundOnlyMembers);
     }
 
-    private SendReport.DryRun dryRun(TransferResult result, SendOptions options) {
+    private SendReport.DryRun dryRunReport(TransferResult result, SendOptions options) {
         List<SendReport.Shortfall> lacking = new ArrayList<>();
         List<String> withoutEstimate = new ArrayList<>();
         for (MemberResult member : result.members()) {

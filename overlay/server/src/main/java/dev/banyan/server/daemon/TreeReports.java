@@ -50,12 +50,12 @@ final class TreeReports {
         nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
                 .thenComparingInt(TreeReport.Node::depth)
                 .thenComparing(TreeReport.Node::name));
-        List<TreeReport.Lost> gone = group.unreachableMembers().all().stream()
+        List<TreeReport.Lost> lost = group.unreachableMembers().all().stream()
                 .filter(member -> !members.containsKey(member.name()))
                 .filter(member -> !survey.silent().contains(member.name()))
                 .map(member -> new TreeReport.Lost(member.name(), member.since()))
                 .toList();
-        return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
+        return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), lost);
     }
 
     /** Returns the member's reachability with its relay, if it needs one: the nearest ancestor that needs no relay. */
@@ -65,28 +65,30 @@ final class TreeReports {
         if (own == null || !own.needsRelay()) {
             return own;
         }
-        TreeSurvey.Member at = member;
+        TreeSurvey.Member current = member;
         // The responses are from different moments, so the parents can form a cycle.
-        for (int step = 0; step < members.size() && at != null && at.parent().isPresent(); step++) {
-            String parent = at.parent().get();
+        for (int step = 0;
+                step < members.size() && current != null && current.parent().isPresent();
+                step++) {
+            String parent = current.parent().get();
             Reachability above = reachability.get(parent);
             if (above != null && !above.needsRelay()) {
                 return own.withRelay(parent);
             }
-            at = members.get(parent);
+            current = members.get(parent);
         }
         return own;
     }
 
     /** Counts the links up to an attached root; -1 if the chain of parents does not end at such a root. */
     private static int depth(TreeSurvey.Member member, Map<String, TreeSurvey.Member> members) {
-        TreeSurvey.Member at = member;
+        TreeSurvey.Member current = member;
         for (int depth = 0; depth <= members.size(); depth++) {
-            if (at.parent().isEmpty()) {
-                return at.attached() ? depth : -1;
+            if (current.parent().isEmpty()) {
+                return current.attached() ? depth : -1;
             }
-            at = members.get(at.parent().get());
-            if (at == null) {
+            current = members.get(current.parent().get());
+            if (current == null) {
                 return -1;
             }
         }

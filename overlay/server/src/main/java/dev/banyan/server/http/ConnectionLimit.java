@@ -19,7 +19,7 @@ final class ConnectionLimit {
 
     private final int max;
     private final EventLoop loop;
-    private final List<Channel> listeners = new ArrayList<>();
+    private final List<Channel> serverChannels = new ArrayList<>();
     /** Connections without a complete request, oldest first. */
     private final Map<Channel, Long> idleSinceNanos = new LinkedHashMap<>();
 
@@ -37,8 +37,8 @@ final class ConnectionLimit {
         return isFull;
     }
 
-    void addListener(Channel listener) {
-        listeners.add(listener);
+    void addServerChannel(Channel serverChannel) {
+        serverChannels.add(serverChannel);
     }
 
     void onOpened(Channel connection) {
@@ -65,7 +65,7 @@ final class ConnectionLimit {
     private void enforce() {
         boolean hasRoom = openCount < max;
         isFull = !hasRoom;
-        listeners.forEach(listener -> listener.config().setAutoRead(hasRoom));
+        serverChannels.forEach(serverChannel -> serverChannel.config().setAutoRead(hasRoom));
         if (hasRoom) {
             return;
         }

@@ -46,7 +46,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** The task for the current request; null between requests. */
     private @Nullable Runnable task;
 
-    private @Nullable Future<?> deadline;
+    private @Nullable Future<?> closeTimer;
     /** Whether no byte has arrived since the last response. */
     private boolean isIdle;
 
@@ -75,20 +75,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     /** Rejects TLS, and starts the request timeout. Precedes the decoder, which reports nothing until a request's header is complete. */
     private final class RawByteObserver extends ChannelInboundHandlerAdapter {
-        private boolean isFirst = true;
+        private boolean isFirstRead = true;
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             // Clients that allow an insecure server try TLS first, and containerd falls back to plain HTTP only
             // after an HTTP response.
-            if (isFirst && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
+            if (isFirstRead && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
                 bytes.release();
                 context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), "HTTP/1.1 400 Bad Request\r\n\r\n"))
                         .addListener(_ -> channel.close());
                 return;
             }
-            isFirst = false;
+            isFirstRead = false;
             if (isIdle) {
                 isIdle = false;
                 closeAfter(limits.requestTimeout());
@@ -105,7 +105,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        cancelDeadline();
+        cancelCloseTimer();
         if (task != null) {
             workers.remove(task);
         }
@@ -155,7 +155,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (!channel.isActive()) {
             return;
         }
-        cancelDeadline();
+        cancelCloseTimer();
         connections.markBusy(channel);
         Runnable next = () -> run(exchange);
         task = next;
@@ -206,14 +206,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void closeAfter(Duration timeout) {
-        cancelDeadline();
-        deadline = channel.eventLoop().schedule(() -> channel.close(), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        cancelCloseTimer();
+        closeTimer = channel.eventLoop().schedule(() -> channel.close(), timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void cancelDeadline() {
-        if (deadline != null) {
-            deadline.cancel(false);
-            deadline = null;
+    private void cancelCloseTimer() {
+        if (closeTimer != null) {
+            closeTimer.cancel(false);
+            closeTimer = null;
         }
     }
 }

@@ -48,7 +48,7 @@ public final class HttpExchange implements Exchange {
     private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
     /** A timed-out write is aborted only if the server is full. This is how often that is checked. */
-    private static final Duration FULL_CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SERVER_FULL_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final AttributeKey<OptionalInt> CLIENT_UID = AttributeKey.valueOf(HttpExchange.class, "uid");
 
@@ -162,11 +162,11 @@ public final class HttpExchange implements Exchange {
 
     /** As {@link #respond(int, long)} and then {@link #write}, with one write to the socket. */
     @SuppressWarnings("FutureReturnValueIgnored") // if writing the header fails, writing the body fails too
-    public void respond(int status, long bodyBytes, byte[] first, int length) throws IOException {
+    public void respond(int status, long bodyBytes, byte[] firstPart, int length) throws IOException {
         commit(status, bodyBytes);
         if (hasBody && length > 0) {
             channel.write(response);
-            write(first, length);
+            write(firstPart, length);
         } else {
             send(response);
         }
@@ -258,7 +258,7 @@ public final class HttpExchange implements Exchange {
                 throw new IOException(
                         "the client has not read for " + writeTimeout.toSeconds() + " s, and others are waiting");
             }
-            wait = FULL_CHECK_INTERVAL;
+            wait = SERVER_FULL_CHECK_INTERVAL;
         }
         if (!lastWrite.isSuccess()) {
             throw new IOException("the client has disconnected", lastWrite.cause());

@@ -70,7 +70,7 @@ public final class HttpServer implements AutoCloseable {
             throw new IOException(bound.cause().getMessage(), bound.cause());
         }
         channels.add(bound.channel());
-        loop.execute(() -> connections.addListener(bound.channel()));
+        loop.execute(() -> connections.addServerChannel(bound.channel()));
         return (InetSocketAddress) bound.channel().localAddress();
     }
 

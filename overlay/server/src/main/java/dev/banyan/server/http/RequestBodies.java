@@ -15,6 +15,7 @@ final class RequestBodies {
     private final Semaphore budget;
     /** The body that is being received; null once it has exceeded the size limit or the budget. */
     private @Nullable ByteArrayOutputStream incoming = new ByteArrayOutputStream();
+
     private int heldBytes;
 
     RequestBodies(Semaphore budget) {

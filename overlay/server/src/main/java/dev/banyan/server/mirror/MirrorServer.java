@@ -54,7 +54,7 @@ public final class MirrorServer implements AutoCloseable {
         StoredResponses stored = new StoredResponses(downloads);
         origins.useRegistryTls(RegistryCertificates.from(settings));
         ContainerdStore.share(settings, origins);
-        MirrorServer mirror = settings.isOn()
+        MirrorServer mirror = settings.hasRegistryPort()
                 ? start(
                         settings.registryPorts(),
                         RegistryMirror.of(

@@ -22,7 +22,7 @@ public final class ServiceFiles {
         if (!RootAccess.isRoot()) {
             return;
         }
-        otherUser(stateDirectory.toAbsolutePath()).ifPresent(user -> {
+        nonRootNodeUser(stateDirectory.toAbsolutePath()).ifPresent(user -> {
             throw new OverlayException("the state directory " + stateDirectory + " belongs to the user " + user
                     + ", who could not use the files of a node that runs as root; "
                     + (Systemd.isRunning() ? "start the service with 'systemctl start banyan', or " : "")
@@ -35,22 +35,22 @@ public final class ServiceFiles {
      * Returns the non-root user who last ran the node or, for a new node, the service account that owns its directory. Other
      * owners do not count, because root may start a new node in a person's directory or in a container's volume.
      */
-    private static Optional<String> otherUser(Path state) {
-        Path lastRun = state.resolve("incarnation");
-        Path existing = lastRun;
-        while (!Files.exists(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
+    private static Optional<String> nonRootNodeUser(Path stateDirectory) {
+        Path incarnationFile = stateDirectory.resolve("incarnation");
+        Path nearestExisting = incarnationFile;
+        while (!Files.exists(nearestExisting) && nearestExisting.getParent() != null) {
+            nearestExisting = nearestExisting.getParent();
         }
         try {
-            int uid = UnixAttributes.uid(existing);
-            String name = Files.getOwner(existing).getName();
+            int uid = UnixAttributes.uid(nearestExisting);
+            String name = Files.getOwner(nearestExisting).getName();
             boolean isService = Systemd.isRunning() && (uid <= SYSTEM_UID_MAX || name.equals("banyan"));
             return uid != 0
-                            && (existing.equals(lastRun) || isService)
-                            && !squashesRoot(existing.equals(lastRun) ? state : existing)
+                            && (nearestExisting.equals(incarnationFile) || isService)
+                            && !squashesRoot(nearestExisting.equals(incarnationFile) ? stateDirectory : nearestExisting)
                     ? Optional.of(name)
                     : Optional.empty();
-        } catch (IOException reportedAtTheStart) {
+        } catch (IOException reportedByNodeStartup) {
             return Optional.empty();
         }
     }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param isEnabled whether it starts at boot
  */
 public record ServiceUnit(String user, boolean isEnabled) {
-    private static final Pattern CONFIG = Pattern.compile(" --config[ =](/\\S+)");
+    private static final Pattern CONFIG_OPTION = Pattern.compile(" --config[ =](/\\S+)");
 
     /** Returns the unit if it runs the node of this configuration file. Blocks. */
     public static Optional<ServiceUnit> of(Path config) {
@@ -32,8 +32,8 @@ public record ServiceUnit(String user, boolean isEnabled) {
     }
 
     private static Optional<ServiceUnit> parse(String properties, Path config) throws IOException {
-        Matcher named = CONFIG.matcher(property(properties, "ExecStart"));
-        if (!named.find() || !Files.isSameFile(Path.of(named.group(1)), config)) {
+        Matcher configOption = CONFIG_OPTION.matcher(property(properties, "ExecStart"));
+        if (!configOption.find() || !Files.isSameFile(Path.of(configOption.group(1)), config)) {
             return Optional.empty();
         }
         String user = property(properties, "User");

@@ -18,12 +18,12 @@ public final class FieldReader {
     }
 
     public long number() {
-        require(Long.BYTES);
+        requireRemaining(Long.BYTES);
         return in.getLong();
     }
 
     public boolean flag() {
-        require(1);
+        requireRemaining(1);
         return in.get() != 0;
     }
 
@@ -57,16 +57,16 @@ public final class FieldReader {
     }
 
     private int readLength(int max) {
-        require(Integer.BYTES);
-        int readLength = in.getInt();
-        if (readLength < 0 || readLength > max) {
-            throw new IllegalArgumentException("invalid length " + readLength);
+        requireRemaining(Integer.BYTES);
+        int length = in.getInt();
+        if (length < 0 || length > max) {
+            throw new IllegalArgumentException("invalid length " + length);
         }
-        require(readLength);
-        return readLength;
+        requireRemaining(length);
+        return length;
     }
 
-    private void require(int bytes) {
+    private void requireRemaining(int bytes) {
         if (in.remaining() < bytes) {
             throw new IllegalArgumentException("the input is truncated");
         }

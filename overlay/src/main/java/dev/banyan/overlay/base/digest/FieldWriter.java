@@ -35,9 +35,9 @@ public final class FieldWriter {
     }
 
     /** Appends the number of elements in 4 bytes, and each element. */
-    public <T> FieldWriter list(List<T> elements, BiConsumer<FieldWriter, T> element) {
+    public <T> FieldWriter list(List<T> elements, BiConsumer<FieldWriter, T> elementWriter) {
         writeLength(elements.size());
-        elements.forEach(one -> element.accept(this, one));
+        elements.forEach(one -> elementWriter.accept(this, one));
         return this;
     }
 
@@ -46,8 +46,8 @@ public final class FieldWriter {
         return list(values, FieldWriter::text);
     }
 
-    private void writeLength(int writeLength) {
-        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(writeLength).array());
+    private void writeLength(int length) {
+        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
     }
 
     /** Returns all fields written so far. */

@@ -34,9 +34,10 @@ public final class AtomicFile {
     private static final int SECTOR_BYTES = 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
-    private static final Set<OpenOption> OVERWRITE = Set.of(StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
-    private static final Set<StandardOpenOption> READ = Set.of(StandardOpenOption.READ);
-    private static final Set<StandardOpenOption> CREATE =
+    private static final Set<OpenOption> OVERWRITE_OPTIONS =
+            Set.of(StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+    private static final Set<StandardOpenOption> READ_OPTIONS = Set.of(StandardOpenOption.READ);
+    private static final Set<StandardOpenOption> CREATE_OPTIONS =
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
     /** Bounds {@link #UNSYNCABLE_DIRECTORIES}. The set is cleared when it is full, so warnings may repeat. */
@@ -131,7 +132,7 @@ public final class AtomicFile {
             if (content.length > SECTOR_BYTES || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
                 throw e;
             }
-            try (FileChannel channel = opener.open(path, OVERWRITE)) {
+            try (FileChannel channel = opener.open(path, OVERWRITE_OPTIONS)) {
                 setUp(path);
                 for (ByteBuffer bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) {
                     channel.write(bytes, bytes.position());
@@ -146,7 +147,7 @@ public final class AtomicFile {
         Path temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
         // A leftover may have wider permissions, or be a link.
         Files.deleteIfExists(temporary);
-        FileChannel channel = opener.open(temporary, CREATE, attributes());
+        FileChannel channel = opener.open(temporary, CREATE_OPTIONS, attributes());
         try (channel) {
             setUp(temporary);
             ByteBuffer bytes = ByteBuffer.wrap(content);
@@ -261,7 +262,7 @@ public final class AtomicFile {
         if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
             return; // Windows cannot open a directory; its file system journals renames.
         }
-        try (FileChannel handle = opener.open(directory, READ)) {
+        try (FileChannel handle = opener.open(directory, READ_OPTIONS)) {
             handle.force(true);
         } catch (IOException e) {
             if (UNSYNCABLE_DIRECTORIES.size() >= UNSYNCABLE_MAX) {

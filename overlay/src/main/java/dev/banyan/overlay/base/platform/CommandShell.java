@@ -60,7 +60,7 @@ public enum CommandShell {
     abstract String quote(String word);
 
     /** Returns the text as one argument, quoted if necessary. */
-    public String word(String text) {
+    public String quoteIfNeeded(String text) {
         return needsNoQuotes.matcher(text).matches() ? text : quote(text);
     }
 }

@@ -37,13 +37,13 @@ public record FileStatus(
     }
 
     /** Identifies a file on this machine, and states its number of hard links. */
-    public record Identity(long device, long inode, int names) {}
+    public record Identity(long device, long inode, int linkCount) {}
 
     private static final int TYPE_BITS = 0170000;
     private static final int MODE_BITS = 07777;
 
     /** Linux file systems that update a file's timestamps when a clean mapped page is written. tmpfs does not. */
-    private static final Set<String> TYPES_TRACKING_MAPPED_WRITES = Set.of("ext3", "ext4", "xfs", "btrfs", "f2fs");
+    private static final Set<String> FILE_SYSTEMS_TRACKING_MMAP_WRITES = Set.of("ext3", "ext4", "xfs", "btrfs", "f2fs");
 
     public static FileStatus of(Path file) throws IOException {
         if (!UnixAttributes.areSupported(file)) {
@@ -101,7 +101,7 @@ public record FileStatus(
     /** Whether this path's file system updates the change time, with sub-second precision, when a synced file is written through {@code mmap}. */
     public static boolean tracksMappedWrites(Path path) throws IOException {
         return OperatingSystem.current() == OperatingSystem.LINUX
-                && TYPES_TRACKING_MAPPED_WRITES.contains(
+                && FILE_SYSTEMS_TRACKING_MMAP_WRITES.contains(
                         Files.getFileStore(path).type())
                 && targetChangeTime(path).get(ChronoField.NANO_OF_SECOND) != 0;
     }

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * control characters, {@code .} and {@code ..} themselves where these matter. Immutable.
  */
 public record NameRules(OperatingSystem system, Charset encoding) {
-    private static final String WINDOWS_CHARACTERS = "<>\"|?*\\";
+    private static final String WINDOWS_FORBIDDEN_CHARACTERS = "<>\"|?*\\";
 
     /** Reserved device names, with or without an extension: {@code nul.txt} is a device too. */
     private static final Pattern WINDOWS_DEVICE = Pattern.compile(
@@ -30,7 +30,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
     /** Stands for bytes that the JVM could not decode. */
-    private static final char UNDECODED = '\uFFFD';
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     private static final NameRules CURRENT = new NameRules(OperatingSystem.current(), encodingOfNames());
 
@@ -80,7 +80,9 @@ public record NameRules(OperatingSystem system, Charset encoding) {
 
     /** The remedy if the locale has garbled a name that was read from a directory or the command line; otherwise empty. Does not block. */
     public Optional<String> remedyIfGarbled(String name) {
-        return !isUnicode() && name.indexOf(UNDECODED) >= 0 ? Optional.of(localeRemedy()) : Optional.empty();
+        return !isUnicode() && name.indexOf(REPLACEMENT_CHARACTER) >= 0
+                ? Optional.of(localeRemedy())
+                : Optional.empty();
     }
 
     /** Java uses UTF-16 for names on Windows, whatever the code page. */
@@ -99,7 +101,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
             if (c == ':') {
                 return Optional.of("Windows reserves ':' for drives and alternate data streams");
             }
-            if (c < ' ' || WINDOWS_CHARACTERS.indexOf(c) >= 0) {
+            if (c < ' ' || WINDOWS_FORBIDDEN_CHARACTERS.indexOf(c) >= 0) {
                 return Optional.of(
                         "Windows does not allow " + (c < ' ' ? "control characters" : "'" + c + "'") + " in a name");
             }

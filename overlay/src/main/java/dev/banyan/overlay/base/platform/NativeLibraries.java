@@ -48,9 +48,9 @@ public final class NativeLibraries {
                 || canExecute(Scratch.systemDirectory())) {
             return Optional.empty();
         }
-        Optional<Path> alternativeDirectory = alternativeDirectory();
-        alternativeDirectory.ifPresent(directory -> System.setProperty(NETTY_DIRECTORY_PROPERTY, directory.toString()));
-        return alternativeDirectory.isPresent()
+        Optional<Path> stateDirectory = stateDirectoryIfNeeded();
+        stateDirectory.ifPresent(directory -> System.setProperty(NETTY_DIRECTORY_PROPERTY, directory.toString()));
+        return stateDirectory.isPresent()
                 ? Optional.empty()
                 : Optional.of(noDirectoryWarning(Scratch.systemDirectory()));
     }
@@ -73,18 +73,18 @@ public final class NativeLibraries {
         String configured = System.getProperty(property);
         Path parent = configured != null
                 ? Path.of(configured)
-                : alternativeDirectory().orElseGet(Scratch::systemDirectory);
+                : stateDirectoryIfNeeded().orElseGet(Scratch::systemDirectory);
         try {
-            Path own = Scratch.createDirectory(parent, PREFIX);
+            Path ownDirectory = Scratch.createDirectory(parent, PREFIX);
             if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
-                deleteLeftovers(parent, own);
+                deleteLeftovers(parent, ownDirectory);
             }
-            System.setProperty(property, own.toString());
+            System.setProperty(property, ownDirectory.toString());
             try {
                 loader.load();
             } finally {
                 System.getProperties().compute(property, (_, _) -> configured);
-                delete(own);
+                delete(ownDirectory);
             }
         } catch (Exception | UnsatisfiedLinkError e) {
             throw new IOException(
@@ -95,8 +95,9 @@ public final class NativeLibraries {
         }
     }
 
-    private static Optional<Path> alternativeDirectory() {
-        return Scratch.fallback().filter(state -> !canExecute(Scratch.systemDirectory()) && canExecute(state));
+    private static Optional<Path> stateDirectoryIfNeeded() {
+        return Scratch.fallback()
+                .filter(stateDirectory -> !canExecute(Scratch.systemDirectory()) && canExecute(stateDirectory));
     }
 
     /** Whether a library can be written to this directory and loaded from it. */
@@ -119,29 +120,30 @@ public final class NativeLibraries {
     /**
      * Deletes the directories that earlier processes left behind: on Windows, a process cannot delete a library that it
      * has loaded. In a shared temporary directory, another user could plant a junction, which Java walks like a
-     * directory. Therefore, only directories that have the same owner as {@code own} are deleted.
+     * directory. Therefore, only directories that have the same owner as {@code ownDirectory} are deleted.
      */
-    static void deleteLeftovers(Path parent, Path own) {
-        long limitMillis = System.currentTimeMillis() - LEFTOVER_AGE.toMillis();
+    static void deleteLeftovers(Path parent, Path ownDirectory) {
+        long cutoffMillis = System.currentTimeMillis() - LEFTOVER_AGE.toMillis();
         try (DirectoryStream<Path> directories = Files.newDirectoryStream(parent, PREFIX + "[0-9]*")) {
             for (Path directory : directories) {
-                if (directory.toFile().lastModified() < limitMillis && isDirectoryOfSameOwner(own, directory)) {
+                if (directory.toFile().lastModified() < cutoffMillis
+                        && isDirectoryOfSameOwner(ownDirectory, directory)) {
                     delete(directory);
                 }
             }
-        } catch (IOException | DirectoryIteratorException unlisted) {
+        } catch (IOException | DirectoryIteratorException notListable) {
             // Ordinary accounts can write to the system's temporary directory, but not list it.
         }
     }
 
-    private static boolean isDirectoryOfSameOwner(Path own, Path directory) {
+    private static boolean isDirectoryOfSameOwner(Path ownDirectory, Path directory) {
         try {
             BasicFileAttributes attributes =
                     Files.readAttributes(directory, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return attributes.isDirectory()
                     && !attributes.isOther()
-                    && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own));
-        } catch (IOException hidden) {
+                    && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(ownDirectory));
+        } catch (IOException unreadable) {
             return false;
         }
     }
@@ -149,7 +151,7 @@ public final class NativeLibraries {
     private static void delete(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
             files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-        } catch (IOException | UncheckedIOException inUse) {
+        } catch (IOException | UncheckedIOException ignored) {
             // Another user's directory, or one that another process is deleting.
         }
     }

@@ -42,7 +42,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
     private static List<Path> processes() {
         try (Stream<Path> entries = Files.list(PROC)) {
             return entries.toList();
-        } catch (IOException | UncheckedIOException otherSystem) {
+        } catch (IOException | UncheckedIOException procUnavailable) {
             return List.of();
         }
     }

@@ -59,7 +59,7 @@ public final class PrivateFile {
         // A view with NOFOLLOW_LINKS would open and close the file, which releases this process's lock.
         PosixFileAttributeView posix = posixView(path);
         try {
-            if (posix != null && isOpenToOthers(path)) {
+            if (posix != null && hasModeOtherThan600(path)) {
                 posix.setPermissions(OWNER_ONLY);
             }
         } catch (IOException e) {
@@ -70,7 +70,7 @@ public final class PrivateFile {
         }
     }
 
-    public static boolean isOpenToOthers(Path path) throws IOException {
+    public static boolean hasModeOtherThan600(Path path) throws IOException {
         PosixFileAttributeView posix = posixView(path);
         return posix != null && !OWNER_ONLY.equals(posix.readAttributes().permissions());
     }

@@ -101,7 +101,7 @@ public final class RawNames {
     }
 
     /** The text of a raw name without control characters, for messages. */
-    public static String text(String raw) {
+    public static String printable(String raw) {
         return decoded(raw)
                 .codePoints()
                 .map(c -> Character.isISOControl(c) ? '\uFFFD' : c)

@@ -31,7 +31,7 @@ import java.util.Set;
  * {@code openat}, that race remains. All methods block.
  */
 public final class RootAccess {
-    private static final String ROOT = "root";
+    private static final String ROOT_USER = "root";
 
     private RootAccess() {}
 
@@ -71,12 +71,12 @@ public final class RootAccess {
 
     /** Opens a result of {@link #resolveTrustedLinks}, for reading by default. Fails if any part of the path has since become a link. */
     static SeekableByteChannel openResolved(Path real, OpenOption... options) throws IOException {
-        Set<OpenOption> all = new HashSet<>(List.of(options));
-        all.add(LinkOption.NOFOLLOW_LINKS);
+        Set<OpenOption> noFollowOptions = new HashSet<>(List.of(options));
+        noFollowOptions.add(LinkOption.NOFOLLOW_LINKS);
         try (DirectoryStream<Path> parent = openParent(real)) {
             return parent instanceof SecureDirectoryStream<Path> secure
-                    ? secure.newByteChannel(name(real), all)
-                    : Files.newByteChannel(real, all);
+                    ? secure.newByteChannel(name(real), noFollowOptions)
+                    : Files.newByteChannel(real, noFollowOptions);
         } catch (NoSuchFileException e) {
             throw new NoSuchFileException(real.toString());
         }
@@ -154,7 +154,7 @@ public final class RootAccess {
         }
         boolean exists = Files.exists(link);
         Path target = exists ? link.toRealPath() : link;
-        if (!linkAttributes.owner().getName().equals(ROOT)
+        if (!linkAttributes.owner().getName().equals(ROOT_USER)
                 && !(exists && attributes(target).owner().equals(linkAttributes.owner()))) {
             throw new IOException(link + " is a symbolic link of the user "
                     + linkAttributes.owner().getName()
@@ -194,6 +194,7 @@ public final class RootAccess {
 
     /** Whether this process runs as root. A Windows account of that name is an ordinary one. */
     public static boolean isRoot() {
-        return OperatingSystem.current() != OperatingSystem.WINDOWS && ROOT.equals(System.getProperty("user.name"));
+        return OperatingSystem.current() != OperatingSystem.WINDOWS
+                && ROOT_USER.equals(System.getProperty("user.name"));
     }
 }

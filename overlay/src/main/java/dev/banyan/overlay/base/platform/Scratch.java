@@ -50,7 +50,7 @@ public final class Scratch {
         try {
             return open(directory, prefix, suffix);
         } catch (IOException e) {
-            throw isWritable(directory) ? e : unusable(directory, e);
+            throw isWritable(directory) ? e : notWritableError(directory, e);
         }
     }
 
@@ -87,7 +87,7 @@ public final class Scratch {
                 StandardOpenOption.DELETE_ON_CLOSE);
     }
 
-    private static IOException unusable(Path directory, IOException cause) {
+    private static IOException notWritableError(Path directory, IOException cause) {
         return new IOException(
                 "cannot create a temporary file in " + directory
                         + "; set banyan.state-directory, or the system property java.io.tmpdir, to a writable directory",

@@ -20,7 +20,7 @@ public final class Clones {
     private static final Logger LOG = LoggerFactory.getLogger(Clones.class);
 
     /** The file system types on which cloning is attempted. */
-    private static final Set<String> TYPES = Set.of("xfs", "btrfs", "bcachefs", "zfs", "ocfs2");
+    private static final Set<String> FILE_SYSTEM_TYPES = Set.of("xfs", "btrfs", "bcachefs", "zfs", "ocfs2");
 
     /** Caches the result of {@link #mayBeSupportedIn}, with one entry per mounted file system. */
     private static final Map<Object, Boolean> SUPPORTED = new ConcurrentHashMap<>();
@@ -31,7 +31,7 @@ public final class Clones {
     public static boolean mayBeSupportedIn(Path directory) {
         return SUPPORTED.computeIfAbsent(FileSystemSpace.idOf(directory), _ -> {
             try {
-                return TYPES.contains(Files.getFileStore(directory).type());
+                return FILE_SYSTEM_TYPES.contains(Files.getFileStore(directory).type());
             } catch (IOException e) {
                 LOG.debug("cannot find the file system of {}", directory, e);
                 return false;

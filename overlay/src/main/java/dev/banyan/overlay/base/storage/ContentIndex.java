@@ -28,7 +28,7 @@ public final class ContentIndex {
     public static final long FILE_BYTES_MIN = 1 << 20;
 
     /** The maximum number of entries of one directory that a search by length examines. */
-    public static final int LISTED_MAX = 10_000;
+    public static final int DIRECTORY_ENTRIES_MAX = 10_000;
 
     /** The maximum number of candidates for one length or digest. */
     private static final int CANDIDATES_MAX = 1024;
@@ -45,7 +45,7 @@ public final class ContentIndex {
 
     /** Returns distinct files of this length that were stored with this SHA-256, given in hexadecimal digits. */
     public List<Path> withDigest(String hex, long bytes) {
-        return byLength(areas.stream().flatMap(area -> area.withDigest(hex).stream()))
+        return groupDistinctByLength(areas.stream().flatMap(area -> area.withDigest(hex).stream()))
                 .getOrDefault(bytes, List.of());
     }
 
@@ -73,10 +73,10 @@ public final class ContentIndex {
     public Map<Long, List<Path>> withLength(Set<Long> lengths) {
         return lengths.isEmpty()
                 ? Map.of()
-                : byLength(areas.stream().flatMap(area -> area.withLength(lengths).stream()));
+                : groupDistinctByLength(areas.stream().flatMap(area -> area.withLength(lengths).stream()));
     }
 
-    private static Map<Long, List<Path>> byLength(Stream<Path> paths) {
+    private static Map<Long, List<Path>> groupDistinctByLength(Stream<Path> paths) {
         List<Candidate> candidates = paths.flatMap(path -> candidate(path).stream())
                 .sorted(Comparator.comparing((Candidate one) -> one.attributes().lastModifiedTime())
                         .reversed())

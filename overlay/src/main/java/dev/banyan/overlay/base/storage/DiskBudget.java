@@ -39,8 +39,8 @@ public final class DiskBudget {
     /** For this long after the content was measured, claims that fit below the limit are granted without measuring it again. */
     private static final long MEASUREMENT_VALID_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private static final int CLOSING_POLLS_MAX = 200;
-    private static final long CLOSING_POLL_NANOS = Duration.ofMillis(10).toNanos();
+    private static final int DELAYED_SPACE_POLLS_MAX = 200;
+    private static final long DELAYED_SPACE_POLL_NANOS = Duration.ofMillis(10).toNanos();
 
     private final StorageSettings settings;
     private final List<StorageArea> areas = new CopyOnWriteArrayList<>();
@@ -198,26 +198,26 @@ public final class DiskBudget {
             throw new NoSpaceException("the disk is nearly full");
         }
         Eviction eviction = new Eviction(itemsOn(before.id()).filter(StoredItem::isEvictable));
-        LongSupplier spare = () -> {
+        LongSupplier expectedSpareBytes = () -> {
             long measured = spareBytes(FileSystemSpace.of(claim.directory), countedClaims);
             return Math.max(
                     measured, Math.min(measured + eviction.delayedBytes(), spareBefore + eviction.freedBytes()));
         };
-        if (spare.getAsLong() + eviction.freeableBytes() >= bytes) {
+        if (expectedSpareBytes.getAsLong() + eviction.freeableBytes() >= bytes) {
             long wanted = bytes + settings.reserveOf(before.sizeBytes()) / RESERVE_HEADROOM_DIVISOR;
-            evict(eviction, () -> spare.getAsLong() < wanted, "to make room for " + claim.name);
+            evict(eviction, () -> expectedSpareBytes.getAsLong() < wanted, "to make room for " + claim.contentName);
             awaitDelayedSpace(() -> spareBytes(FileSystemSpace.of(claim.directory), countedClaims)
-                    < Math.min(bytes, spare.getAsLong()));
+                    < Math.min(bytes, expectedSpareBytes.getAsLong()));
         }
-        if (spare.getAsLong() < bytes) {
+        if (expectedSpareBytes.getAsLong() < bytes) {
             throw diskFull(claim, bytes, countedClaims);
         }
     }
 
     /** Waits up to 2 s for evicted space, which is freed only when the transfers of a cache entry close its file. */
     private static void awaitDelayedSpace(BooleanSupplier isPending) {
-        for (int poll = 0; poll < CLOSING_POLLS_MAX && isPending.getAsBoolean(); poll++) {
-            LockSupport.parkNanos(CLOSING_POLL_NANOS);
+        for (int poll = 0; poll < DELAYED_SPACE_POLLS_MAX && isPending.getAsBoolean(); poll++) {
+            LockSupport.parkNanos(DELAYED_SPACE_POLL_NANOS);
         }
     }
 
@@ -232,7 +232,7 @@ public final class DiskBudget {
             throw diskFull(new SpaceClaim(this, directory.resolve("."), name), bytes, _ -> true);
         }
         if (bytes > 0 && settings.limitBytes() > 0) {
-            List<StoredItem> content = content();
+            List<StoredItem> content = contentItems();
             long keptBytes = StorageUsage.entriesOf(content).stream()
                     .mapToLong(entry -> entry.bytes() - entry.evictableBytes())
                     .sum();
@@ -246,7 +246,7 @@ public final class DiskBudget {
     private NoSpaceException diskFull(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims) {
         FileSystemSpace space = FileSystemSpace.of(claim.directory);
         long reserveBytes = settings.reserveOf(space.sizeBytes());
-        return new NoSpaceException("disk full: " + claim.name + " needs " + formatSize(bytes) + ", but "
+        return new NoSpaceException("disk full: " + claim.contentName + " needs " + formatSize(bytes) + ", but "
                 + formatSize(Math.max(0, spareBytes(space, countedClaims))) + " are available"
                 + (reserveBytes == 0 ? "" : " (reserve " + formatSize(reserveBytes) + ")")
                 + usage(itemsOn(space.id()).toList()));
@@ -264,7 +264,7 @@ public final class DiskBudget {
             evict(
                     new Eviction(itemsOn(claim.fileSystem).filter(item -> kinds.contains(item.kind()))),
                     () -> true,
-                    "after a write of " + claim.name + " failed");
+                    "after a write of " + claim.contentName + " failed");
         }
     }
 
@@ -275,13 +275,13 @@ public final class DiskBudget {
         // Read the claims before measuring the content, so that bytes written in between count twice rather than not
         // at all.
         long claimed = claimedBytes(otherThan(claim));
-        List<StoredItem> content = content();
+        List<StoredItem> content = contentItems();
         if (!evictBeyondLimit(content, claimed + bytes, mayEvict, false)) {
-            throw overLimit(claim.name, bytes, mayEvict ? content : List.of());
+            throw overLimit(claim.contentName, bytes, mayEvict ? content : List.of());
         }
     }
 
-    private List<StoredItem> content() {
+    private List<StoredItem> contentItems() {
         return items().filter(item -> item.kind().isContent()).toList();
     }
 
@@ -305,14 +305,14 @@ public final class DiskBudget {
 
     private static void evict(Eviction eviction, BooleanSupplier isNeeded, String purpose) {
         eviction.removeWhile(isNeeded, false);
-        PruneReport done = eviction.report(false);
-        if (done.count() > 0) {
+        PruneReport report = eviction.report(false);
+        if (report.count() > 0) {
             LOG.info(
                     "evicted {} {}: {} items of kind {}",
-                    formatSize(done.freedBytes()),
+                    formatSize(report.freedBytes()),
                     purpose,
-                    done.count(),
-                    done.removed().stream()
+                    report.count(),
+                    report.removed().stream()
                             .map(PruneReport.Item::kind)
                             .distinct()
                             .collect(Collectors.joining(", ")));
@@ -342,7 +342,7 @@ public final class DiskBudget {
     public void restoreLimit() {
         synchronized (evictionLock) {
             if (settings.limitBytes() > 0 && !hasMeasuredContent) {
-                evictBeyondLimit(content(), claimedBytes(_ -> true), true, true);
+                evictBeyondLimit(contentItems(), claimedBytes(_ -> true), true, true);
             }
         }
     }
@@ -401,8 +401,8 @@ public final class DiskBudget {
                         .map(entry -> (entry.kind() + " " + entry.name()).strip() + " " + formatSize(entry.bytes()))
                         .collect(Collectors.joining(
                                 ", ", NoSpaceException.USAGE_PREFIX + formatSize(total) + " (", ")"));
-        boolean imagesLead = total > 0 && entries.getFirst().kind().equals(StorageKind.IMAGE.text());
-        return largest + (imagesLead ? "; see 'banyan image remove'" : "; see 'banyan store usage'");
+        boolean imagesAreLargest = total > 0 && entries.getFirst().kind().equals(StorageKind.IMAGE.text());
+        return largest + (imagesAreLargest ? "; see 'banyan image remove'" : "; see 'banyan store usage'");
     }
 
     /** Formats a size for a message, in decimal units. */

@@ -19,7 +19,7 @@ final class Eviction {
     private final List<PruneReport.Item> removed = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private long freedBytes;
-    private long cacheBytes;
+    private long delayedBytes;
 
     /** @param candidates the items to consider; those that cannot be removed are skipped */
     Eviction(Stream<StoredItem> candidates) {
@@ -42,7 +42,7 @@ final class Eviction {
 
     /** The part of {@link #freedBytes} in cache entries, which is free only once transfers have closed the files. */
     long delayedBytes() {
-        return cacheBytes;
+        return delayedBytes;
     }
 
     /** Removes candidates while a condition holds. */
@@ -53,7 +53,7 @@ final class Eviction {
                 if (dryRun || item.removal().orElseThrow().run()) {
                     long bytes = sizes.freedBytes(item);
                     freedBytes += bytes;
-                    cacheBytes += item.kind() == StorageKind.CACHE ? bytes : 0;
+                    delayedBytes += item.kind() == StorageKind.CACHE ? bytes : 0;
                     removed.add(new PruneReport.Item(
                             item.kind().text(), item.name(), item.path().toString(), bytes));
                 }

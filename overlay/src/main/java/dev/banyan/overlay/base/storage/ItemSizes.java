@@ -26,7 +26,7 @@ final class ItemSizes {
     /** A file that is large or has several hard links. */
     private static final class Inode {
         final int linkCount;
-        final List<StoredItem> owners = new ArrayList<>();
+        final List<StoredItem> itemPerLink = new ArrayList<>();
         long bytes;
 
         Inode(int linkCount, long bytes) {
@@ -52,9 +52,9 @@ final class ItemSizes {
         });
         freed.putAll(used);
         for (Inode inode : inodes.values()) {
-            used.merge(inode.owners.getFirst(), inode.bytes, Long::sum);
-            if (inode.owners.size() >= inode.linkCount) {
-                freed.merge(inode.owners.getLast(), inode.bytes, Long::sum);
+            used.merge(inode.itemPerLink.getFirst(), inode.bytes, Long::sum);
+            if (inode.itemPerLink.size() >= inode.linkCount) {
+                freed.merge(inode.itemPerLink.getLast(), inode.bytes, Long::sum);
             }
         }
     }
@@ -122,9 +122,9 @@ final class ItemSizes {
         }
         Inode inode = inodes.computeIfAbsent(
                 Objects.requireNonNullElse(attributes.fileKey(), file), _ -> new Inode(linkCount, bytes));
-        if (inode.owners.isEmpty() && bytes >= SPARSE_BYTES_MIN) {
+        if (inode.itemPerLink.isEmpty() && bytes >= SPARSE_BYTES_MIN) {
             possiblySparse.put(file, inode);
         }
-        inode.owners.add(item);
+        inode.itemPerLink.add(item);
     }
 }

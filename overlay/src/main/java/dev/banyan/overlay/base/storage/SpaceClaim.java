@@ -21,14 +21,14 @@ public final class SpaceClaim implements AutoCloseable {
     final Path file;
     final Path directory;
     final Object fileSystem;
-    final String name;
+    final String contentName;
 
-    SpaceClaim(DiskBudget budget, Path file, String name) {
+    SpaceClaim(DiskBudget budget, Path file, String contentName) {
         this.budget = budget;
         this.file = file;
         this.directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
         this.fileSystem = FileSystemSpace.idOf(directory);
-        this.name = name;
+        this.contentName = contentName;
     }
 
     /**

@@ -29,9 +29,9 @@ final class SystemCommand {
         List<String> lines = new ArrayList<>();
         try {
             for (int from = 0; from < operands.size(); from += OPERANDS_MAX) {
-                List<String> words = new ArrayList<>(command);
-                words.addAll(operands.subList(from, Math.min(operands.size(), from + OPERANDS_MAX)));
-                Process process = Programs.builder(words)
+                List<String> commandLine = new ArrayList<>(command);
+                commandLine.addAll(operands.subList(from, Math.min(operands.size(), from + OPERANDS_MAX)));
+                Process process = Programs.builder(commandLine)
                         .directory(directory.map(Path::toFile).orElse(null))
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();

@@ -12,8 +12,8 @@ public final class WarningBackoff {
 
     private final long firstIntervalNanos;
     private boolean hasOccurred;
-    private long occurredNanos;
-    private long loggedNanos;
+    private long lastOccurredNanos;
+    private long lastLoggedNanos;
     private long intervalNanos;
 
     /** Creates a backoff whose first interval is one minute. */
@@ -35,14 +35,14 @@ public final class WarningBackoff {
 
     /** Records an occurrence at a monotonic time, and returns whether to log it. */
     public boolean shouldLog(long nowNanos) {
-        boolean isFirst = !hasOccurred || nowNanos - occurredNanos >= INTERVAL_MAX_NANOS;
+        boolean isFirst = !hasOccurred || nowNanos - lastOccurredNanos >= INTERVAL_MAX_NANOS;
         hasOccurred = true;
-        occurredNanos = nowNanos;
-        if (!isFirst && nowNanos - loggedNanos < intervalNanos) {
+        lastOccurredNanos = nowNanos;
+        if (!isFirst && nowNanos - lastLoggedNanos < intervalNanos) {
             return false;
         }
         intervalNanos = isFirst ? firstIntervalNanos : nextIntervalNanos(intervalNanos);
-        loggedNanos = nowNanos;
+        lastLoggedNanos = nowNanos;
         return true;
     }
 }

@@ -76,10 +76,10 @@ public final class FeedSubscription<T> implements Subscription {
 
     private void deliverAll() {
         try {
-            long served = wakeUps.get();
+            long pendingWakeUps = wakeUps.get();
             while (deliverAvailable()) {
-                served = wakeUps.addAndGet(-served);
-                if (served == 0) {
+                pendingWakeUps = wakeUps.addAndGet(-pendingWakeUps);
+                if (pendingWakeUps == 0) {
                     return;
                 }
             }

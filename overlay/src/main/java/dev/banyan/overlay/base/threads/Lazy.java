@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lazy<T> implements Supplier<T> {
     private final Supplier<T> factory;
-    private final List<Consumer<? super T>> deferred = new ArrayList<>();
+    private final List<Consumer<? super T>> pendingSteps = new ArrayList<>();
     private volatile @Nullable T value;
 
     public Lazy(Supplier<T> factory) {
@@ -25,8 +25,8 @@ public final class Lazy<T> implements Supplier<T> {
     /** Returns the feature, and starts it if necessary. */
     @Override
     public T get() {
-        T known = value;
-        return known == null ? create() : known;
+        T feature = value;
+        return feature == null ? create() : feature;
     }
 
     /** Starts the feature, unless it has started. */
@@ -35,16 +35,16 @@ public final class Lazy<T> implements Supplier<T> {
     }
 
     private synchronized T create() {
-        T known = value;
-        if (known == null) {
-            known = factory.get();
-            for (Consumer<? super T> step : deferred) {
-                step.accept(known);
+        T feature = value;
+        if (feature == null) {
+            feature = factory.get();
+            for (Consumer<? super T> step : pendingSteps) {
+                step.accept(feature);
             }
-            deferred.clear();
-            value = known;
+            pendingSteps.clear();
+            value = feature;
         }
-        return known;
+        return feature;
     }
 
     /** Returns the feature without starting it. If the result is empty, the caller's earlier actions happen-before any later start. */
@@ -58,14 +58,14 @@ public final class Lazy<T> implements Supplier<T> {
      * events.
      */
     public void whenStarted(Consumer<? super T> step) {
-        T known;
+        T feature;
         synchronized (this) {
-            known = value;
-            if (known == null) {
-                deferred.add(step);
+            feature = value;
+            if (feature == null) {
+                pendingSteps.add(step);
                 return;
             }
         }
-        step.accept(known);
+        step.accept(feature);
     }
 }

@@ -79,7 +79,7 @@ public final class LibraryThreads {
     public static void nodeStarting() {
         synchronized (LOCK) {
             runningNodes++;
-            setAllNodesStopped(false);
+            updateStoppedAndKeepAlive(false);
         }
     }
 
@@ -87,11 +87,11 @@ public final class LibraryThreads {
     public static void nodeStopped() {
         synchronized (LOCK) {
             runningNodes--;
-            setAllNodesStopped(runningNodes == 0);
+            updateStoppedAndKeepAlive(runningNodes == 0);
         }
     }
 
-    private static void setAllNodesStopped(boolean stopped) {
+    private static void updateStoppedAndKeepAlive(boolean stopped) {
         if (allNodesStopped != stopped) {
             allNodesStopped = stopped;
             POOLS.forEach((pool, usualNanos) ->

@@ -13,7 +13,7 @@ public final class Shared<T> {
     private final Supplier<T> start;
     private final Consumer<T> stop;
     private @Nullable T current;
-    private int leases;
+    private int leaseCount;
 
     /** @param stop stops an executor; it must not wait for the executor's threads to end */
     public Shared(Supplier<T> start, Consumer<T> stop) {
@@ -26,12 +26,12 @@ public final class Shared<T> {
         if (current == null) {
             current = start.get();
         }
-        leases++;
+        leaseCount++;
         return new Lease(current);
     }
 
     private synchronized void release(T executor) {
-        if (--leases == 0) {
+        if (--leaseCount == 0) {
             current = null;
             stop.accept(executor);
         }

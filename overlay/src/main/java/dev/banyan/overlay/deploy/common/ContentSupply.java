@@ -82,15 +82,15 @@ public final class ContentSupply {
 
     /** On the root, plans the transfers of a version that a member has requested. Does not block. */
     public void planTransfers(DeployMessages.Want want) {
-        String supplyKey = want.supplyName();
-        if (suppliesBeingPlanned.size() < VERSIONS_MAX && suppliesBeingPlanned.add(supplyKey)) {
+        String supplyName = want.supplyName();
+        if (suppliesBeingPlanned.size() < VERSIONS_MAX && suppliesBeingPlanned.add(supplyName)) {
             var _ = locateUntilDecided(want, 1)
                     .thenCompose(members -> assignHolders(want, members))
-                    .thenCompose(_ -> context.thread().call(BATCH_DELAY, () -> supplyKey))
+                    .thenCompose(_ -> context.thread().call(BATCH_DELAY, () -> supplyName))
                     .whenComplete((_, failure) -> {
-                        suppliesBeingPlanned.remove(supplyKey);
+                        suppliesBeingPlanned.remove(supplyName);
                         if (failure != null) {
-                            LOG.debug("cannot plan the transfer of {}; the members ask again", supplyKey, failure);
+                            LOG.debug("cannot plan the transfer of {}; the members ask again", supplyName, failure);
                         }
                     });
         }
@@ -148,7 +148,7 @@ public final class ContentSupply {
     /** Starts the requested transfer and returns its ID; empty if the request is declined. */
     private String send(DeployMessages.SendRequest request) {
         VersionId id = DeployedVersions.idOf(request.content());
-        String supplyKey = DeployedVersions.supplyName(request.name(), request.content());
+        String supplyName = DeployedVersions.supplyName(request.name(), request.content());
         List<String> recipients = context.host().members().stream()
                 .filter(member -> !member.equals(context.self())
                         && request.recipients().contains(request.content().version(), member))
@@ -171,15 +171,15 @@ public final class ContentSupply {
                 return "";
             }
             Transfer transfer =
-                    context.host().sender().sendStoredVersion(supplyKey, version, versions.path(), recipients);
-            suppliesBeingSent.add(supplyKey);
+                    context.host().sender().sendStoredVersion(supplyName, version, versions.path(), recipients);
+            suppliesBeingSent.add(supplyName);
             transfer.completion().whenComplete((result, failure) -> {
                 if (failure != null
                         || result.missing().stream()
                                 .anyMatch(member -> member.outcome() == MemberResult.Outcome.FAILED)) {
                     verify(versions, id);
                 }
-                suppliesBeingSent.remove(supplyKey);
+                suppliesBeingSent.remove(supplyName);
             });
             return transfer.id();
         } catch (IOException | OverlayException e) {

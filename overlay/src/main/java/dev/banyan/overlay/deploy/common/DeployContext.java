@@ -2,7 +2,6 @@ package dev.banyan.overlay.deploy.common;
 
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.Application;
-import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.records.DeploySettings;
 import dev.banyan.overlay.deploy.records.DeploymentKey;
@@ -93,9 +92,9 @@ public record DeployContext(
     }
 
     public Ledger displayedLedger(DeploymentKey key) {
-        Ledger trusted = trusted(key);
-        return trusted.head().isPresent()
-                ? trusted
+        Ledger trustedLedger = trusted(key);
+        return trustedLedger.head().isPresent()
+                ? trustedLedger
                 : records.displayedLedgers(host.group(), key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
     }
 

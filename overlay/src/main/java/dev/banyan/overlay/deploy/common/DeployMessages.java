@@ -32,7 +32,7 @@ public final class DeployMessages {
     public static final int PROBES_MAX = 8;
 
     private static final int LIST_MAX = 16;
-    private static final int DETAIL_CHARS_MAX = 300;
+    private static final int TEXT_CHARS_MAX = 300;
 
     /**
      * Asks for a member's report on a deployment.
@@ -72,7 +72,7 @@ public final class DeployMessages {
      */
     public record Want(Purpose purpose, String name, Content content, String generation) {
         /** The dummy generation ID of an image request; on the wire, an empty ID denotes a lookup. */
-        private static final String IMAGE = "image";
+        private static final String IMAGE_GENERATION = "image";
 
         /** Drops the hooks and images from the content, because a holder sends only the version's files. */
         public Want {
@@ -96,7 +96,7 @@ public final class DeployMessages {
         }
 
         private String generationOnWire() {
-            return purpose == Purpose.IMAGE ? IMAGE : generation;
+            return purpose == Purpose.IMAGE ? IMAGE_GENERATION : generation;
         }
 
         private static Want fromWire(String name, Content content, String generation) {
@@ -112,18 +112,18 @@ public final class DeployMessages {
     /** Tells a holder to send a version. The hashes of the recipients' names are salted with the version ID. */
     record SendRequest(String name, Content content, MemberHashes recipients) {}
 
-    static final TopicCodec<List<Probe>> PROBES = codec(DeployMessages::writeProbes, DeployMessages::probes);
+    static final TopicCodec<List<Probe>> PROBES = codec(DeployMessages::writeProbes, DeployMessages::readProbes);
 
     public static final TopicCodec<List<Report>> REPORTS = codec(
-            (out, reports) -> out.list(reports, DeployMessages::write),
-            in -> in.list(PROBES_MAX, DeployMessages::report));
+            (out, reports) -> out.list(reports, DeployMessages::writeReport),
+            in -> in.list(PROBES_MAX, DeployMessages::readReport));
 
     static final TopicCodec<Want> WANT = codec(
             (out, want) -> {
                 LedgerCodec.write(out.text(want.name()), want.content());
                 out.text(want.generationOnWire());
             },
-            in -> Want.fromWire(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), in.text()));
+            in -> Want.fromWire(LedgerCodec.requireName(in.text()), LedgerCodec.readContent(in), in.text()));
 
     static final TopicCodec<SupplyPlan.Holding> HOLDING = codec(
             (out, holding) -> out.flag(holding.holds())
@@ -138,10 +138,10 @@ public final class DeployMessages {
     static final TopicCodec<SendRequest> SEND_REQUEST = codec(
             (out, request) -> {
                 LedgerCodec.write(out.text(request.name()), request.content());
-                out.bytes(LedgerCodec.bytes(request.recipients()));
+                out.bytes(LedgerCodec.encodeMemberHashes(request.recipients()));
             },
             in -> new SendRequest(
-                    LedgerCodec.requireName(in.text()), LedgerCodec.content(in), LedgerCodec.readMemberHashes(in)));
+                    LedgerCodec.requireName(in.text()), LedgerCodec.readContent(in), LedgerCodec.readMemberHashes(in)));
 
     static final TopicCodec<Permits.Request> PERMIT_REQUEST = codec(
             (out, request) -> out.text(request.queue())
@@ -177,14 +177,14 @@ public final class DeployMessages {
                         .number(position.turn().step())));
     }
 
-    private static Position position(FieldReader in) {
+    private static Position readPosition(FieldReader in) {
         return new Position(
-                LedgerCodec.count(in),
-                LedgerCodec.id(in),
-                new Progress.Turn(LedgerCodec.count(in), LedgerCodec.readNodeName(in), LedgerCodec.count(in)));
+                LedgerCodec.readCount(in),
+                LedgerCodec.readGenerationId(in),
+                new Progress.Turn(LedgerCodec.readCount(in), LedgerCodec.readNodeName(in), LedgerCodec.readCount(in)));
     }
 
-    private static List<Probe> probes(FieldReader in) {
+    private static List<Probe> readProbes(FieldReader in) {
         List<Probe> partialProbes = in.list(
                 PROBES_MAX,
                 one -> new Probe(
@@ -199,7 +199,7 @@ public final class DeployMessages {
         List<Probe> probes = new ArrayList<>();
         for (Probe partial : partialProbes) {
             Optional<Position> position =
-                    in.list(1, DeployMessages::position).stream().findFirst();
+                    in.list(1, DeployMessages::readPosition).stream().findFirst();
             probes.add(new Probe(
                     partial.key,
                     partial.author,
@@ -211,16 +211,16 @@ public final class DeployMessages {
         return probes;
     }
 
-    private static void write(FieldWriter out, Report report) {
+    private static void writeReport(FieldWriter out, Report report) {
         out.text(report.state().name())
                 .text(report.token())
                 .text(report.version().isEmpty() ? "" : VersionId.abbreviate(report.version()))
-                .text(UntrustedText.abbreviate(report.detail().replaceAll("\\p{Cc}", " "), DETAIL_CHARS_MAX))
+                .text(UntrustedText.abbreviate(report.detail().replaceAll("\\p{Cc}", " "), TEXT_CHARS_MAX))
                 .texts(report.output())
                 .texts(report.flags().stream().map(Report.Flag::name).toList());
     }
 
-    private static Report report(FieldReader in) {
+    private static Report readReport(FieldReader in) {
         Report.State state = Report.State.valueOf(in.text());
         String token = readShortText(in);
         String version = readShortText(in);
@@ -239,7 +239,7 @@ public final class DeployMessages {
     }
 
     private static String readShortText(FieldReader in) {
-        return UntrustedText.abbreviate(in.text(), DETAIL_CHARS_MAX);
+        return UntrustedText.abbreviate(in.text(), TEXT_CHARS_MAX);
     }
 
     public static <T> TopicCodec<T> codec(BiConsumer<FieldWriter, T> writer, Function<FieldReader, T> reader) {

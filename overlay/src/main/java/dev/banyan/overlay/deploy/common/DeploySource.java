@@ -63,21 +63,21 @@ public final class DeploySource implements Closeable {
     /** The name of the single file; empty for a directory. */
     private final String file;
 
-    private final List<String> shared;
+    private final List<String> sharedPaths;
 
     /** The scanned path; empty for an upload. */
-    private final Optional<Path> original;
+    private final Optional<Path> originalPath;
 
     private final ContentId fingerprint = new ContentId();
 
     /** The offset in the scanned content that {@link #fingerprint} has reached; -1 before {@link #startFingerprint}. */
     private long fingerprintOffset = -1;
 
-    private DeploySource(SentDirectory scanned, String file, List<String> shared, Optional<Path> original) {
-        this.original = original;
+    private DeploySource(SentDirectory scanned, String file, List<String> sharedPaths, Optional<Path> originalPath) {
+        this.originalPath = originalPath;
         this.scanned = scanned;
         this.file = file;
-        this.shared = shared;
+        this.sharedPaths = sharedPaths;
     }
 
     /**
@@ -85,11 +85,11 @@ public final class DeploySource implements Closeable {
      *
      * @param manifest an empty file for the manifest; it is closed with this object, or if this method fails
      */
-    public static DeploySource open(Path path, DirectoryOptions options, List<String> shared, FileChannel manifest)
+    public static DeploySource open(Path path, DirectoryOptions options, List<String> sharedPaths, FileChannel manifest)
             throws IOException {
         if (Files.isDirectory(path)) {
             try {
-                SharedPaths.requireDirectoryParents(path, shared);
+                SharedPaths.requireDirectoryParents(path, sharedPaths);
             } catch (StoreException e) {
                 manifest.close();
                 throw e;
@@ -104,13 +104,13 @@ public final class DeploySource implements Closeable {
                             options.keepVersions(),
                             manifest),
                     "",
-                    shared,
+                    sharedPaths,
                     Optional.of(path));
         }
         SentDirectory scanned = SentDirectory.ofFile(
                 path, options.executable(), options.withOwners(), options.keepVersions(), manifest);
         try {
-            return ofFile(scanned, shared, path, Optional.of(path));
+            return ofFile(scanned, sharedPaths, path, Optional.of(path));
         } catch (IOException e) {
             manifest.close();
             throw e;
@@ -118,18 +118,19 @@ public final class DeploySource implements Closeable {
     }
 
     /** Validates an upload and returns it as a source. The file system is not consulted. */
-    public static DeploySource ofUpload(UploadedVersion upload, DirectoryOptions options, List<String> shared)
+    public static DeploySource ofUpload(UploadedVersion upload, DirectoryOptions options, List<String> sharedPaths)
             throws IOException {
         SentDirectory scanned = SentDirectory.ofStream(
                 upload.stream(), upload.manifestBytes(), options.withOwners(), options.keepVersions(), upload.notes());
         return upload.singleFile()
-                ? ofFile(scanned, shared, upload.stream().path(), Optional.empty())
-                : new DeploySource(scanned, "", shared, Optional.empty());
+                ? ofFile(scanned, sharedPaths, upload.stream().path(), Optional.empty())
+                : new DeploySource(scanned, "", sharedPaths, Optional.empty());
     }
 
     private static DeploySource ofFile(
-            SentDirectory scanned, List<String> shared, Path displayPath, Optional<Path> original) throws IOException {
-        if (!shared.isEmpty()) {
+            SentDirectory scanned, List<String> sharedPaths, Path displayPath, Optional<Path> originalPath)
+            throws IOException {
+        if (!sharedPaths.isEmpty()) {
             throw new StoreException(
                     StoreException.Kind.IO,
                     "cannot deploy " + displayPath + " with shared paths: it is a single file; deploy its directory");
@@ -142,7 +143,7 @@ public final class DeploySource implements Closeable {
         }
         try {
             String name = TransferHeader.requireFileName(RawNames.decoded(file.path()));
-            return new DeploySource(scanned, name, shared, original);
+            return new DeploySource(scanned, name, sharedPaths, originalPath);
         } catch (IllegalArgumentException e) {
             throw new StoreException(
                     StoreException.Kind.NAME_REFUSED, "cannot deploy " + displayPath + ": " + e.getMessage(), e);
@@ -151,8 +152,8 @@ public final class DeploySource implements Closeable {
 
     /** Fails if a parent of one of these shared paths (paths that outlive a version) is a link or a file. */
     public void requireSharedPathParents(List<String> paths) throws IOException {
-        if (original.isPresent()) {
-            SharedPaths.requireDirectoryParents(original.get(), paths);
+        if (originalPath.isPresent()) {
+            SharedPaths.requireDirectoryParents(originalPath.get(), paths);
         } else if (file.isEmpty()) {
             SharedPaths.requireDirectoryParents(scanned.entries(), paths);
         }
@@ -176,7 +177,7 @@ public final class DeploySource implements Closeable {
     public Content computeContent() throws IOException {
         ContentId id = new ContentId();
         id.add(scanned.content()::read, 0, scanned.content().sizeBytes());
-        return content(id.finish());
+        return describeContent(id.finish());
     }
 
     /** Lets {@link #store} compute the {@link #fingerprint()} from the bytes that it reads anyway. */
@@ -217,14 +218,14 @@ public final class DeploySource implements Closeable {
         return CompletableFuture.runAsync(() -> fingerprint.add(rest), Callbacks.POOL);
     }
 
-    private Content content(String digest) {
+    private Content describeContent(String digest) {
         return new Content(
                 scanned.header().version(),
                 digest,
                 scanned.content().sizeBytes(),
                 scanned.header().withOwners(),
                 file,
-                shared);
+                sharedPaths);
     }
 
     /**
@@ -235,11 +236,11 @@ public final class DeploySource implements Closeable {
         DeployedVersions deployed = new DeployedVersions(directories, receiveDirectory, name);
         VersionId id = new VersionId(scanned.header().version(), "");
         if (deployed.hasUnmodifiedCopy(id)) {
-            Optional<StoredVersion> held = StoredImages.isRepositoryName(name)
+            Optional<StoredVersion> storedVersion = StoredImages.isRepositoryName(name)
                     ? directories.versions(receiveDirectory, name).findAndReserve(id)
                     : Optional.empty();
-            if (held.isPresent() && isIntactCopy(held.get())) {
-                return content(held.get().metadata().content());
+            if (storedVersion.isPresent() && isIntactCopy(storedVersion.get())) {
+                return describeContent(storedVersion.get().metadata().content());
             }
             Content content = computeContent();
             deployed.protectFromEviction(content);
@@ -259,7 +260,8 @@ public final class DeploySource implements Closeable {
                 RecipientSet.ALL,
                 new TransferKind.Supply(scanned.header()));
         AtomicFile.at(receiveDirectory).createDirectories();
-        return content(copy(directories, receiveDirectory.toAbsolutePath().normalize(), header));
+        return describeContent(
+                copy(directories, receiveDirectory.toAbsolutePath().normalize(), header));
     }
 
     /** Whether a version is an intact copy of this source, an OCI image. Hard-linked blobs match without being read. */
@@ -268,7 +270,7 @@ public final class DeploySource implements Closeable {
             for (ManifestReader entries = scanned.entries(); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
                 if (entry.kind() == ManifestEntry.Kind.FILE
-                        && Files.mismatch(original.orElseThrow().resolve(entry.path()), version.sentLocation(entry))
+                        && Files.mismatch(originalPath.orElseThrow().resolve(entry.path()), version.sentLocation(entry))
                                 >= 0) {
                     return false;
                 }
@@ -288,7 +290,7 @@ public final class DeploySource implements Closeable {
      */
     private String copy(ReceivedDirectories directories, Path directory, TransferHeader header) throws IOException {
         AtomicReference<String> digest = new AtomicReference<>("");
-        ReceivedDirectories reporting = directories.withActivationListener(new Activation.Listener() {
+        ReceivedDirectories withDigestListener = directories.withActivationListener(new Activation.Listener() {
             @Override
             public void activating(Activation activation) {
                 throw new IllegalStateException("a stored copy is not activated");
@@ -300,7 +302,7 @@ public final class DeploySource implements Closeable {
             }
         });
         Path target = directory.resolve(header.fileName());
-        reporting.checkReceivable(target, header);
+        withDigestListener.checkReceivable(target, header);
         String stem = "." + header.fileName() + "."
                 + Digests.fileNameToken(UUID.randomUUID().toString());
         Path part = directory.resolve(stem + ".part");
@@ -308,7 +310,7 @@ public final class DeploySource implements Closeable {
                 LockedFile locked = LockedFile.open(part, FileOpener.SYSTEM).orElseThrow()) {
             FileChannel stream = locked.channel();
             DirectoryCopy copy =
-                    reporting.receive(target, header, directory.resolve(stem + ".tree"), stream, new BitSet());
+                    withDigestListener.receive(target, header, directory.resolve(stem + ".tree"), stream, new BitSet());
             try {
                 write(header, copy, claim);
                 copy.extendToFullLength();

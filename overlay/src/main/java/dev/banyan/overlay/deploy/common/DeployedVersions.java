@@ -127,9 +127,9 @@ public final class DeployedVersions {
      * disk, returns its description.
      */
     public Optional<String> verify(VersionId id) throws IOException {
-        Set<Integer> read = new HashSet<>();
+        Set<Integer> checkedCopyNumbers = new HashSet<>();
         for (Optional<StoredVersion> next = versions.bestCopy(id);
-                next.isPresent() && read.add(next.get().number());
+                next.isPresent() && checkedCopyNumbers.add(next.get().number());
                 next = versions.bestCopy(id)) {
             Optional<String> damage = Integrity.findDamage(next.get(), opener);
             try {
@@ -346,18 +346,19 @@ public final class DeployedVersions {
     private void linkSharedPaths(StoredVersion version, Content content, Intent intent) throws IOException {
         SharedPaths paths = new SharedPaths(version.directory());
         SharedStorage storage = new SharedStorage(path(), opener);
-        List<String> all = sharedPaths(version, content, intent);
-        List<String> own =
+        List<String> allPaths = sharedPaths(version, content, intent);
+        List<String> ownPaths =
                 Sharing.NONE.share(paths.linkedPaths()).share(content.shared()).shared();
         try {
-            paths.link(storage, all, versions.current());
+            paths.link(storage, allPaths, versions.current());
         } catch (IOException e) {
-            if (!isRevert(content, intent) || all.equals(own)) {
+            if (!isRevert(content, intent) || allPaths.equals(ownPaths)) {
                 throw e;
             }
             // A rollback must work on a full disk. The next deployment links the paths again, and merges their data.
-            LOG.warn("cannot link {} into {}: {}", Sharing.minus(all, own), version.directory(), e.toString());
-            paths.link(storage, own, versions.current());
+            LOG.warn(
+                    "cannot link {} into {}: {}", Sharing.minus(allPaths, ownPaths), version.directory(), e.toString());
+            paths.link(storage, ownPaths, versions.current());
         }
         version.setLinkTarget(content.file());
     }

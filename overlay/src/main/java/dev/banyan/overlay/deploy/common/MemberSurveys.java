@@ -34,7 +34,7 @@ public final class MemberSurveys {
 
     private final DeployContext context;
     private final Function<DeployMessages.Probe, Report> responder;
-    private final Questions<List<DeployMessages.Probe>, List<Report>> query;
+    private final Questions<List<DeployMessages.Probe>, List<Report>> reportQuery;
 
     /** The surveys in progress, which concurrent callers with equal probes share. */
     private final Map<List<DeployMessages.Probe>, CompletableFuture<List<Survey>>> surveysInProgress =
@@ -45,9 +45,9 @@ public final class MemberSurveys {
             DeployContext context, QueryService queries, Function<DeployMessages.Probe, Report> responder) {
         this.context = context;
         this.responder = responder;
-        this.query = queries.reservedQuestions(
+        this.reportQuery = queries.reservedQuestions(
                 QueryService.DEPLOYMENT_REPORT_TOPIC, DeployMessages.PROBES, DeployMessages.REPORTS);
-        query.answerLater(probes ->
+        reportQuery.answerLater(probes ->
                 CompletableFuture.completedStage(probes.stream().map(responder).toList()));
     }
 
@@ -119,7 +119,7 @@ public final class MemberSurveys {
     private CompletableFuture<List<Survey>> query(
             List<DeployMessages.Probe> probes, Duration timeout, List<String> members) {
         return CompletableFuture.completedFuture(probes)
-                .thenCompose(all -> query.query(all, timeout, members))
+                .thenCompose(all -> reportQuery.query(all, timeout, members))
                 .thenApply(answers -> IntStream.range(0, probes.size())
                         .mapToObj(index -> survey(probes.get(index), index, answers))
                         .toList());

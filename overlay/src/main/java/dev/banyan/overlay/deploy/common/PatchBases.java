@@ -38,7 +38,7 @@ public record PatchBases(
             return CompletableFuture.completedFuture(false);
         }
         return CompletableFuture.supplyAsync(() -> shouldDownload(base), Callbacks.POOL)
-                .thenCompose(lacks -> lacks
+                .thenCompose(isNeeded -> isNeeded
                         ? supply.locate(base)
                                 .thenApply(members -> members.values().stream().anyMatch(SupplyPlan.Holding::holds))
                         : CompletableFuture.completedFuture(false))

@@ -36,8 +36,8 @@ public final class SavingsSurvey {
         this.host = host;
         this.questions = queries.reservedQuestions(
                 QueryService.RESERVED_PREFIX + "deploy-savings", TopicCodec.text(), TopicCodec.text());
-        questions.answerLater(name -> CompletableFuture.completedStage(
-                host.savedBytes(name).map(SavingsSurvey::encode).orElse("")));
+        questions.answerLater(transferName -> CompletableFuture.completedStage(
+                host.savedBytes(transferName).map(SavingsSurvey::encode).orElse("")));
     }
 
     /**
@@ -46,14 +46,14 @@ public final class SavingsSurvey {
      * @param version the ID of the version's files alone, without its hooks and images
      */
     public CompletionStage<Savings> ask(DeploymentStatus status, String version) {
-        List<String> current = status.members().stream()
+        List<String> upToDateMembers = status.members().stream()
                 .filter(member -> member.state() == DeploymentStatus.MemberState.CURRENT)
                 .map(DeploymentStatus.Member::name)
                 .toList();
 
         return ask(
                 version.isEmpty() ? List.of() : List.of(ReceivedDirectories.supplyName(status.plainName(), version)),
-                current);
+                upToDateMembers);
     }
 
     /** Sums the savings of the named transfers. Counts only each member's first reason for not using a patch. */
@@ -62,12 +62,12 @@ public final class SavingsSurvey {
         if (targets.isEmpty() || transfers.size() > TRANSFERS_MAX) {
             return CompletableFuture.completedStage(SavingsSum.of(List.of(), targets.size()));
         }
-        List<String> asked = targets.size() > NAMES_MAX ? List.of() : targets;
+        List<String> addressees = targets.size() > NAMES_MAX ? List.of() : targets;
         CompletionStage<Map<String, SavedBytes>> sums = CompletableFuture.completedStage(
                 targets.stream().collect(Collectors.toMap(member -> member, _ -> SavedBytes.NONE)));
         for (String transfer : transfers) {
             sums = sums.thenCompose(earlier -> questions
-                    .ask(transfer, MemberSurveys.timeout(host), asked)
+                    .ask(transfer, MemberSurveys.timeout(host), addressees)
                     .thenApply(answers -> addResponses(earlier, answers.byMember())));
         }
         return sums.thenApply(saved -> SavingsSum.of(saved.values(), targets.size() - saved.size()));

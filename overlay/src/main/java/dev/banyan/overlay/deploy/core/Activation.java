@@ -99,7 +99,7 @@ final class Activation {
         }
     }
 
-    boolean wouldReportCheckFailure(long nowNanos) {
+    boolean wouldCheckFailureBeFatal(long nowNanos) {
         return gate != null && gate.wouldNextFailureBeFatal(nowNanos);
     }
 

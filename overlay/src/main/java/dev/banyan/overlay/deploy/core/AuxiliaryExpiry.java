@@ -30,34 +30,34 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
      *
      * @param remaining the images of a repository, including its auxiliary images, after the change, the newest first
      * @param removed the images that the push or removal itself removes
-     * @param limit a member selector; an image is removed only if its own selector implies this one
-     * @param keep the number of orphans to keep among those whose selector equals {@code limit}
+     * @param scope a member selector; an image is removed only if its own selector implies this one
+     * @param keep the number of orphans to keep among those whose selector equals {@code scope}
      */
     public List<PushedImage> alsoExpiring(
-            List<PushedImage> remaining, List<PushedImage> removed, String limit, int keep) {
+            List<PushedImage> remaining, List<PushedImage> removed, String scope, int keep) {
         List<PushedImage> live = new ArrayList<>(remaining);
-        List<PushedImage> gone = new ArrayList<>(removed);
+        List<PushedImage> expired = new ArrayList<>(removed);
         // Expiry cascades: if an SBOM expires in one iteration, its signature expires in the next.
         while (true) {
             List<PushedImage> orphans = live.stream()
                     .filter(image -> AuxiliaryImages.isAuxiliary(image.tag())
-                            && Selectors.implies(image.selector(), limit)
+                            && Selectors.implies(image.selector(), scope)
                             && !image.pinned()
                             && !isNeeded.test(image)
                             && !isAttached(image, live))
                     .toList();
-            List<PushedImage> next = orphans.stream()
-                    .filter(image -> gone.stream()
+            List<PushedImage> expiring = orphans.stream()
+                    .filter(image -> expired.stream()
                                     .anyMatch(other ->
                                             containsSubject(other, image).orElse(false))
-                            || (image.selector().equals(limit)
+                            || (image.selector().equals(scope)
                                     && isSurplusOrphan(image, orphans, live.getFirst(), keep)))
                     .toList();
-            if (next.isEmpty()) {
-                return List.copyOf(gone.subList(removed.size(), gone.size()));
+            if (expiring.isEmpty()) {
+                return List.copyOf(expired.subList(removed.size(), expired.size()));
             }
-            live.removeAll(next);
-            gone.addAll(next);
+            live.removeAll(expiring);
+            expired.addAll(expiring);
         }
     }
 
@@ -83,11 +83,11 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
     }
 
     private static boolean isSurplusOrphan(PushedImage image, List<PushedImage> orphans, PushedImage newest, int keep) {
-        List<PushedImage> series = orphans.stream()
+        List<PushedImage> comparableOrphans = orphans.stream()
                 .filter(other -> other.repository().equals(image.repository())
                         && other.selector().equals(image.selector()))
                 .toList();
-        return series.indexOf(image) >= keep && isPushedAfterGracePeriod(newest, image);
+        return comparableOrphans.indexOf(image) >= keep && isPushedAfterGracePeriod(newest, image);
     }
 
     private static boolean isPushedAfterGracePeriod(PushedImage later, PushedImage earlier) {

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * @param survey taken just before the command, with the selector that applies after the command
  */
 public record Commands(String name, String self, Ledger ledger, Survey survey) {
-    private static final int NAMES_MAX = 5;
+    private static final int LISTED_MEMBERS_MAX = 5;
 
     /**
      * The parts of an intent that do not follow from the ledger.
@@ -25,16 +25,16 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Checks that most targets follow a generation that this node knows. Otherwise they would ignore the command or lose their stable version. */
     public void requireUpToDate() {
-        List<String> tokens = survey.targets().values().stream()
+        List<String> generationTokens = survey.targets().values().stream()
                 .map(Report::token)
                 .filter(token -> !token.isEmpty())
                 .toList();
         if (2
-                        * tokens.stream()
+                        * generationTokens.stream()
                                 .filter(token ->
                                         ledger.generations().stream().noneMatch(one -> token.startsWith(one.id())))
                                 .count()
-                > tokens.size()) {
+                > generationTokens.size()) {
             throw new CommandRefusedException("the members follow a deployment of " + name + " that " + self
                     + " does not know; list all deployers in banyan.deploy.from on " + self
                     + " or, if it has just started, try again");
@@ -43,13 +43,13 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Checks that the members that refuse this node's commands do not outnumber the responding targets. */
     public void requireAuthorised() {
-        List<String> refusing = survey.membersWhere(Commands::isRefusal);
+        List<String> refusing = survey.membersWhere(Commands::refusesToFollow);
         if (refusing.size() > survey.targets().size()) {
             throw refusedBy(refusing, "run the command on a node that they follow");
         }
     }
 
-    private static boolean isRefusal(Report report) {
+    private static boolean refusesToFollow(Report report) {
         return report.state() == Report.State.REFUSED && !report.is(Report.Flag.OVERLAP);
     }
 
@@ -63,7 +63,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     public void requireDeployable(String selector, Strategy strategy, boolean supersede) {
         Strategy.Gate gate = strategy.gate();
         int responding = survey.targets().size();
-        int known = targets().knownCount();
+        int known = nextTargets().knownCount();
         Generation running =
                 ledger.liveHead().filter(head -> !head.phase().isFinal()).orElse(null);
         if (running != null) {
@@ -125,7 +125,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                                 && head.progress().waves().count() > 0));
     }
 
-    public SelectorCheck selection(String selector) {
+    public SelectorCheck selectorCheck(String selector) {
         return new SelectorCheck(name, ledger, survey, selector);
     }
 
@@ -265,10 +265,10 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     public Generation remove(Stamp stamp, boolean deleteFiles) {
-        List<String> remaining = survey.membersWhere(
-                report -> isRefusal(report) && !report.version().isEmpty());
-        if (!remaining.isEmpty()) {
-            throw refusedBy(remaining, "run the command on a node that they follow");
+        List<String> refusingWithVersion = survey.membersWhere(
+                report -> refusesToFollow(report) && !report.version().isEmpty());
+        if (!refusingWithVersion.isEmpty()) {
+            throw refusedBy(refusingWithVersion, "run the command on a node that they follow");
         }
         Generation last = (deleteFiles
                         ? ledger.head().filter(head -> head.intent().kind() != Intent.Kind.PURGE)
@@ -420,7 +420,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         return new Generation(
                 intent,
                 new Commands(name, self, ledger, survey.withHookFlagsOf(intent.desired()))
-                        .initialProgress(phase, switchLimit, targets()));
+                        .initialProgress(phase, switchLimit, nextTargets()));
     }
 
     private Progress initialProgress(Progress.Phase phase, int switchLimit, Targets targets) {
@@ -437,7 +437,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     /** The targets of a new generation. Absence counts only after a successful rollout; else it may be a partition. */
-    private Targets targets() {
+    private Targets nextTargets() {
         return ledger.head()
                 .map(head ->
                         head.phase() == Progress.Phase.COMPLETE && head.intent().kind() == Intent.Kind.DEPLOY
@@ -448,6 +448,6 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     public static String abbreviatedList(List<String> members) {
-        return NameList.abbreviated(members, NAMES_MAX);
+        return NameList.abbreviated(members, LISTED_MEMBERS_MAX);
     }
 }

@@ -36,8 +36,8 @@ public record Content(
         this(manifest, digest, streamBytes, withOwners, file, shared, Application.NONE);
     }
 
-    public Content with(Application other) {
-        return new Content(manifest, digest, streamBytes, withOwners, file, shared, other);
+    public Content with(Application newApplication) {
+        return new Content(manifest, digest, streamBytes, withOwners, file, shared, newApplication);
     }
 
     /** The version without its hooks and images, as it is stored and transferred. */

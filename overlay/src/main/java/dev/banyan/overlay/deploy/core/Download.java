@@ -11,10 +11,10 @@ final class Download {
     private static final int FAILURES_MAX = 3;
 
     /** Beyond this, a rollback uses a modified local copy, and an image pull tries another source. */
-    private static final int EXPECTED_REQUESTS_MAX = 3;
+    private static final int UNANSWERED_WHILE_EXPECTED_MAX = 3;
 
     /** The number of unanswered requests after which the member reports that an image is unavailable. */
-    private static final int REQUESTS_MAX = 24;
+    private static final int UNANSWERED_MAX = 24;
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -94,7 +94,7 @@ final class Download {
 
     /** Whether a download is likely to succeed soon. */
     boolean isExpected() {
-        return receiving || (unansweredRequests <= EXPECTED_REQUESTS_MAX && !hasFailedRepeatedly());
+        return receiving || (unansweredRequests <= UNANSWERED_WHILE_EXPECTED_MAX && !hasFailedRepeatedly());
     }
 
     /** Whether the files are arriving, or are expected and no attempt has failed. */
@@ -103,7 +103,7 @@ final class Download {
     }
 
     boolean isUnavailable() {
-        return unansweredRequests > REQUESTS_MAX;
+        return unansweredRequests > UNANSWERED_MAX;
     }
 
     private boolean hasFailedRepeatedly() {

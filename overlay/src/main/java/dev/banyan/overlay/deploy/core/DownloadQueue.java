@@ -25,7 +25,7 @@ public final class DownloadQueue {
 
         boolean hasTurn;
         long turnStartNanos;
-        boolean isReceiving;
+        boolean isDownloading;
 
         boolean mayShareLayerWith(Entry other) {
             return layers == null || other.layers == null || !Collections.disjoint(layers, other.layers);
@@ -36,18 +36,21 @@ public final class DownloadQueue {
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
     /** Queues a repository if it is new, expires and grants turns, and returns whether this repository has one. */
-    public synchronized boolean requestTurn(long nowNanos, String name) {
-        entries.computeIfAbsent(name, _ -> new Entry());
+    public synchronized boolean requestTurn(long nowNanos, String repository) {
+        entries.computeIfAbsent(repository, _ -> new Entry());
         for (String other : head()) {
             Entry entry = entries.get(other);
-            if (entry != null && entry.hasTurn && !entry.isReceiving && nowNanos - entry.turnStartNanos >= TURN_NANOS) {
+            if (entry != null
+                    && entry.hasTurn
+                    && !entry.isDownloading
+                    && nowNanos - entry.turnStartNanos >= TURN_NANOS) {
                 entry.hasTurn = false;
                 entries.remove(other);
                 entries.put(other, entry);
             }
         }
         grantTurns(nowNanos);
-        return hasTurn(name);
+        return hasTurn(repository);
     }
 
     private void grantTurns(long nowNanos) {
@@ -61,16 +64,16 @@ public final class DownloadQueue {
     }
 
     /** Sets the digests of the large layers that a queued repository needs. Until then, it may share any layer. */
-    public synchronized void setLayers(long nowNanos, String name, Set<String> layers) {
-        Entry entry = entries.get(name);
+    public synchronized void setLayers(long nowNanos, String repository, Set<String> layers) {
+        Entry entry = entries.get(repository);
         if (entry != null) {
             entry.layers = layers;
             grantTurns(nowNanos);
         }
     }
 
-    public synchronized boolean hasTurn(String name) {
-        Entry entry = entries.get(name);
+    public synchronized boolean hasTurn(String repository) {
+        Entry entry = entries.get(repository);
         return entry != null && entry.hasTurn;
     }
 
@@ -80,16 +83,16 @@ public final class DownloadQueue {
     }
 
     /** Records the start of a download. The repository keeps its turn until {@link #leave}. */
-    public synchronized void downloadStarted(String name) {
-        Entry entry = entries.get(name);
+    public synchronized void downloadStarted(String repository) {
+        Entry entry = entries.get(repository);
         if (entry != null) {
-            entry.isReceiving = entry.hasTurn;
+            entry.isDownloading = entry.hasTurn;
         }
     }
 
     /** Removes a repository that needs no further download, and returns whether it was queued. */
-    public synchronized boolean leave(long nowNanos, String name) {
-        boolean wasQueued = entries.remove(name) != null;
+    public synchronized boolean leave(long nowNanos, String repository) {
+        boolean wasQueued = entries.remove(repository) != null;
         grantTurns(nowNanos);
         return wasQueued;
     }

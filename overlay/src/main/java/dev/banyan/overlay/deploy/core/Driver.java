@@ -99,11 +99,11 @@ public final class Driver {
         // A successor may compute its quorum from any earlier set of targets, so enough of every set must respond.
         boolean lacksQuorum = isDeployerSilent(survey)
                 && !targetSets.stream().allMatch(set -> Quorum.haveEnoughResponded(gate, set, survey));
-        if (isCutOff(gate, targets, survey) || lacksQuorum || mayHaveSuccessor(quorum, survey)) {
+        if (isDriverCutOff(gate, targets, survey) || lacksQuorum || mayHaveSuccessor(quorum, survey)) {
             silences.clear();
             bakeStartNanos = OptionalLong.empty();
         }
-        List<Failure> failures = failures(nowNanos, head, survey);
+        List<Failure> failures = detectFailures(nowNanos, head, survey);
         for (Failure failure : failures) {
             unfinishedInWave.remove(failure.member());
             switched.remove(failure.member());
@@ -119,17 +119,17 @@ public final class Driver {
         if (progress.migration().state() == Migration.State.RUNNING) {
             return awaitMigration(nowNanos, head, survey, failures);
         }
-        boolean isReachable = !survey.targets().isEmpty()
+        boolean reachesEnoughTargets = !survey.targets().isEmpty()
                 && gate.isReachable(survey.targets().size(), targets.knownCount())
                 && !lacksQuorum
                 && (hasFencedFormerDriver || quorum.mayTakeOver());
-        if (isReachable && hasFencedFormerDriver && unfinishedInWave.isEmpty()) {
+        if (reachesEnoughTargets && hasFencedFormerDriver && unfinishedInWave.isEmpty()) {
             Optional<Progress> next = advance(nowNanos, head, survey, targets, failures);
             if (next.isPresent()) {
                 return next;
             }
         }
-        Progress.Phase phase = isReachable ? Progress.Phase.RUNNING : Progress.Phase.UNREACHABLE;
+        Progress.Phase phase = reachesEnoughTargets ? Progress.Phase.RUNNING : Progress.Phase.UNREACHABLE;
         // Keep the recorded targets while a wave is open, because a successor derives the wave's members from them.
         return phase == progress.phase() && failures.equals(progress.failures())
                 ? Optional.empty()
@@ -255,7 +255,7 @@ public final class Driver {
     }
 
     /** Whether too few members outside the wave respond, so that silence is no evidence against the version. */
-    private boolean isCutOff(Strategy.Gate gate, Targets targets, Survey survey) {
+    private boolean isDriverCutOff(Strategy.Gate gate, Targets targets, Survey survey) {
         int responding = (int) survey.targets().keySet().stream()
                 .filter(member -> !unfinishedInWave.contains(member))
                 .count();
@@ -296,7 +296,7 @@ public final class Driver {
         return failures;
     }
 
-    private List<Failure> failures(long nowNanos, Generation head, Survey survey) {
+    private List<Failure> detectFailures(long nowNanos, Generation head, Survey survey) {
         Map<String, Failure> failures = recordedFailures(head);
         Set<String> silent = new TreeSet<>(unfinishedInWave);
         silent.addAll(survey.membersIn(Report.State.BEHIND));
@@ -402,13 +402,13 @@ public final class Driver {
             return Optional.empty();
         }
         boolean anyChecked = survey.targets().values().stream().anyMatch(report -> report.is(Report.Flag.CHECKED));
-        int canaries = progress.waves().promoted()
+        int canariesNeeded = progress.waves().promoted()
                 ? 0
                 : strategy.canary()
                         - (int) passed.stream()
                                 .filter(report -> !anyChecked || report.is(Report.Flag.CHECKED))
                                 .count();
-        if (canaries <= 0 && strategy.manual() && !progress.waves().promoted()) {
+        if (canariesNeeded <= 0 && strategy.manual() && !progress.waves().promoted()) {
             return Optional.of(
                     progress.step(Progress.Phase.HELD, progress.waves().closed(), targets, failures));
         }
@@ -429,21 +429,22 @@ public final class Driver {
                         .with(migration.withState(Migration.State.RUNNING)));
             }
         }
-        return Optional.of(
-                progress.step(Progress.Phase.RUNNING, startWave(head, survey, staged, canaries), targets, failures)
-                        .with(migration.withState(Migration.State.DONE)));
+        return Optional.of(progress.step(
+                        Progress.Phase.RUNNING, startWave(head, survey, staged, canariesNeeded), targets, failures)
+                .with(migration.withState(Migration.State.DONE)));
     }
 
-    private Waves startWave(Generation head, Survey survey, List<String> staged, int canaries) {
+    private Waves startWave(Generation head, Survey survey, List<String> staged, int canariesNeeded) {
         Strategy strategy = head.intent().strategy();
-        Waves waves =
-                canaries > 0 ? head.progress().waves() : head.progress().waves().afterPromotion();
+        Waves waves = canariesNeeded > 0
+                ? head.progress().waves()
+                : head.progress().waves().afterPromotion();
         int size = strategy.waveSize(survey.targets().size());
-        List<String> members = canaries > 0
-                ? WavePlanner.canaries(staged, canaries, strategy, survey)
+        List<String> members = canariesNeeded > 0
+                ? WavePlanner.canaries(staged, canariesNeeded, strategy, survey)
                 : WavePlanner.nextWave(staged, size, strategy, survey);
         openWave(waves.count() + 1, members);
         int limit = size == 0 && strategy.bySite() ? Math.max(waves.limit(), members.size()) : size;
-        return waves.withNextWave(head.id(), members, canaries <= 0 && limit == 0, limit);
+        return waves.withNextWave(head.id(), members, canariesNeeded <= 0 && limit == 0, limit);
     }
 }

@@ -21,7 +21,7 @@ public final class Follower {
     /** Executes the effects. Must not change the follower; results arrive later as input. */
     public interface Actions {
         /** Looks for a version on disk; {@code verify} also reads its files. Results in {@link #inspectionEnded}. */
-        void inspect(long number, Content content, boolean verify);
+        void inspect(long requestNumber, Content content, boolean verify);
 
         /** Requests a version that a generation needs. The request may be lost. */
         void request(Content content, String generation);
@@ -45,7 +45,7 @@ public final class Follower {
         void migrate(Intent intent, String previousVersion);
 
         /** Runs the health check once. The result arrives as {@link #healthCheckEnded}. */
-        void checkHealth(long number, Installed installed, Intent intent);
+        void checkHealth(long requestNumber, Installed installed, Intent intent);
 
         /** Deletes the stored activation, and the versions too if {@code deleteFiles} is set. */
         void forgetDeployment(boolean deleteFiles);
@@ -163,7 +163,7 @@ public final class Follower {
     private @Nullable Goal goal;
 
     /** The stored state from which the goal was computed; null if the records or labels have changed since. */
-    private @Nullable Stored stateOfGoal;
+    private @Nullable Stored stateAtGoalUpdate;
 
     public Follower(long nowNanos, String self, Programs programs, Stored stored, Actions actions) {
         this.self = self;
@@ -191,7 +191,7 @@ public final class Follower {
         environment = selecting.size() == 1 ? selecting.getFirst() : environment;
         lastGenerationsOfAuthors = authorHeads.apply(environment);
         lineage = lineage.movedTo(lineage.generation(), ledger(), lastGenerationsOfAuthors);
-        stateOfGoal = null;
+        stateAtGoalUpdate = null;
     }
 
     private Ledger ledger() {
@@ -213,8 +213,8 @@ public final class Follower {
         return new Stored(switcher.installed(), lineage, environment, migrator.runs());
     }
 
-    public void inspectionEnded(long number, Inspection result) {
-        staging.inspectionEnded(number, result);
+    public void inspectionEnded(long requestNumber, Inspection result) {
+        staging.inspectionEnded(requestNumber, result);
     }
 
     /** Inspects the member's versions again, to detect drift. {@code verify} also runs the health check. */
@@ -245,8 +245,8 @@ public final class Follower {
         switcher.hookEnded(nowNanos, result);
     }
 
-    public void healthCheckEnded(long nowNanos, long number, Result result) {
-        switcher.healthCheckEnded(nowNanos, number, result);
+    public void healthCheckEnded(long nowNanos, long requestNumber, Result result) {
+        switcher.healthCheckEnded(nowNanos, requestNumber, result);
     }
 
     /** Whether a failure of the running health check would be reported, rather than only counted. */
@@ -254,9 +254,9 @@ public final class Follower {
         return switcher.wouldReportCheckFailure(nowNanos);
     }
 
-    /** Records the end of the migration. {@code isKnown} is false if the hook was killed, so that its outcome is unknown. */
-    public void migrationEnded(Result result, boolean isKnown) {
-        migrator.migrationEnded(result, isKnown);
+    /** Records the end of the migration. {@code isOutcomeKnown} is false if the hook was killed, so that its outcome is unknown. */
+    public void migrationEnded(Result result, boolean isOutcomeKnown) {
+        migrator.migrationEnded(result, isOutcomeKnown);
     }
 
     private void save(Installed next) {
@@ -266,7 +266,7 @@ public final class Follower {
 
     /** Takes the steps that are due, and returns the latest time for the next call, or {@link TreeProtocol#NEVER}. */
     public long reconcile(long nowNanos) {
-        if (!stored().equals(stateOfGoal)) {
+        if (!stored().equals(stateAtGoalUpdate)) {
             updateGoal();
         }
         Goal currentGoal = goal;
@@ -289,7 +289,7 @@ public final class Follower {
     }
 
     private void updateGoal() {
-        stateOfGoal = stored();
+        stateAtGoalUpdate = stored();
         Optional<Installed> installed = switcher.installed();
         // A member in two environments switches only to undo a deployment of its own environment.
         Optional<Goal> next = Goal.of(ledger(), self, installed, environments.matches())
@@ -321,16 +321,16 @@ public final class Follower {
                 .filter(head -> head.intent().removes() && !lineage.isAheadOf(ledger()))
                 .map(Generation::intent)
                 .orElse(null);
-        boolean deletes = removal != null
+        boolean deleteFiles = removal != null
                 && removal.kind() == Intent.Kind.PURGE
                 && environments.matches().test(removal.selector())
                 && environments.selecting().isEmpty();
-        long wakeNanos = switcher.windDown(nowNanos, ledger().head(), deletes);
+        long wakeNanos = switcher.windDown(nowNanos, ledger().head(), deleteFiles);
         // A member that kept its files in an earlier removal must still delete them in a later purge.
         if (removal != null && isIdle() && (switcher.installed().isPresent() || lineage.hasYetToActOn(removal))) {
             lineage = lineage.movedTo(removal.id(), ledger(), lastGenerationsOfAuthors);
-            switcher.forget();
-            actions.forgetDeployment(deletes);
+            switcher.forgetInstalled();
+            actions.forgetDeployment(deleteFiles);
         }
         return wakeNanos;
     }
@@ -355,10 +355,10 @@ public final class Follower {
 
     /** The member's state, as of the last {@link #reconcile}. */
     public Report report(long nowNanos) {
-        FollowerReporter reports = new FollowerReporter(nowNanos, ledger(), switcher, staging);
+        FollowerReporter reporter = new FollowerReporter(nowNanos, ledger(), switcher, staging);
         Report report = goal == null
-                ? reports.reportWithoutGoal(reasonNotToFollow().filter(_ -> isTarget))
-                : migrator.addStateTo(reports.reportForGoal(goal), goal.head());
+                ? reporter.reportWithoutGoal(reasonNotToFollow().filter(_ -> isTarget))
+                : migrator.addStateTo(reporter.reportForGoal(goal), goal.head());
         return programs.addFlagsTo(report)
                 .withFlagIf(Report.Flag.DOWN, switcher.isDown())
                 .withFlagIf(Report.Flag.SUSPECT, goal != null && switcher.isSuspect())

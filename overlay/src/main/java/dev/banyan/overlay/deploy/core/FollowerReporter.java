@@ -17,64 +17,65 @@ record FollowerReporter(long nowNanos, Ledger ledger, Switcher switcher, Staging
             return report(Report.State.ACTIVATING, "");
         }
         Optional<Installed> installed = switcher.installed();
-        String blocker = switcher.permit.blocker();
+        String blockingMember = switcher.permit.blocker();
         Content target = goal.target().orElse(null);
         if (target == null) {
             return installed.map(this::reportWithoutTarget).orElseGet(() -> report(Report.State.UNCHANGED, ""));
         }
-        Installed last = switcher.failedToDrain()
+        Installed lastInstall = switcher.failedToDrain()
                 .or(() -> installed)
                 .filter(known -> known.content().equals(target) && known.token().equals(goal.token()))
                 .orElse(null);
-        if (last != null && last.outcome() == Installed.Outcome.FAILED) {
-            return failureReport(last);
+        if (lastInstall != null && lastInstall.outcome() == Installed.Outcome.FAILED) {
+            return failureReport(lastInstall);
         }
-        Inspection found = staging.inspection(target).orElse(null);
-        if (found == null) {
-            return report(last == null ? Report.State.FETCHING : Report.State.ACTIVATING, "");
+        Inspection inspection = staging.inspection(target).orElse(null);
+        if (inspection == null) {
+            return report(lastInstall == null ? Report.State.FETCHING : Report.State.ACTIVATING, "");
         }
-        if (last != null && last.outcome() == Installed.Outcome.HEALTHY) {
-            return reportAfterActivation(goal, found);
+        if (lastInstall != null && lastInstall.outcome() == Installed.Outcome.HEALTHY) {
+            return reportAfterActivation(goal, inspection);
         }
-        if (found.presence() == Inspection.Presence.BLOCKED) {
-            return report(Report.State.FAILED, found.detail());
+        if (inspection.presence() == Inspection.Presence.BLOCKED) {
+            return report(Report.State.FAILED, inspection.detail());
         }
-        if (found.presence() == Inspection.Presence.AWAITS_IMAGE) {
+        if (inspection.presence() == Inspection.Presence.AWAITS_IMAGE) {
             return report(Report.State.FETCHING, "");
         }
         if (staging.canActivate(goal, target, installed)) {
-            return blocker.isEmpty()
+            return blockingMember.isEmpty()
                     ? report(Report.State.STAGED, "")
-                    : report(Report.State.STAGED, "not activated, because the version has failed on " + blocker)
+                    : report(Report.State.STAGED, "not activated, because the version has failed on " + blockingMember)
                             .withFlagIf(Report.Flag.STALLED, goal.head().phase().isFinal());
         }
         return reportForDownload(staging.downloads, target);
     }
 
-    private Report reportWithoutTarget(Installed last) {
-        if (last.outcome() == Installed.Outcome.FAILED) {
-            return failureReport(last).withFlagIf(Report.Flag.STRANDED, true);
+    private Report reportWithoutTarget(Installed lastInstall) {
+        if (lastInstall.outcome() == Installed.Outcome.FAILED) {
+            return failureReport(lastInstall).withFlagIf(Report.Flag.STRANDED, true);
         }
         // A member with a version from another environment has not taken part in the rollout that is being reverted.
-        boolean tookPart = ledger.find(last.generation()).isPresent();
+        boolean tookPart = ledger.find(lastInstall.generation()).isPresent();
         return report(
                         Report.State.UNCHANGED,
                         tookPart ? "it keeps this version, because no earlier one was deployed to it" : "")
                 .withFlagIf(Report.Flag.STRANDED, tookPart);
     }
 
-    private Report reportAfterActivation(Goal goal, Inspection found) {
-        Follower.Result outage = switcher.health.outage().orElse(null);
-        if (outage != null) {
-            return report(Report.State.FAILED, outage.failure(), outage.output())
+    private Report reportAfterActivation(Goal goal, Inspection inspection) {
+        Follower.Result healthFailure = switcher.health.outage().orElse(null);
+        if (healthFailure != null) {
+            return report(Report.State.FAILED, healthFailure.failure(), healthFailure.output())
                     .withFlagIf(Report.Flag.UNHEALTHY, true);
         }
-        if (found.presence() != Inspection.Presence.INTACT) {
+        if (inspection.presence() != Inspection.Presence.INTACT) {
             return report(
-                    Report.State.DRIFTED, found.detail().isEmpty() ? "the version has been deleted" : found.detail());
+                    Report.State.DRIFTED,
+                    inspection.detail().isEmpty() ? "the version has been deleted" : inspection.detail());
         }
         boolean runsSentVersion = !goal.isRollout() && goal.stable().isEmpty();
-        return found.isCurrent()
+        return inspection.isCurrent()
                 ? report(runsSentVersion ? Report.State.UNCHANGED : Report.State.CURRENT, "")
                 : report(Report.State.DRIFTED, "a link or a shared directory has been changed or deleted");
     }
@@ -98,8 +99,8 @@ record FollowerReporter(long nowNanos, Ledger ledger, Switcher switcher, Staging
                 .withFlagIf(Report.Flag.STALLED, isStalled);
     }
 
-    private Report failureReport(Installed last) {
-        return report(Report.State.FAILED, last.detail(), last.output());
+    private Report failureReport(Installed lastInstall) {
+        return report(Report.State.FAILED, lastInstall.detail(), lastInstall.output());
     }
 
     private Report report(Report.State state, String detail) {
@@ -111,7 +112,9 @@ record FollowerReporter(long nowNanos, Ledger ledger, Switcher switcher, Staging
         return new Report(
                 state,
                 token,
-                switcher.installed().map(last -> last.content().version()).orElse(""),
+                switcher.installed()
+                        .map(lastInstall -> lastInstall.content().version())
+                        .orElse(""),
                 detail,
                 output,
                 new TreeSet<>());

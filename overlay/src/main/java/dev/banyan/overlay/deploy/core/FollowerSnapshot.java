@@ -19,10 +19,10 @@ public record FollowerSnapshot(Environments environments, String environment, bo
     /**
      * The response to a survey, a query for the reports of the members that match {@code selector}.
      *
-     * @param scope for a survey about an abort or a rollback, the selector of the members that are to revert
+     * @param revertSelector for a survey about an abort or a rollback, the selector of the members that are to revert
      */
-    public Report respond(String askedEnvironment, String selector, Optional<String> scope) {
-        if (scope.isPresent() && reportIfTargetIn(askedEnvironment).isPresent()) {
+    public Report respond(String askedEnvironment, String selector, Optional<String> revertSelector) {
+        if (revertSelector.isPresent() && reportIfTargetIn(askedEnvironment).isPresent()) {
             return report;
         }
         String token = environments
@@ -31,16 +31,16 @@ public record FollowerSnapshot(Environments environments, String environment, bo
                 .map(Generation::token)
                 .orElse("");
         if (!environments.matches().test(selector)) {
-            boolean mayRevert = scope.filter(environments.matches()).isPresent()
+            boolean mayRevert = revertSelector.filter(environments.matches()).isPresent()
                     && !report.version().isEmpty();
             return new Report(Report.State.OTHER, mayRevert ? token : "", "", "", List.of(), new TreeSet<>());
         }
-        Optional<String> other = environments.selecting().stream()
+        Optional<String> otherEnvironment = environments.selecting().stream()
                 .filter(one -> !one.equals(askedEnvironment))
                 .findFirst();
-        if (other.isPresent()) {
-            String detail = "its labels match the environments " + Environments.displayName(other.get()) + " and "
-                    + Environments.displayName(askedEnvironment) + "; change its labels or a selector";
+        if (otherEnvironment.isPresent()) {
+            String detail = "its labels match the environments " + Environments.displayName(otherEnvironment.get())
+                    + " and " + Environments.displayName(askedEnvironment) + "; change its labels or a selector";
             return new Report(Report.State.REFUSED, "", report.version(), detail, List.of(), new TreeSet<>())
                     .withFlagIf(Report.Flag.OVERLAP, true);
         }

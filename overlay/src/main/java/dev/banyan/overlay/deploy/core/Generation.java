@@ -9,10 +9,11 @@ public record Generation(Intent intent, Progress progress) {
      * Orders generations; the greatest wins. Of two concurrent deployments, that is the one whose rollout got further,
      * so that a deployer that was cut off cannot displace a finished rollout.
      */
-    static final Comparator<Generation> ORDER = Comparator.comparingLong((Generation one) -> one.intent.number())
-            .thenComparing(one -> one.intent.kind())
-            .thenComparing(one -> one.phase() == Progress.Phase.COMPLETE)
-            .thenComparing(one -> one.progress.waves().count() > 0)
+    static final Comparator<Generation> ORDER = Comparator.comparingLong(
+                    (Generation generation) -> generation.intent.number())
+            .thenComparing(generation -> generation.intent.kind())
+            .thenComparing(generation -> generation.phase() == Progress.Phase.COMPLETE)
+            .thenComparing(generation -> generation.progress.waves().count() > 0)
             .thenComparing(Generation::id);
 
     public String id() {
@@ -72,10 +73,10 @@ public record Generation(Intent intent, Progress progress) {
     /** Merges two copies of one generation, keeping the later progress. */
     Generation merge(Generation other) {
         // Keep the more complete intent, because earlier Banyan releases drop the fields that they do not know.
-        boolean hasAllFields =
+        boolean isOwnIntentComplete =
                 intent.details().isPresent() && other.intent.attribution().equals(Attribution.NONE);
         return new Generation(
-                hasAllFields ? intent : other.intent,
+                isOwnIntentComplete ? intent : other.intent,
                 Progress.ORDER.compare(progress, other.progress) < 0 ? other.progress : progress);
     }
 

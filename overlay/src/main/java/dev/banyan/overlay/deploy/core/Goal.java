@@ -26,19 +26,20 @@ record Goal(
         String token) {
 
     /** Returns a member's goal; empty if the deployment does not apply. {@code matchesSelector} tests its labels. */
-    static Optional<Goal> of(Ledger ledger, String self, Optional<Installed> installed, Predicate<String> matches) {
+    static Optional<Goal> of(
+            Ledger ledger, String self, Optional<Installed> installed, Predicate<String> matchesSelector) {
         Generation head = ledger.liveHead().orElse(null);
         if (head == null) {
             return Optional.empty();
         }
-        Optional<Content> stable = ledger.stable().versionFor(matches);
+        Optional<Content> stable = ledger.stable().versionFor(matchesSelector);
         // A member returns to its sent version only if a generation of this ledger replaced that version.
         Optional<Content> fallback = stable.or(() -> installed
-                .filter(last -> ledger.find(last.generation()).isPresent())
+                .filter(current -> ledger.find(current.generation()).isPresent())
                 .flatMap(Installed::sent));
-        boolean isSelected = matches.test(head.selector());
+        boolean isSelected = matchesSelector.test(head.selector());
         boolean isUndoing = installed
-                .filter(last -> isUndoing(ledger, last, fallback, matches))
+                .filter(current -> isUndoing(ledger, current, fallback, matchesSelector))
                 .isPresent();
         if (!isSelected && !isUndoing) {
             return Optional.empty();
@@ -52,65 +53,70 @@ record Goal(
         Optional<Content> run = admitted
                 ? desired
                 : installed
-                        .filter(last -> last.matches(desired.get(), Installed.Outcome.HEALTHY)
-                                || (!isUndoing && keepsVersion(ledger, head, last)))
+                        .filter(current -> current.matches(desired.get(), Installed.Outcome.HEALTHY)
+                                || (!isUndoing && keepsVersion(ledger, head, current)))
                         .map(Installed::content)
                         .or(() -> fallback.filter(_ -> isUndoing
                                 || (stable.isEmpty()
                                         ? hasFailed(installed)
-                                        : matches.test(head.lastStableSelector()))));
+                                        : matchesSelector.test(head.lastStableSelector()))));
         return Optional.of(new Goal(head, stable, desired, run, admitted, true, isUndoing && !admitted, head.token()));
     }
 
     private static boolean hasFailed(Optional<Installed> installed) {
         return installed
-                .filter(last -> last.outcome() == Installed.Outcome.FAILED)
+                .filter(current -> current.outcome() == Installed.Outcome.FAILED)
                 .isPresent();
     }
 
     /** Whether the member must switch away from a version of this ledger, because of an abort or a rollback. */
-    boolean undoes(Ledger ledger, Installed last, Predicate<String> matches) {
-        return ledger.find(last.generation()).isPresent() && isUndoing(ledger, last, run, matches);
+    boolean undoes(Ledger ledger, Installed current, Predicate<String> matchesSelector) {
+        return ledger.find(current.generation()).isPresent() && isUndoing(ledger, current, run, matchesSelector);
     }
 
     /** Whether an abort or a rollback applies to the member's version, whatever the current selector is. */
     private static boolean isUndoing(
-            Ledger ledger, Installed last, Optional<Content> fallback, Predicate<String> matches) {
+            Ledger ledger, Installed current, Optional<Content> fallback, Predicate<String> matchesSelector) {
         Generation head = ledger.head().orElseThrow();
-        if (last.rollback() && fallback.equals(Optional.of(last.content()))) {
-            return last.outcome() != Installed.Outcome.HEALTHY
-                    || (head.reverts() && last.generation().equals(head.id()));
+        if (current.rollback() && fallback.equals(Optional.of(current.content()))) {
+            return current.outcome() != Installed.Outcome.HEALTHY
+                    || (head.reverts() && current.generation().equals(head.id()));
         }
-        Optional<Generation> own = ledger.find(last.generation());
-        long number = own.map(one -> one.intent().number()).orElse(0L);
-        boolean isUnstable = own.filter(one -> one.phase() != Progress.Phase.COMPLETE
-                        && one.intent().desired().equals(last.content()))
+        Optional<Generation> installedBy = ledger.find(current.generation());
+        long installedNumber =
+                installedBy.map(generation -> generation.intent().number()).orElse(0L);
+        boolean isFromIncompleteRollout = installedBy
+                .filter(generation -> generation.phase() != Progress.Phase.COMPLETE
+                        && generation.intent().desired().equals(current.content()))
                 .isPresent();
         // A rollback outside the member's scope is ignored if a later deployment has succeeded without the member.
         // Otherwise, a member with no version to return to would be reported for every such rollback.
-        boolean isLeftOut = !matches.test(head.intent().scope())
+        boolean isLeftOut = !matchesSelector.test(head.intent().scope())
                 && ledger.generations().stream()
-                        .anyMatch(one -> one.intent().number() > number
-                                && !one.reverts()
-                                && one.phase() == Progress.Phase.COMPLETE);
+                        .anyMatch(generation -> generation.intent().number() > installedNumber
+                                && !generation.reverts()
+                                && generation.phase() == Progress.Phase.COMPLETE);
         return (fallback.isPresent() || (head.reverts() && !isLeftOut))
-                && fallback.filter(content -> last.matches(content, Installed.Outcome.HEALTHY))
+                && fallback.filter(content -> current.matches(content, Installed.Outcome.HEALTHY))
                         .isEmpty()
                 && ledger.generations().stream()
-                        .filter(one -> one.reverts()
-                                && (one.intent().number() > number
-                                        || one.equals(head)
-                                        || one.id().equals(last.generation())))
-                        .anyMatch(one -> isUnstable
-                                || (one.intent().kind() == Intent.Kind.ROLLBACK
-                                        && matches.test(one.intent().scope())));
+                        .filter(generation -> generation.reverts()
+                                && (generation.intent().number() > installedNumber
+                                        || generation.equals(head)
+                                        || generation.id().equals(current.generation())))
+                        .anyMatch(generation -> isFromIncompleteRollout
+                                || (generation.intent().kind() == Intent.Kind.ROLLBACK
+                                        && matchesSelector.test(
+                                                generation.intent().scope())));
     }
 
     /** Whether the member keeps a version that an unfinished rollout gave it, rather than switching back while it waits for its next wave. */
-    private static boolean keepsVersion(Ledger ledger, Generation head, Installed last) {
-        return ledger.find(last.generation())
-                .filter(own -> !own.phase().isFinal() && own.intent().desired().equals(last.content()))
-                .filter(own -> own.id().equals(head.id()) || last.outcome() != Installed.Outcome.FAILED)
+    private static boolean keepsVersion(Ledger ledger, Generation head, Installed current) {
+        return ledger.find(current.generation())
+                .filter(installedBy -> !installedBy.phase().isFinal()
+                        && installedBy.intent().desired().equals(current.content()))
+                .filter(installedBy ->
+                        installedBy.id().equals(head.id()) || current.outcome() != Installed.Outcome.FAILED)
                 .isPresent();
     }
 

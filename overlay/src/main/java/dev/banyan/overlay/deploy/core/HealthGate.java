@@ -10,21 +10,21 @@ final class HealthGate {
 
     private final long minHealthyNanos;
     private final long deadlineNanos;
-    private final int threshold;
+    private final int failureThreshold;
     private OptionalLong passingSinceNanos = OptionalLong.empty();
 
     /** A passing run resets this count only before the deadline, so that a flapping service eventually fails. */
     private int failures;
 
-    HealthGate(long nowNanos, Intent intent, int threshold) {
+    HealthGate(long nowNanos, Intent intent, int failureThreshold) {
         Strategy.Gate gate = intent.strategy().gate();
         this.minHealthyNanos = intent.isImmediate() ? 0 : gate.minHealthy().toNanos();
         this.deadlineNanos = nowNanos + gate.healthTimeout().toNanos();
-        this.threshold = threshold;
+        this.failureThreshold = failureThreshold;
     }
 
     boolean wouldNextFailureBeFatal(long nowNanos) {
-        return nowNanos >= deadlineNanos && failures + 1 >= threshold;
+        return nowNanos >= deadlineNanos && failures + 1 >= failureThreshold;
     }
 
     /**

@@ -18,7 +18,7 @@ final class HealthMonitor {
     /** When the last check ended; empty if a check is due now. */
     private OptionalLong lastCheckEndNanos = OptionalLong.empty();
 
-    private int failures;
+    private int consecutiveFailures;
     private Follower.Result lastResult = Follower.Result.OK;
 
     HealthMonitor(
@@ -31,7 +31,7 @@ final class HealthMonitor {
     /** Forgets the results, including that of a running check, because the service is being replaced. */
     void reset() {
         checking = false;
-        failures = 0;
+        consecutiveFailures = 0;
         makeCheckDue();
     }
 
@@ -54,7 +54,7 @@ final class HealthMonitor {
         if (checking || !programs.has(Follower.Program.HEALTH_CHECK, installed.content())) {
             return TreeProtocol.NEVER;
         }
-        long pauseNanos = isUrgent || isSuspect()
+        long pauseNanos = isUrgent || isUndecided()
                 ? HealthGate.INTERVAL_NANOS
                 : programs.checkInterval().toNanos();
         if (lastCheckEndNanos.isPresent() && nowNanos < lastCheckEndNanos.getAsLong() + pauseNanos) {
@@ -72,27 +72,28 @@ final class HealthMonitor {
         }
         checking = false;
         lastCheckEndNanos = OptionalLong.of(nowNanos);
-        failures = result.failure().isEmpty() ? 0 : Math.min(failures + 1, programs.checkThreshold());
+        consecutiveFailures =
+                result.failure().isEmpty() ? 0 : Math.min(consecutiveFailures + 1, programs.checkThreshold());
         lastResult = result;
-        verifying &= isSuspect();
+        verifying &= isUndecided();
         return true;
     }
 
     /** The last failed result, if the consecutive failures have reached the threshold. */
     Optional<Follower.Result> outage() {
-        return failures >= programs.checkThreshold() ? Optional.of(lastResult) : Optional.empty();
+        return consecutiveFailures >= programs.checkThreshold() ? Optional.of(lastResult) : Optional.empty();
     }
 
     boolean isOneFailureFromOutage() {
-        return failures + 1 >= programs.checkThreshold();
+        return consecutiveFailures + 1 >= programs.checkThreshold();
     }
 
     /** Whether the health is undecided: a result is outstanding, or checks have failed but fewer times than the threshold. */
-    boolean isSuspect() {
+    boolean isUndecided() {
         return installedVersion
                         .get()
                         .filter(version -> programs.has(Follower.Program.HEALTH_CHECK, version.content()))
                         .isPresent()
-                && (lastCheckEndNanos.isEmpty() || (failures > 0 && outage().isEmpty()));
+                && (lastCheckEndNanos.isEmpty() || (consecutiveFailures > 0 && outage().isEmpty()));
     }
 }

@@ -32,7 +32,7 @@ public final class ImageCatalog {
                 .forEach(image -> repositories
                         .computeIfAbsent(image.repository(), _ -> new ArrayList<>())
                         .add(image));
-        repositories.replaceAll((_, own) -> List.copyOf(own));
+        repositories.replaceAll((_, repositoryImages) -> List.copyOf(repositoryImages));
     }
 
     public List<String> repositories() {
@@ -90,16 +90,20 @@ public final class ImageCatalog {
     }
 
     /** The number of images to keep, which a push inherits unless it sets its own limit. */
-    public int keep(String repository, String selector) {
-        return series(repository, selector).findFirst().map(PushedImage::keep).orElse(KEEP_ALL);
+    public int keepLimit(String repository, String selector) {
+        return withRepositoryAndSelector(repository, selector)
+                .findFirst()
+                .map(PushedImage::keep)
+                .orElse(KEEP_ALL);
     }
 
     /** Whether a tag is pinned. A new push of the tag inherits this by default. */
     public boolean isPinned(String repository, String tag, String selector) {
-        return series(repository, selector).anyMatch(image -> image.tag().equals(tag) && image.pinned());
+        return withRepositoryAndSelector(repository, selector)
+                .anyMatch(image -> image.tag().equals(tag) && image.pinned());
     }
 
-    private Stream<PushedImage> series(String repository, String selector) {
+    private Stream<PushedImage> withRepositoryAndSelector(String repository, String selector) {
         return of(repository).stream().filter(image -> image.selector().equals(selector));
     }
 
@@ -133,31 +137,34 @@ public final class ImageCatalog {
                 needed.stream().flatMap(image -> pushesOf(image).stream()).toList();
         return new ImageCatalog(added)
                 .repositories.values().stream()
-                        .flatMap(own -> next.beyondKeepLimit(own.getFirst(), retention))
+                        .flatMap(repositoryImages -> next.beyondKeepLimit(repositoryImages.getFirst(), retention))
                         .filter(image -> !kept.contains(image))
                         .filter(image -> next.isReplaced(image) || kept.stream().noneMatch(image::isLaterPushOf))
                         .toList();
     }
 
-    /** The images that expire. All tags of the newest {@code keep} digests and {@code keep} pushes stay. */
+    /** The images that expire. All tags of the newest {@code keepLimit} digests and {@code keepLimit} pushes stay. */
     private Stream<PushedImage> beyondKeepLimit(PushedImage newest, Retention retention) {
         int keep = retention.keep().orElse(newest.keep());
-        List<PushedImage> series = series(newest.repository(), newest.selector())
+        List<PushedImage> candidates = withRepositoryAndSelector(newest.repository(), newest.selector())
                 .filter(image -> !AuxiliaryImages.isAuxiliary(image.tag()))
                 .toList();
-        List<PushedImage.Push> pushes =
-                series.stream().map(PushedImage::push).distinct().limit(keep).toList();
-        Map<String, PushedImage> digests = new LinkedHashMap<>();
-        for (int i = 0; i < series.size() && digests.size() < keep; i++) {
-            digests.putIfAbsent(series.get(i).digest(), series.get(i));
+        List<PushedImage.Push> pushes = candidates.stream()
+                .map(PushedImage::push)
+                .distinct()
+                .limit(keep)
+                .toList();
+        Map<String, PushedImage> newestByDigest = new LinkedHashMap<>();
+        for (int i = 0; i < candidates.size() && newestByDigest.size() < keep; i++) {
+            newestByDigest.putIfAbsent(candidates.get(i).digest(), candidates.get(i));
         }
         // A replaced entry is kept only if it is the newest entry of its digest. An older entry could
         // outlive the entry that replaced it, and its tag would then revert.
-        return series.stream()
+        return candidates.stream()
                 .filter(image -> !pushes.contains(image.push()))
                 .filter(image -> isReplaced(image)
-                        ? !image.equals(digests.get(image.digest()))
-                        : !(digests.containsKey(image.digest())
+                        ? !image.equals(newestByDigest.get(image.digest()))
+                        : !(newestByDigest.containsKey(image.digest())
                                 || image.pinned()
                                 || retention.pins().test(image.tag())
                                 || hidesEarlierImage(image)));
@@ -177,16 +184,16 @@ public final class ImageCatalog {
      *
      * @param reference a tag or a digest; empty for the whole repository
      */
-    public List<PushedImage> named(String repository, String reference) {
-        List<PushedImage> named = withAuxiliary(repository).stream()
+    public List<PushedImage> entriesToRemove(String repository, String reference) {
+        List<PushedImage> matching = withAuxiliary(repository).stream()
                 .filter(image -> reference.isEmpty()
                         || image.tag().equals(reference)
                         || image.digest().equals(reference))
                 .toList();
         List<PushedImage> tagged =
-                named.stream().filter(image -> !isReplaced(image)).toList();
+                matching.stream().filter(image -> !isReplaced(image)).toList();
         return withAuxiliary(repository).stream()
-                .filter(image -> named.contains(image) || tagged.stream().anyMatch(one -> one.replaces(image)))
+                .filter(image -> matching.contains(image) || tagged.stream().anyMatch(one -> one.replaces(image)))
                 .toList();
     }
 
@@ -199,10 +206,10 @@ public final class ImageCatalog {
     public List<PushedImage> untaggedEntries(
             List<PushedImage> keptByDigest, List<PushedImage> removed, String author, LongSupplier pushIds) {
         Function<PushedImage, List<?>> keyOf = image -> List.of(image.repository(), image.selector(), image.content());
-        Set<List<?>> held = new LinkedHashSet<>();
-        all().stream().filter(image -> !removed.contains(image)).forEach(image -> held.add(keyOf.apply(image)));
+        Set<List<?>> presentKeys = new LinkedHashSet<>();
+        all().stream().filter(image -> !removed.contains(image)).forEach(image -> presentKeys.add(keyOf.apply(image)));
         return keptByDigest.stream()
-                .filter(image -> held.add(keyOf.apply(image)))
+                .filter(image -> presentKeys.add(keyOf.apply(image)))
                 .map(image -> image.untagged(pushIds.getAsLong(), author))
                 .toList();
     }

@@ -22,7 +22,7 @@ public record Inspection(Presence presence, boolean isCurrent, String detail, Op
         BLOCKED
     }
 
-    public Inspection withObstacle(Presence other, String cause) {
-        return new Inspection(other, isCurrent, cause, sent);
+    public Inspection withObstacle(Presence newPresence, String cause) {
+        return new Inspection(newPresence, isCurrent, cause, sent);
     }
 }

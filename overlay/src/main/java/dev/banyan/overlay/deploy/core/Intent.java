@@ -60,7 +60,7 @@ public record Intent(
         }
     }
 
-    public Intent with(Strategy next, Details added) {
+    public Intent with(Strategy newStrategy, Details intentDetails) {
         return new Intent(
                 number,
                 id,
@@ -72,14 +72,15 @@ public record Intent(
                 desired,
                 stable,
                 stableSelector,
-                next,
-                Optional.of(added));
+                newStrategy,
+                Optional.of(intentDetails));
     }
 
     /** Records the remote client that sent the command. An intent of an earlier release, which has no details, is returned unchanged. */
-    public Intent with(Attribution by) {
+    public Intent with(Attribution client) {
         return details.map(old -> with(
-                        strategy, new Details(old.stable, old.fingerprint, old.scope, old.immediate, old.sharing, by)))
+                        strategy,
+                        new Details(old.stable, old.fingerprint, old.scope, old.immediate, old.sharing, client)))
                 .orElse(this);
     }
 
@@ -127,7 +128,7 @@ public record Intent(
         return desired.hasApplication()
                 || stable.filter(Content::hasApplication).isPresent()
                 || details.stream()
-                        .flatMap(added -> added.stable().assignments().stream())
+                        .flatMap(intentDetails -> intentDetails.stable().assignments().stream())
                         .anyMatch(one -> one.content().hasApplication());
     }
 

@@ -90,9 +90,9 @@ public record Ledger(List<Generation> generations) {
             return before;
         }
         // In older Banyan releases, a rollback switched all its targets, even members that never had the version.
-        boolean isBackwards =
+        boolean isDesiredStable =
                 before.first(one -> one.content().equals(intent.desired())).isPresent();
-        return before.first(one -> isBackwards
+        return before.first(one -> isDesiredStable
                         && !one.content().equals(intent.desired())
                         && one.equals(before.assignments().getFirst()))
                 .map(undone -> before.without(undone, intent.selector()))

@@ -31,11 +31,11 @@ public record Lineage(String generation, List<String> earlier) {
      */
     Lineage movedTo(String id, Ledger ledger, List<Generation> heads) {
         return ledger.find(id)
-                .map(own -> new Lineage(
+                .map(target -> new Lineage(
                         id,
                         Stream.concat(ledger.generations().stream(), heads.stream())
                                 .filter(one ->
-                                        one.intent().number() <= own.intent().number()
+                                        one.intent().number() <= target.intent().number()
                                                 && !one.id().equals(id))
                                 .map(Generation::id)
                                 .distinct()

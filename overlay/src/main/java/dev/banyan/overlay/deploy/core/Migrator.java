@@ -49,11 +49,12 @@ public final class Migrator {
         }
     }
 
-    void migrationEnded(Follower.Result result, boolean isKnown) {
+    void migrationEnded(Follower.Result result, boolean isOutcomeKnown) {
         running = false;
         Migration.State state = result.failure().isEmpty() ? Migration.State.DONE : Migration.State.FAILED;
         runs = Stream.concat(
-                        Stream.of(new Run(runs.getFirst().id(), isKnown ? state : Migration.State.UNKNOWN, result)),
+                        Stream.of(new Run(
+                                runs.getFirst().id(), isOutcomeKnown ? state : Migration.State.UNKNOWN, result)),
                         runs.stream().skip(1))
                 .toList();
     }

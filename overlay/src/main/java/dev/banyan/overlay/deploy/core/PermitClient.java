@@ -33,8 +33,8 @@ final class PermitClient {
         return request.use() == Permits.Use.ACTIVE;
     }
 
-    void replyReceived(long nowNanos, Permits.Request answered, Permits.Reply reply) {
-        if (answered.equals(request) && answered.use() == Permits.Use.WAITING) {
+    void replyReceived(long nowNanos, Permits.Request answeredRequest, Permits.Reply reply) {
+        if (answeredRequest.equals(request) && answeredRequest.use() == Permits.Use.WAITING) {
             blocker = reply.blocker();
             nextRequestNanos = nowNanos
                     + (reply.granted() ? Permits.RENEW_INTERVAL_NANOS : Math.min(reply.retryNanos(), RETRY_NANOS_MAX));

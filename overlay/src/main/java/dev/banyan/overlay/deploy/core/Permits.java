@@ -56,18 +56,18 @@ public final class Permits {
 
     /** The leases of the members that share a limit: for each use, the expiry time by member, earliest first. */
     private static final class Queue {
-        final Map<Use, LinkedHashMap<String, Long>> members = new EnumMap<>(Use.class);
+        final Map<Use, LinkedHashMap<String, Long>> leasesByUse = new EnumMap<>(Use.class);
 
         Map<String, Long> leasesIn(Use use) {
-            return members.computeIfAbsent(use, _ -> new LinkedHashMap<>());
+            return leasesByUse.computeIfAbsent(use, _ -> new LinkedHashMap<>());
         }
 
         int size() {
-            return members.values().stream().mapToInt(Map::size).sum();
+            return leasesByUse.values().stream().mapToInt(Map::size).sum();
         }
 
         void expire(long nowNanos) {
-            for (Map<String, Long> leases : members.values()) {
+            for (Map<String, Long> leases : leasesByUse.values()) {
                 Iterator<Long> oldest = leases.values().iterator();
                 while (oldest.hasNext() && oldest.next() < nowNanos) {
                     oldest.remove();
@@ -100,7 +100,7 @@ public final class Permits {
         queue.expire(nowNanos);
         // A member that already has a permit is granted it again, because the first response may have been lost.
         boolean hadPermit = queue.leasesIn(Use.ACTIVE).containsKey(request.member());
-        queue.members.values().forEach(leases -> leases.remove(request.member()));
+        queue.leasesByUse.values().forEach(leases -> leases.remove(request.member()));
         Set<String> failed = queue.leasesIn(Use.FAILED).keySet();
         String blocker = failed.size() > request.maxFailures()
                 ? failed.stream().findFirst().orElse("")

@@ -57,8 +57,8 @@ record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int r
     }
 
     /** The quorum if this many of the responding targets were silent. */
-    Quorum withSilent(int targets) {
+    Quorum withSilent(int count) {
         return new Quorum(
-                gate, responding - targets, refusing, known, recorded, Math.min(recorded, recordedSilent + targets));
+                gate, responding - count, refusing, known, recorded, Math.min(recorded, recordedSilent + count));
     }
 }

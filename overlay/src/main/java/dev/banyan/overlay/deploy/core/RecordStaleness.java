@@ -36,14 +36,14 @@ public final class RecordStaleness {
      */
     public boolean observe(long nowNanos, long totalPausedNanos, long lastRootNanos) {
         boolean hasPaused = totalPausedNanos - pausedNanos >= PAUSE_MIN.toNanos();
-        boolean isDisturbed = hasPaused || lastRootNanos != rootSinceNanos;
-        if (isDisturbed) {
+        boolean mayHaveMissedPush = hasPaused || lastRootNanos != rootSinceNanos;
+        if (mayHaveMissedPush) {
             staleSinceNanos = hasPaused ? nowNanos : Math.max(staleSinceNanos, lastRootNanos);
             mayBeStale = true;
         }
         pausedNanos = totalPausedNanos;
         rootSinceNanos = lastRootNanos;
-        return isDisturbed;
+        return mayHaveMissedPush;
     }
 
     /** Records the result of asking other members whether this node's records are current. */

@@ -114,8 +114,8 @@ public record Report(State state, String token, String version, String detail, L
         return state == State.CURRENT && detail.isEmpty() ? withState(state, note, output) : this;
     }
 
-    Report withState(State other, String cause, List<String> outputLines) {
-        return new Report(other, token, version, cause, outputLines, flags);
+    Report withState(State newState, String cause, List<String> outputLines) {
+        return new Report(newState, token, version, cause, outputLines, flags);
     }
 
     /** Adds the flags that follow from the application's hooks, if the member runs such hooks. */
@@ -129,10 +129,10 @@ public record Report(State state, String token, String version, String detail, L
     }
 
     /** Returns this report, changed to {@code BEHIND} if its token is not the expected one. */
-    Report relativeTo(String expected) {
+    Report relativeTo(String expectedToken) {
         // A non-target reports a token only if a rollback that it has not yet received could apply to it.
         // Without a token, it cannot be behind.
-        if ((!state.isTarget() && token.isEmpty()) || token.equals(expected)) {
+        if ((!state.isTarget() && token.isEmpty()) || token.equals(expectedToken)) {
             return this;
         }
         // Drop a stall that belongs to another generation. It would fail the member before it has even received the

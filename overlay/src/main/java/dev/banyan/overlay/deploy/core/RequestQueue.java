@@ -15,7 +15,7 @@ public final class RequestQueue {
 
     public static final int SIZE_MAX = 100;
 
-    private record Lease(long seenNanos, boolean isExecuting) {}
+    private record Lease(long polledNanos, boolean isExecuting) {}
 
     private final Map<String, Lease> leases = new LinkedHashMap<>();
 
@@ -26,23 +26,23 @@ public final class RequestQueue {
      * @return the number of requests before it
      * @throws CommandRefusedException if the queue is full
      */
-    public int poll(long nowNanos, String request, boolean isRolloutRunning) {
+    public int poll(long nowNanos, String requestId, boolean isRolloutRunning) {
         expire(nowNanos);
-        if (leases.size() >= SIZE_MAX && !leases.containsKey(request)) {
+        if (leases.size() >= SIZE_MAX && !leases.containsKey(requestId)) {
             throw new CommandRefusedException(
                     SIZE_MAX + " requests are already waiting for this deployment; try again later");
         }
-        leases.put(request, new Lease(nowNanos, false));
-        int ahead = List.copyOf(leases.keySet()).indexOf(request);
+        leases.put(requestId, new Lease(nowNanos, false));
+        int ahead = List.copyOf(leases.keySet()).indexOf(requestId);
         if (ahead == 0 && !isRolloutRunning) {
-            leases.put(request, new Lease(nowNanos, true));
+            leases.put(requestId, new Lease(nowNanos, true));
         }
         return ahead;
     }
 
     /** Ends a request, whether it has succeeded or failed. */
-    public void remove(String request) {
-        leases.remove(request);
+    public void remove(String requestId) {
+        leases.remove(requestId);
     }
 
     public boolean isEmpty(long nowNanos) {
@@ -51,6 +51,6 @@ public final class RequestQueue {
     }
 
     private void expire(long nowNanos) {
-        leases.values().removeIf(lease -> !lease.isExecuting() && nowNanos - lease.seenNanos() > LEASE.toNanos());
+        leases.values().removeIf(lease -> !lease.isExecuting() && nowNanos - lease.polledNanos() > LEASE.toNanos());
     }
 }

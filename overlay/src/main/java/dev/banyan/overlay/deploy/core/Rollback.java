@@ -36,22 +36,22 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
     record Plan(StableVersions stable, String scope, Assignment target, boolean continues) {
         /** The version to which a further rollback returns. */
         Optional<Assignment> nextEarlierVersion() {
-            return stable.without(target, target.selector()).first(one -> one.covers(target.selector()));
+            return stable.without(target, target.selector()).first(assignment -> assignment.covers(target.selector()));
         }
     }
 
     Plan plan() {
         StableVersions stable = ledger.stable();
-        boolean isAboutHead = request.scope()
+        boolean addressesHead = request.scope()
                 .map(scope -> Selectors.areEquivalent(scope, head.intent().scope())
                         || Selectors.areEquivalent(scope, head.selector()))
                 .orElse(true);
-        if (!isAboutHead && !head.phase().isFinal()) {
+        if (!addressesHead && !head.phase().isFinal()) {
             throw new CommandRefusedException(name + " is being rolled out to " + Selectors.displayText(head.selector())
                     + "; roll that back first, without --where");
         }
         // A repeated command need not equal the head's scope, which can be narrower than the selector that was typed.
-        boolean isRepeated = isAboutHead
+        boolean isRepeated = addressesHead
                 || request.scope()
                         .filter(scope ->
                                 Selectors.eitherImplies(scope, head.intent().scope()))
@@ -63,7 +63,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
         }
         if (continues || !head.phase().isFinal()) {
             Content content = head.lastStable().orElseThrow(() -> noEarlierVersion(scope));
-            String fingerprint = stable.first(one -> one.content().equals(content))
+            String fingerprint = stable.first(assignment -> assignment.content().equals(content))
                     .map(Assignment::fingerprint)
                     .orElse("");
             return new Plan(
@@ -73,30 +73,30 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                     continues);
         }
         if (head.phase() == Progress.Phase.ABORTED
-                && isAboutHead
+                && addressesHead
                 && head.lastStable().isPresent()) {
             throw new CommandRefusedException("the last deployment of " + name
                     + " has already been rolled back; to go further back, choose a version from "
                     + "'banyan deployment history' with --version-id");
         }
-        Assignment undone =
-                stable.first(one -> survey.appliesInScope(one, scope)).orElseThrow(() -> noEarlierVersion(scope));
-        String members = Selectors.intersection(undone.selector(), scope);
-        requireRoomForException(stable, members);
-        StableVersions next = stable.without(undone, members);
+        Assignment undone = stable.first(assignment -> survey.appliesInScope(assignment, scope))
+                .orElseThrow(() -> noEarlierVersion(scope));
+        String undoneScope = Selectors.intersection(undone.selector(), scope);
+        requireRoomForException(stable, undoneScope);
+        StableVersions next = stable.without(undone, undoneScope);
         return new Plan(
                 next,
-                members,
-                mainTarget(next, members, _ -> true).orElseThrow(() -> noEarlierVersion(members)),
+                undoneScope,
+                chooseDesiredVersion(next, undoneScope, _ -> true).orElseThrow(() -> noEarlierVersion(undoneScope)),
                 false);
     }
 
     /** Whether some member may not have completed the rollback or abort in the head. If so, repeating the command must not go further back. */
     private boolean isRevertUnfinished() {
         Collection<Report> reports = survey.targets().values();
-        int known = head.progress().targets().updated(survey).knownCount();
+        int knownTargetCount = head.progress().targets().updated(survey).knownCount();
         return reports.isEmpty()
-                || !head.intent().strategy().gate().isReachable(reports.size(), known)
+                || !head.intent().strategy().gate().isReachable(reports.size(), knownTargetCount)
                 || reports.stream()
                         // Ignore members that know the head but do not follow it: they are surveyed, but have nothing
                         // to revert.
@@ -108,9 +108,9 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
 
     /** Fails if {@link Assignment#except} is full, because one more partial rollback would withdraw the version from all its members. */
     private void requireRoomForException(StableVersions stable, String scope) {
-        stable.first(one -> request.scope().isPresent() && survey.appliesInScope(one, scope))
-                .filter(one ->
-                        one.except().size() == Assignment.EXCEPTIONS_MAX && !Selectors.implies(one.selector(), scope))
+        stable.first(assignment -> request.scope().isPresent() && survey.appliesInScope(assignment, scope))
+                .filter(assignment -> assignment.except().size() == Assignment.EXCEPTIONS_MAX
+                        && !Selectors.implies(assignment.selector(), scope))
                 .ifPresent(full -> {
                     throw new CommandRefusedException("this version of " + name + " has been rolled back with "
                             + Assignment.EXCEPTIONS_MAX + " different selectors, which is the limit; roll back "
@@ -119,13 +119,16 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
     }
 
     /** Chooses the {@link Plan#target} among the eligible stable versions that apply in the scope. */
-    private Optional<Assignment> mainTarget(StableVersions stable, String scope, Predicate<Assignment> eligible) {
-        Optional<Assignment> newest = stable.first(one -> eligible.test(one) && survey.appliesInScope(one, scope));
+    private Optional<Assignment> chooseDesiredVersion(
+            StableVersions stable, String scope, Predicate<Assignment> eligible) {
+        Optional<Assignment> newest =
+                stable.first(assignment -> eligible.test(assignment) && survey.appliesInScope(assignment, scope));
         // Prefer a version that applies to all members in the scope, because the rollback adopts its selector.
-        return newest.filter(one -> survey.targets().keySet().stream()
+        return newest.filter(assignment -> survey.targets().keySet().stream()
                         .allMatch(member -> !survey.matches().test(member, scope)
-                                || one.appliesTo(selector -> survey.matches().test(member, selector))))
-                .or(() -> stable.first(one -> eligible.test(one) && one.covers(scope)))
+                                || assignment.appliesTo(
+                                        selector -> survey.matches().test(member, selector))))
+                .or(() -> stable.first(assignment -> eligible.test(assignment) && assignment.covers(scope)))
                 .or(() -> newest);
     }
 
@@ -135,13 +138,15 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
         requireRoomForException(stable, scope);
         StableVersions next = stable;
         Set<String> selectors = new TreeSet<>();
-        for (Assignment one : deployed) {
-            if (!Selectors.areDisjoint(one.selector(), scope) && selectors.add(one.selector())) {
-                next = next.returnedTo(one, scope);
+        for (Assignment assignment : deployed) {
+            if (!Selectors.areDisjoint(assignment.selector(), scope) && selectors.add(assignment.selector())) {
+                next = next.returnedTo(assignment, scope);
             }
         }
-        Assignment target = mainTarget(
-                        next, scope, one -> one.content().version().equals(content.version()))
+        Assignment target = chooseDesiredVersion(
+                        next,
+                        scope,
+                        assignment -> assignment.content().version().equals(content.version()))
                 .orElseThrow(() -> new CommandRefusedException("version " + idPrefix + " of " + name
                         + " was deployed to "
                         + Selectors.displayText(deployed.getFirst().selector()) + ", not to "
@@ -158,10 +163,13 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
     static List<Assignment> findByIdPrefix(String name, Ledger ledger, String idPrefix) {
         String prefix = idPrefix.strip().toLowerCase(Locale.ROOT);
         List<Assignment> matching = ledger.everStable()
-                .filter(one -> !prefix.isEmpty() && one.content().version().startsWith(prefix))
+                .filter(assignment ->
+                        !prefix.isEmpty() && assignment.content().version().startsWith(prefix))
                 .toList();
-        long versions =
-                matching.stream().map(one -> one.content().version()).distinct().count();
+        long versions = matching.stream()
+                .map(assignment -> assignment.content().version())
+                .distinct()
+                .count();
         if (versions != 1) {
             throw new CommandRefusedException((versions == 0 ? "no stable version" : "more than one version") + " of "
                     + name + " starts with '" + idPrefix + "'; 'banyan deployment history' lists the versions");

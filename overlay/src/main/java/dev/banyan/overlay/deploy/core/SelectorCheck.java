@@ -25,17 +25,19 @@ public record SelectorCheck(String name, Ledger ledger, Survey survey, String se
             return;
         }
         others.forEach((environment, other) -> other.liveHead().ifPresent(head -> {
-            List<String> both = Stream.concat(
+            List<String> overlappingMembers = Stream.concat(
                             survey.membersWith(Report.Flag.OVERLAP).stream(), survey.silent().stream())
                     .filter(member -> survey.matches().test(member, head.selector()))
                     .toList();
-            if (!both.isEmpty() || Selectors.eitherImplies(selector, head.selector())) {
+            if (!overlappingMembers.isEmpty() || Selectors.eitherImplies(selector, head.selector())) {
                 throw new CommandRefusedException(
                         "cannot deploy " + name + " to " + Selectors.displayText(selector)
                                 + ": that overlaps with the environment "
                                 + Environments.displayName(environment) + " (" + Selectors.displayText(head.selector())
                                 + ")"
-                                + (both.isEmpty() ? "" : " on " + Commands.abbreviatedList(both))
+                                + (overlappingMembers.isEmpty()
+                                        ? ""
+                                        : " on " + Commands.abbreviatedList(overlappingMembers))
                                 + "; select other members with --where, or end that environment with 'banyan deployment remove'");
             }
         }));

@@ -63,19 +63,19 @@ public record StableVersions(List<Assignment> assignments) {
         return withdraw(
                 scope,
                 undone::hasSameContentExceptTimes,
-                indexOf(one -> one.covers(scope) && !one.hasSameContentExceptTimes(undone)));
+                firstIndexOrSize(one -> one.covers(scope) && !one.hasSameContentExceptTimes(undone)));
     }
 
     /** Makes a version stable for the members in {@code scope} to which it was deployed, and withdraws all later versions from those members. */
     StableVersions returnedTo(Assignment target, String scope) {
-        String members = Selectors.intersection(target.selector(), scope);
-        int index = indexOf(one -> one.content().equals(target.content()) && one.covers(members));
+        String affectedSelector = Selectors.intersection(target.selector(), scope);
+        int index = firstIndexOrSize(one -> one.content().equals(target.content()) && one.covers(affectedSelector));
         return index < assignments.size()
-                ? withdraw(members, one -> !one.content().equals(target.content()), index)
-                : with(Assignment.of(members, target.content(), target.fingerprint()));
+                ? withdraw(affectedSelector, one -> !one.content().equals(target.content()), index)
+                : with(Assignment.of(affectedSelector, target.content(), target.fingerprint()));
     }
 
-    private int indexOf(Predicate<Assignment> condition) {
+    private int firstIndexOrSize(Predicate<Assignment> condition) {
         return (int) assignments.stream().takeWhile(condition.negate()).count();
     }
 
@@ -94,9 +94,9 @@ public record StableVersions(List<Assignment> assignments) {
         for (Assignment one : assignments) {
             List<Assignment> kept = bySelector.computeIfAbsent(one.selector(), _ -> new ArrayList<>());
             // A version that was withdrawn from some members does not count, because they need the next older one.
-            List<Assignment> whole =
+            List<Assignment> neverWithdrawn =
                     kept.stream().filter(other -> other.except().isEmpty()).toList();
-            if (whole.size() < count && whole.stream().noneMatch(one::hasSameContentExceptTimes)) {
+            if (neverWithdrawn.size() < count && neverWithdrawn.stream().noneMatch(one::hasSameContentExceptTimes)) {
                 kept.add(one);
             }
         }

@@ -25,7 +25,7 @@ final class Staging {
     private final Follower.Actions actions;
     private final Map<Content, Copy> copies = new LinkedHashMap<>();
     private long lastInspectionNumber;
-    private String token = "";
+    private String lastGoalToken = "";
 
     Staging(Follower.Actions actions) {
         this.actions = actions;
@@ -38,8 +38,8 @@ final class Staging {
 
     /** Starts the inspections and requests that are due, and returns the time at which the next request is due. */
     long reconcile(long nowNanos, Goal goal, Optional<Installed> installed) {
-        if (!token.equals(goal.token())) {
-            token = goal.token();
+        if (!lastGoalToken.equals(goal.token())) {
+            lastGoalToken = goal.token();
             copies.clear();
             downloads.resetAttempts(nowNanos, _ -> true);
         }
@@ -56,8 +56,8 @@ final class Staging {
                         content,
                         copy,
                         goal.verifiesCopy()
-                                && isTarget(goal, content)
-                                && !isInstalledUnderToken(goal, content, installed));
+                                && isVersionToActivate(goal, content)
+                                && !isInstalledInThisAttempt(goal, content, installed));
             } else if (mustDownload(goal, content, installed)) {
                 if (downloads.takeDueRequest(nowNanos, content)) {
                     actions.request(content, goal.head().id());
@@ -80,11 +80,11 @@ final class Staging {
         return mustDownload(goal, content, installed) ? SupplyPlan.Need.LACKING : SupplyPlan.Need.NONE;
     }
 
-    private static boolean isTarget(Goal goal, Content content) {
+    private static boolean isVersionToActivate(Goal goal, Content content) {
         return goal.target().filter(content::equals).isPresent();
     }
 
-    private static boolean isInstalledUnderToken(Goal goal, Content content, Optional<Installed> installed) {
+    private static boolean isInstalledInThisAttempt(Goal goal, Content content, Optional<Installed> installed) {
         return installed
                 .filter(last -> last.content().equals(content) && last.token().equals(goal.token()))
                 .isPresent();
@@ -143,7 +143,7 @@ final class Staging {
 
     /** Whether the member must download the version. A modified running copy stays until a repair or deployment. */
     private boolean mustDownload(Goal goal, Content content, Optional<Installed> installed) {
-        boolean isRunning = isInstalledUnderToken(goal, content, installed)
+        boolean isRunning = isInstalledInThisAttempt(goal, content, installed)
                 && installed.orElseThrow().outcome() == Installed.Outcome.HEALTHY;
         return !isRunning
                 && inspection(content)
@@ -152,8 +152,8 @@ final class Staging {
                                         && goal.replacesModifiedCopy(downloads
                                                 .propertyOf(content, Download::isExpected)
                                                 .orElse(true))
-                                        && isTarget(goal, content)
-                                        && !isInstalledUnderToken(goal, content, installed)))
+                                        && isVersionToActivate(goal, content)
+                                        && !isInstalledInThisAttempt(goal, content, installed)))
                         .isPresent();
     }
 

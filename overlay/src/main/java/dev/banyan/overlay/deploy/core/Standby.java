@@ -55,7 +55,7 @@ public final class Standby {
      * @param rawSurvey the responses to a query that named this node as the author and carried the head's {@link
      *     Position}; if the driver is still driving, the driver's report alone suffices
      */
-    public Optional<Generation> step(long nowNanos, Generation head, Survey rawSurvey) {
+    public Optional<Generation> onSurvey(long nowNanos, Generation head, Survey rawSurvey) {
         Survey survey = rawSurvey.relativeTo(head);
         Step step = allowedStep(head, survey);
         if (step == Step.WAIT) {
@@ -76,7 +76,7 @@ public final class Standby {
         if (updated.surveys() < SURVEYS_MIN
                 || nowNanos - updated.sinceNanos()
                         < TAKEOVER_DELAY
-                                .plus(INTERVAL.multipliedBy(rank(head, survey)))
+                                .plus(INTERVAL.multipliedBy(takeoverRank(head, survey)))
                                 .toNanos()) {
             return Optional.empty();
         }
@@ -117,7 +117,7 @@ public final class Standby {
                 .toList();
     }
 
-    private long rank(Generation head, Survey survey) {
+    private long takeoverRank(Generation head, Survey survey) {
         return hasFailedToDrive
                 ? RANK_MAX + 1
                 : survey.reports().keySet().stream()

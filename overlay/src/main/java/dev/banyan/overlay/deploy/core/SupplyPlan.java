@@ -52,7 +52,7 @@ public final class SupplyPlan {
             SortedMap<String, Holding> members, Map<String, String> sites, int rotation) {
         List<String> holders = new ArrayList<>();
         Set<String> receivingSites = new TreeSet<>();
-        SortedMap<String, List<String>> lacking = new TreeMap<>();
+        SortedMap<String, List<String>> lackingBySite = new TreeMap<>();
         members.forEach((member, holding) -> {
             String site = sites.getOrDefault(member, "");
             if (holding.holds()) {
@@ -62,12 +62,12 @@ public final class SupplyPlan {
                 receivingSites.add(site);
             }
             if (holding.demand().need() == Need.LACKING) {
-                lacking.computeIfAbsent(site, _ -> new ArrayList<>()).add(member);
+                lackingBySite.computeIfAbsent(site, _ -> new ArrayList<>()).add(member);
             }
         });
         Collections.rotate(holders, rotation);
         SortedMap<String, List<String>> plan = new TreeMap<>();
-        lacking.forEach((site, recipients) -> {
+        lackingBySite.forEach((site, recipients) -> {
             Set<String> failed = new TreeSet<>();
             recipients.forEach(member -> failed.addAll(
                     Objects.requireNonNull(members.get(member)).demand().failedHolders()));

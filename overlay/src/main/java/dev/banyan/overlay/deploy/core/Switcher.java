@@ -111,14 +111,14 @@ final class Switcher {
     }
 
     boolean isSuspect() {
-        return activation == null && hasOutcome(Installed.Outcome.HEALTHY) && health.isSuspect();
+        return activation == null && hasOutcome(Installed.Outcome.HEALTHY) && health.isUndecided();
     }
 
     boolean wouldReportCheckFailure(long nowNanos) {
-        return activation == null ? health.isOneFailureFromOutage() : activation.wouldReportCheckFailure(nowNanos);
+        return activation == null ? health.isOneFailureFromOutage() : activation.wouldCheckFailureBeFatal(nowNanos);
     }
 
-    void forget() {
+    void forgetInstalled() {
         installed = Optional.empty();
         drainedBy = Optional.empty();
         health.reset();
@@ -217,12 +217,12 @@ final class Switcher {
                             nowNanos,
                             installed.orElseThrow(),
                             intent,
-                            currentGoal.isRollout() || !hasVersionToRun(currentGoal)));
+                            currentGoal.isRollout() || !needsNoSwitch(currentGoal)));
         }
         return Math.min(wakeNanos, permit.poll(nowNanos));
     }
 
-    private boolean hasVersionToRun(Goal currentGoal) {
+    private boolean needsNoSwitch(Goal currentGoal) {
         return currentGoal.run().isEmpty() || currentGoal.run().equals(installed.map(Installed::content));
     }
 
@@ -255,7 +255,7 @@ final class Switcher {
                 && !isEitherOf(running.target.content(), currentGoal.run(), currentGoal.stable())
                 && currentGoal
                         .run()
-                        .map(run -> staging.canActivate(currentGoal, run, installed))
+                        .map(versionToRun -> staging.canActivate(currentGoal, versionToRun, installed))
                         .orElse(currentGoal.reverts());
     }
 
@@ -281,15 +281,15 @@ final class Switcher {
     }
 
     private long startActivationIfDue(long nowNanos, Goal currentGoal) {
-        Content run = currentGoal.run().orElse(null);
+        Content versionToRun = currentGoal.run().orElse(null);
         failedToDrain =
                 failedToDrain.filter(known -> isEitherOf(known.content(), currentGoal.run(), currentGoal.target()));
         Installed last = failedToDrain
-                .filter(known -> known.content().equals(run))
-                .or(() -> installed.filter(known -> known.content().equals(run)))
+                .filter(known -> known.content().equals(versionToRun))
+                .or(() -> installed.filter(known -> known.content().equals(versionToRun)))
                 .orElse(null);
         if (hasOutcome(Installed.Outcome.PENDING)
-                && (run == null || last != null || isDrainedButUnready(currentGoal, run))) {
+                && (versionToRun == null || last != null || isDrainedButUnready(currentGoal, versionToRun))) {
             // Complete the pending activation, which a restart or a drain without a switch has left behind.
             newActivation(installed.orElseThrow(), currentGoal.head()).switchVersion(nowNanos);
             return TreeProtocol.NEVER;
@@ -299,11 +299,11 @@ final class Switcher {
                 && !currentGoal.isRollout()
                 && retries < RETRIES_MAX;
         boolean isRetry = mayRetry && nowNanos >= nextRetryNanos;
-        boolean isStaged = run != null && staging.canActivate(currentGoal, run, installed);
-        if (run != null && isStaged && (last == null || isRetry || needsReactivation(currentGoal, last))) {
+        boolean isStaged = versionToRun != null && staging.canActivate(currentGoal, versionToRun, installed);
+        if (versionToRun != null && isStaged && (last == null || isRetry || needsReactivation(currentGoal, last))) {
             if (mayStart(nowNanos, currentGoal, isRetry)) {
                 retries += isRetry ? 1 : 0;
-                startActivation(nowNanos, currentGoal, run);
+                startActivation(nowNanos, currentGoal, versionToRun);
             }
             return TreeProtocol.NEVER;
         }
@@ -315,8 +315,8 @@ final class Switcher {
                 && !last.token().equals(currentGoal.token())
                 && currentGoal.target().equals(currentGoal.run())
                 && isStaged
-                && isLinked(last)
-                && !health.isSuspect()
+                && isSymlinkTarget(last)
+                && !health.isUndecided()
                 && !(currentGoal.isRollout() && isDown())) {
             save(last.confirmedFor(currentGoal));
         }
@@ -324,10 +324,10 @@ final class Switcher {
     }
 
     /** Whether the member has been drained, but the version to run cannot be activated yet. */
-    private boolean isDrainedButUnready(Goal currentGoal, Content run) {
+    private boolean isDrainedButUnready(Goal currentGoal, Content versionToRun) {
         return installed.orElseThrow().run().isEmpty()
-                && staging.inspection(run).isPresent()
-                && !staging.canActivate(currentGoal, run, installed);
+                && staging.inspection(versionToRun).isPresent()
+                && !staging.canActivate(currentGoal, versionToRun, installed);
     }
 
     /**
@@ -335,14 +335,16 @@ final class Switcher {
      * of the symbolic link. False while the goal has the same {@link Generation#token} as the last activation.
      */
     private boolean needsReactivation(Goal currentGoal, Installed last) {
-        boolean restarts =
-                (currentGoal.admitted() || currentGoal.head().progress().repairs()) && isDown() && !health.isSuspect();
+        boolean needsRestart =
+                (currentGoal.admitted() || currentGoal.head().progress().repairs())
+                        && isDown()
+                        && !health.isUndecided();
         return (currentGoal.admitted() || !currentGoal.isRollout())
                 && !last.token().equals(currentGoal.token())
-                && (last.outcome() == Installed.Outcome.FAILED || !isLinked(last) || restarts);
+                && (last.outcome() == Installed.Outcome.FAILED || !isSymlinkTarget(last) || needsRestart);
     }
 
-    private boolean isLinked(Installed last) {
+    private boolean isSymlinkTarget(Installed last) {
         return staging.inspection(last.content()).filter(Inspection::isCurrent).isPresent();
     }
 
@@ -360,19 +362,19 @@ final class Switcher {
             permit.release();
         }
         // Other members' failures never block a first installation or a rollback.
-        boolean isNew = installed.isEmpty()
+        boolean isFirstInstallation = installed.isEmpty()
                 && currentGoal
                         .run()
                         .flatMap(staging::inspection)
                         .flatMap(Inspection::sent)
                         .isEmpty();
-        int maxFailures = isNew || currentGoal.reverts()
+        int maxFailures = isFirstInstallation || currentGoal.reverts()
                 ? Integer.MAX_VALUE
                 : head.intent().strategy().gate().maxFailures();
         return permit.tryAcquire(
                 nowNanos,
                 new Permits.Request(
-                        currentGoal.token() + (isNew ? "/new" : ""),
+                        currentGoal.token() + (isFirstInstallation ? "/new" : ""),
                         wiring.self(),
                         Permits.Use.WAITING,
                         limit,
@@ -385,7 +387,7 @@ final class Switcher {
         boolean adoptsSentVersion =
                 installed.isEmpty() && found.isCurrent() && found.sent().equals(Optional.of(content));
         // The ID of the hook's run is derived from the previous ID, so that it is unique even across restarts.
-        String run = adoptsSentVersion
+        String hookRunId = adoptsSentVersion
                 ? ""
                 : Sha256.hex(currentGoal.token()
                         + content.version()
@@ -394,7 +396,7 @@ final class Switcher {
                 content,
                 currentGoal.token(),
                 currentGoal.head().id(),
-                run,
+                hookRunId,
                 Installed.Outcome.PENDING,
                 "",
                 List.of(),

@@ -49,12 +49,12 @@ public final class Verification {
      * Marks the members that never accepted the request as silent, so that they do not pass as verified.
      */
     public Survey withUnverifiedAsSilent(Survey survey) {
-        List<String> missed = notAccepted(survey).toList();
+        List<String> unverified = notAccepted(survey).toList();
         NavigableMap<String, Report> reports = new TreeMap<>(survey.reports());
-        missed.forEach(reports::remove);
+        unverified.forEach(reports::remove);
         return new Survey(
                 reports,
-                Stream.concat(survey.silent().stream(), missed.stream())
+                Stream.concat(survey.silent().stream(), unverified.stream())
                         .sorted()
                         .toList(),
                 survey.sites(),

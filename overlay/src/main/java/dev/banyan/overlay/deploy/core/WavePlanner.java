@@ -43,14 +43,14 @@ public final class WavePlanner {
      * Members whose service is down cost no capacity, so they come first (within their site, if ordered by site).
      */
     private static List<String> ordered(List<String> members, Strategy strategy, Survey survey) {
-        Map<String, Integer> counts = new TreeMap<>();
-        Map<String, Integer> ranks = new TreeMap<>();
-        members.forEach(member ->
-                ranks.put(member, strategy.bySite() ? 0 : counts.merge(survey.siteOf(member), 1, Integer::sum)));
+        Map<String, Integer> countsBySite = new TreeMap<>();
+        Map<String, Integer> positionInSite = new TreeMap<>();
+        members.forEach(member -> positionInSite.put(
+                member, strategy.bySite() ? 0 : countsBySite.merge(survey.siteOf(member), 1, Integer::sum)));
         return members.stream()
                 .sorted(Comparator.comparing((String member) -> strategy.bySite() ? survey.siteOf(member) : "")
                         .thenComparing(member -> !survey.hasFlag(member, Report.Flag.DOWN))
-                        .thenComparing(member -> ranks.getOrDefault(member, 0))
+                        .thenComparing(member -> positionInSite.getOrDefault(member, 0))
                         .thenComparing(survey::siteOf))
                 .toList();
     }

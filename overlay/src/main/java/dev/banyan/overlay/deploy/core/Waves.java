@@ -25,15 +25,15 @@ public record Waves(
         return new Waves(0, List.of(), MemberHashes.NONE, false, false, limit);
     }
 
-    Waves withNextWave(String salt, List<String> members, boolean everyone, int nextLimit) {
+    Waves withNextWave(String salt, List<String> members, boolean nextForEveryone, int nextLimit) {
         List<Integer> all = Stream.concat(sizes.stream(), Stream.of(members.size()))
                 .skip(sizes.size() == SIZES_MAX ? 1 : 0)
                 .toList();
         return new Waves(
                 count + 1,
                 all,
-                everyone ? MemberHashes.NONE : MemberHashes.of(salt, members),
-                everyone,
+                nextForEveryone ? MemberHashes.NONE : MemberHashes.of(salt, members),
+                nextForEveryone,
                 promoted,
                 nextLimit);
     }

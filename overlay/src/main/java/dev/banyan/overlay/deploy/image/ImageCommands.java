@@ -100,17 +100,17 @@ public final class ImageCommands {
     private final DeployContext context;
     private final ImageSurveys surveys;
     private final SavingsSurvey savings;
-    private final PatchBases bases;
-    private final Function<PushedImage, ServedImage> copyFinder;
+    private final PatchBases patchBases;
+    private final Function<PushedImage, ServedImage> localCopyFinder;
 
     public ImageCommands(
             DeployContext context,
             ImageSurveys surveys,
             SavingsSurvey savings,
-            PatchBases bases,
-            Function<PushedImage, ServedImage> copyFinder) {
-        this.copyFinder = copyFinder;
-        this.bases = bases;
+            PatchBases patchBases,
+            Function<PushedImage, ServedImage> localCopyFinder) {
+        this.localCopyFinder = localCopyFinder;
+        this.patchBases = patchBases;
         this.context = context;
         this.surveys = surveys;
         this.savings = savings;
@@ -123,7 +123,7 @@ public final class ImageCommands {
 
     /** This node's copy of an image of the catalog. The node stores the images that it has pushed or is a target of. */
     public ServedImage copyOf(PushedImage image) {
-        return copyFinder.apply(image);
+        return localCopyFinder.apply(image);
     }
 
     /** Stores the layouts as versions on this node, and records their tags. The members download them afterwards. */
@@ -134,7 +134,7 @@ public final class ImageCommands {
             return obtainBases(sources, options.selector())
                     .thenApplyAsync(_ -> store(sources, options, new HashMap<>()), Callbacks.POOL)
                     .thenCompose(stored -> context.thread()
-                            .call(Duration.ZERO, () -> record(sources, options, store(sources, options, stored))));
+                            .call(Duration.ZERO, () -> recordPush(sources, options, store(sources, options, stored))));
         });
     }
 
@@ -143,17 +143,17 @@ public final class ImageCommands {
      * OverlayException} if the repositories were last pushed with different selectors, or if a tag would reach members that the last push of that
      * tag did not select.
      *
-     * @param limit the widest allowed selector; pushes outside it are ignored, and it is the result if none remain
+     * @param allowedSelector the widest allowed selector; pushes outside it are ignored, and it is the result if none remain
      */
-    public CompletableFuture<String> inheritedSelector(List<Source> sources, String limit) {
+    public CompletableFuture<String> inheritedSelector(List<Source> sources, String allowedSelector) {
         // A node that has just started may not know its earlier pushes yet.
-        return awaitOwnRecords(limit).thenApply(_ -> lastSelector(sources, limit));
+        return awaitOwnRecords(allowedSelector).thenApply(_ -> lastSelector(sources, allowedSelector));
     }
 
-    private String lastSelector(List<Source> sources, String limit) {
+    private String lastSelector(List<Source> sources, String allowedSelector) {
         List<String> selectors = sources.stream()
                 .flatMap(source -> catalog().of(source.repository()).stream()
-                        .filter(image -> Selectors.implies(image.selector(), limit))
+                        .filter(image -> Selectors.implies(image.selector(), allowedSelector))
                         .limit(1))
                 .map(PushedImage::selector)
                 .distinct()
@@ -164,10 +164,11 @@ public final class ImageCommands {
                             + selectors.stream().map(Selectors::displayText).collect(Collectors.joining("; "))
                             + "); select them with --where or --all-members");
         }
-        String selector = selectors.isEmpty() ? limit : selectors.getFirst();
+        String selector = selectors.isEmpty() ? allowedSelector : selectors.getFirst();
         for (Source source : sources) {
             catalog().of(source.repository()).stream()
-                    .filter(image -> image.tag().equals(source.tag()) && Selectors.implies(image.selector(), limit))
+                    .filter(image ->
+                            image.tag().equals(source.tag()) && Selectors.implies(image.selector(), allowedSelector))
                     .findFirst()
                     .filter(last -> !Selectors.implies(selector, last.selector()))
                     .ifPresent(last -> {
@@ -188,7 +189,8 @@ public final class ImageCommands {
             Stream.concat(earlier.stream().filter(image -> image.selector().equals(selector)), earlier.stream())
                     .findFirst()
                     .filter(base -> !base.digest().equals(source.digest()))
-                    .ifPresent(base -> downloads.add(bases.obtain(DeployMessages.Want.ofImage(name, base.content()))));
+                    .ifPresent(base ->
+                            downloads.add(patchBases.obtain(DeployMessages.Want.ofImage(name, base.content()))));
         });
         return CompletableFuture.allOf(downloads.toArray(CompletableFuture<?>[]::new));
     }
@@ -222,7 +224,7 @@ public final class ImageCommands {
                 .collect(Collectors.joining(", "));
     }
 
-    private Result record(List<Source> sources, Options options, Map<Source, Content> stored) {
+    private Result recordPush(List<Source> sources, Options options, Map<Source, Content> stored) {
         ImageCatalog catalog = catalog();
         String selector = options.selector();
         PushedImage.Push push = new PushedImage.Push(
@@ -241,8 +243,8 @@ public final class ImageCommands {
                                 || options.retention().pins().test(source.tag())
                                 || catalog.isPinned(source.repository(), source.tag(), selector),
                         options.keep()
-                                .orElseGet(() ->
-                                        catalog.keep(AuxiliaryImages.mainRepositoryOf(source.repository()), selector))))
+                                .orElseGet(() -> catalog.keepLimit(
+                                        AuxiliaryImages.mainRepositoryOf(source.repository()), selector))))
                 .toList();
         List<PushedImage> repeated = catalog.repeatedBy(added);
         List<PushedImage> expired = withExpiredAuxiliary(
@@ -270,8 +272,8 @@ public final class ImageCommands {
         remaining.removeAll(catalog().repeatedBy(added));
         remaining.addAll(added);
         remaining.removeAll(removed);
-        ImageCatalog next = new ImageCatalog(remaining);
-        ImageCatalog gone = new ImageCatalog(removed);
+        ImageCatalog remainingCatalog = new ImageCatalog(remaining);
+        ImageCatalog directlyRemoved = new ImageCatalog(removed);
         Set<Application.Image> needed = context.neededImages().keySet();
         AuxiliaryExpiry expiry = new AuxiliaryExpiry(
                 (image, digest) -> sources.stream()
@@ -285,12 +287,12 @@ public final class ImageCommands {
                 .map(image -> new RepositoryAndSelector(
                         AuxiliaryImages.mainRepositoryOf(image.repository()), image.selector()))
                 .distinct()
-                .flatMap(one -> expiry
+                .flatMap(scope -> expiry
                         .alsoExpiring(
-                                next.withAuxiliary(one.repository()),
-                                gone.withAuxiliary(one.repository()),
-                                one.selector(),
-                                keep.orElseGet(() -> next.keep(one.repository(), one.selector())))
+                                remainingCatalog.withAuxiliary(scope.repository()),
+                                directlyRemoved.withAuxiliary(scope.repository()),
+                                scope.selector(),
+                                keep.orElseGet(() -> remainingCatalog.keepLimit(scope.repository(), scope.selector())))
                         .stream());
         return Stream.concat(removed.stream(), auxiliary).distinct().toList();
     }
@@ -333,18 +335,21 @@ public final class ImageCommands {
      * available by digest. Completes when the responding members no longer serve the image.
      *
      * @param reference a tag or a digest; empty for the whole repository
-     * @param limit the widest allowed selector; only images whose own selector implies it are removed
+     * @param allowedSelector the widest allowed selector; only images whose own selector implies it are removed
      * @param isExact whether to remove only the named tag or manifest and nothing else, as a registry does
      * @param precondition runs atomically with the change, and throws to prevent it
      */
     public CompletableFuture<List<PushedImage>> remove(
-            String repository, String reference, String limit, boolean isExact, Runnable precondition) {
-        Supplier<List<PushedImage>> named = () -> withinLimit(limit, catalog().named(repository, reference));
+            String repository, String reference, String allowedSelector, boolean isExact, Runnable precondition) {
+        Supplier<List<PushedImage>> named =
+                () -> withinSelector(allowedSelector, catalog().entriesToRemove(repository, reference));
         return awaitOwnRecords("")
                 .thenCompose(replies -> requireAuthorised(named.get(), replies))
                 .thenCompose(_ -> context.thread().call(Duration.ZERO, () -> {
                     precondition.run();
-                    findImageContaining(reference, withinLimit(limit, catalog().withAuxiliary(repository)))
+                    findImageContaining(
+                                    reference,
+                                    withinSelector(allowedSelector, catalog().withAuxiliary(repository)))
                             .ifPresent(index -> {
                                 throw new OverlayException("nothing was removed, because " + reference + " is part of "
                                         + index.digest() + "; remove that image first");
@@ -354,9 +359,9 @@ public final class ImageCommands {
                 .thenCompose(images -> awaitRemovalConfirmed().thenApply(_ -> images));
     }
 
-    private static List<PushedImage> withinLimit(String limit, List<PushedImage> images) {
+    private static List<PushedImage> withinSelector(String allowedSelector, List<PushedImage> images) {
         return images.stream()
-                .filter(image -> Selectors.implies(image.selector(), limit))
+                .filter(image -> Selectors.implies(image.selector(), allowedSelector))
                 .toList();
     }
 
@@ -370,28 +375,28 @@ public final class ImageCommands {
 
     private List<PushedImage> recordRemoval(List<PushedImage> named, String reference, boolean isExact) {
         ImageCatalog catalog = catalog();
-        List<PushedImage> gone = named.stream()
+        List<PushedImage> directlyRemoved = named.stream()
                 .filter(image -> reference.isEmpty()
                         || image.digest().equals(reference)
                         || (image.tag().equals(reference) && !catalog.isReplaced(image)))
                 .toList();
-        requireNotNeeded(gone);
+        requireNotNeeded(directlyRemoved);
         List<PushedImage> keptByDigest = named.stream()
-                .filter(image ->
-                        !gone.contains(image) || (isExact && image.tag().equals(reference)))
+                .filter(image -> !directlyRemoved.contains(image)
+                        || (isExact && image.tag().equals(reference)))
                 .toList();
         List<PushedImage> removed = isExact
-                ? gone
-                : withExpiredAuxiliary(gone, List.of(), List.of(), OptionalInt.of(ImageCatalog.KEEP_ALL));
-        List<PushedImage> ended = Stream.concat(removed.stream(), keptByDigest.stream())
+                ? directlyRemoved
+                : withExpiredAuxiliary(directlyRemoved, List.of(), List.of(), OptionalInt.of(ImageCatalog.KEEP_ALL));
+        List<PushedImage> recordsToDelete = Stream.concat(removed.stream(), keptByDigest.stream())
                 .distinct()
                 .toList();
         String self = CertificateNames.normalized(context.self());
         context.records()
                 .writeImages(
                         context.group(),
-                        catalog.untaggedEntries(keptByDigest, ended, self, RANDOM::nextLong),
-                        ended,
+                        catalog.untaggedEntries(keptByDigest, recordsToDelete, self, RANDOM::nextLong),
+                        recordsToDelete,
                         /* isPush= */ false);
         return removed;
     }
@@ -400,33 +405,33 @@ public final class ImageCommands {
     private void requireNotNeeded(List<PushedImage> images) {
         Map<Application.Image, DeploymentKey> needed = context.neededImages();
         for (PushedImage image : images) {
-            Application.Image digest = Application.Image.of(image);
-            boolean remains = catalog().pushesOf(digest).stream()
+            Application.Image applicationImage = Application.Image.of(image);
+            boolean remains = catalog().pushesOf(applicationImage).stream()
                     .anyMatch(other -> !images.contains(other)
                             && (other.selector().isEmpty() || other.selector().equals(image.selector())));
-            if (needed.containsKey(digest) && !remains) {
+            if (needed.containsKey(applicationImage) && !remains) {
                 throw new OverlayException("nothing was removed, because a running or retained version of "
-                        + needed.get(digest) + " needs " + image.name() + " (" + image.digest()
+                        + needed.get(applicationImage) + " needs " + image.name() + " (" + image.digest()
                         + "); deploy further versions, or remove that deployment");
             }
         }
     }
 
     private CompletableFuture<Void> awaitRemovalConfirmed() {
-        long written = context.imageRecordRevision(context.self());
-        String failure = "the removal is recorded, but has not yet reached ";
-        Predicate<ImageSurveys.Reply> isPending = reply ->
-                reply.state().kind() == ImageState.Kind.SILENT || (acceptsPushes(reply) && reply.revision() < written);
-        return surveyUntilNonePending("", isPending, failure, 1).thenAccept(replies -> {
+        long writtenRevision = context.imageRecordRevision(context.self());
+        String errorPrefix = "the removal is recorded, but has not yet reached ";
+        Predicate<ImageSurveys.Reply> isPending = reply -> reply.state().kind() == ImageState.Kind.SILENT
+                || (acceptsPushes(reply) && reply.revision() < writtenRevision);
+        return surveyUntilNonePending("", isPending, errorPrefix, 1).thenAccept(replies -> {
             if (replies.values().stream().noneMatch(ImageCommands::acceptsPushes)) {
-                throw new OverlayException(failure + "any member with a mirror; check 'banyan member list'");
+                throw new OverlayException(errorPrefix + "any member with a mirror; check 'banyan member list'");
             }
         });
     }
 
     /** Fails if a member that serves one of the images does not follow this node, and would ignore the removal. */
     private CompletableFuture<List<PushedImage>> requireAuthorised(
-            List<PushedImage> images, SortedMap<String, ImageSurveys.Reply> own) {
+            List<PushedImage> images, SortedMap<String, ImageSurveys.Reply> repliesForThisNode) {
         if (images.isEmpty()) {
             throw new OverlayException("there is no such image; 'banyan image list' shows the pushed ones");
         }
@@ -437,7 +442,7 @@ public final class ImageCommands {
                 .toList()) {
             checked = checked.thenCompose(_ -> surveys.ask(probe)).thenApply(replies -> {
                 List<String> ignoring = new ArrayList<>(members(replies, ImageCommands::acceptsPushes));
-                ignoring.removeAll(members(own, ImageCommands::acceptsPushes));
+                ignoring.removeAll(members(repliesForThisNode, ImageCommands::acceptsPushes));
                 if (!ignoring.isEmpty() && !probe.author().equalsIgnoreCase(context.self())) {
                     throw new OverlayException("nothing was removed, because banyan.deploy.from does not name "
                             + context.self() + " on " + Commands.abbreviatedList(ignoring)
@@ -506,7 +511,7 @@ public final class ImageCommands {
     }
 
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> surveyUntilNonePending(
-            String selector, Predicate<ImageSurveys.Reply> isPending, String failure, int round) {
+            String selector, Predicate<ImageSurveys.Reply> isPending, String errorPrefix, int round) {
         return surveys.ask(ImageSurveys.Probe.ofAcceptance(context.self(), selector))
                 .thenCompose(replies -> {
                     List<String> pending = members(replies, isPending);
@@ -514,11 +519,11 @@ public final class ImageCommands {
                         return CompletableFuture.completedFuture(replies);
                     }
                     if (round == SURVEYS_MAX) {
-                        throw new OverlayException(failure + Commands.abbreviatedList(pending));
+                        throw new OverlayException(errorPrefix + Commands.abbreviatedList(pending));
                     }
                     return context.thread()
                             .call(MemberSurveys.interval(context.host()), () -> round + 1)
-                            .thenCompose(next -> surveyUntilNonePending(selector, isPending, failure, next));
+                            .thenCompose(next -> surveyUntilNonePending(selector, isPending, errorPrefix, next));
                 });
     }
 

@@ -51,7 +51,7 @@ final class ImageFollower {
 
     private final DeployContext context;
     private final RootRequests root;
-    private final String name;
+    private final String repository;
 
     /** Makes repositories that may share layers take turns. Lock order: {@link #downloads}, then this queue. */
     private final DownloadQueue queue;
@@ -81,25 +81,26 @@ final class ImageFollower {
     private volatile boolean cannotReceive;
 
     /** @param queueChanged runs when a queued repository may now have its turn, or may need {@link #lookUpLayers} */
-    ImageFollower(DeployContext context, RootRequests root, String name, DownloadQueue queue, Runnable queueChanged) {
+    ImageFollower(
+            DeployContext context, RootRequests root, String repository, DownloadQueue queue, Runnable queueChanged) {
         this.queue = queue;
         this.queueChanged = queueChanged;
         this.context = context;
         this.root = root;
-        this.name = name;
+        this.repository = repository;
     }
 
     /**
      * Sets the images of the repository and, if they have changed, calls {@link #reconcileWithDisk}. Both lists have the newest image first.
      *
-     * @param all the images to keep if this node has them
-     * @param selected the images that this node must also download if it lacks them
+     * @param known the images to keep if this node has them
+     * @param wanted the images that this node must also download if it lacks them
      */
-    void update(List<PushedImage> all, List<PushedImage> selected) {
-        if (all.equals(knownImages) && selected.equals(wantedImages)) {
+    void update(List<PushedImage> known, List<PushedImage> wanted) {
+        if (known.equals(knownImages) && wanted.equals(wantedImages)) {
             return;
         }
-        for (PushedImage image : selected) {
+        for (PushedImage image : wanted) {
             // A repeated push verifies and repairs the copy. Removing a tag also creates a PushedImage, but with the
             // time of the original push, so it does not count as a new push.
             if (!knownImages.isEmpty()
@@ -115,8 +116,8 @@ final class ImageFollower {
                 downloads.resetAttempts(context.nowNanos(), image.content()::equals);
             }
         }
-        knownImages = all;
-        wantedImages = selected;
+        knownImages = known;
+        wantedImages = wanted;
         reconcileWithDisk();
     }
 
@@ -127,7 +128,7 @@ final class ImageFollower {
 
         try {
             ImageVersions versions =
-                    new ImageVersions(context, context.directory().orElseThrow(), name);
+                    new ImageVersions(context, context.directory().orElseThrow(), repository);
             for (Content unverified : List.copyOf(toVerifyAgain)) {
                 versions.verify(unverified);
                 toVerifyAgain.remove(unverified);
@@ -144,7 +145,7 @@ final class ImageFollower {
             versions.retain(held, damaged);
             hardLinkNewBlobs(held);
         } catch (IOException e) {
-            failure = Optional.of("cannot store " + name + ": " + e);
+            failure = Optional.of("cannot store " + repository + ": " + e);
             if (storeWarnings.shouldLog(context.nowNanos())) {
                 LOG.warn("{}", failure.get());
             }
@@ -154,13 +155,16 @@ final class ImageFollower {
                 .map(PushedImage::content)
                 .filter(content -> !present.contains(content))
                 .toList();
-        Optional<String> obstacle =
+        Optional<String> unsupportedReason =
                 lacking.isEmpty() ? Optional.empty() : context.directory().flatMap(FileLinks.system()::whyUnsupported);
-        cannotReceive = obstacle.isPresent();
+        cannotReceive = unsupportedReason.isPresent();
         synchronized (downloads) {
             downloads.setWanted(
-                    context.nowNanos(), obstacle.isPresent() ? List.of() : lacking, _ -> SupplyPlan.Need.LACKING);
-            published = new PublishedState(Set.copyOf(wantedImages), held, obstacle.isPresent() ? obstacle : failure);
+                    context.nowNanos(),
+                    unsupportedReason.isPresent() ? List.of() : lacking,
+                    _ -> SupplyPlan.Need.LACKING);
+            published = new PublishedState(
+                    Set.copyOf(wantedImages), held, unsupportedReason.isPresent() ? unsupportedReason : failure);
         }
         requestNextImage();
     }
@@ -182,22 +186,22 @@ final class ImageFollower {
                 leaveQueue();
                 return;
             }
-            next = takeTurn() && postponements.get() == 0
+            next = requestTurnIfNeeded() && postponements.get() == 0
                     ? downloads.requestNext(context.nowNanos())
                     : Optional.empty();
         }
-        next.ifPresent(content -> root.requestContent(DeployMessages.Want.ofImage(name, content)));
+        next.ifPresent(content -> root.requestContent(DeployMessages.Want.ofImage(repository, content)));
         context.thread().coalesce(this, Duration.ofNanos(Downloads.REQUEST_INTERVAL_NANOS), this::requestNextImage);
     }
 
-    private boolean takeTurn() {
+    private boolean requestTurnIfNeeded() {
         if (!needsTurn()) {
             leaveQueue();
             return true;
         }
         synchronized (queue) {
             List<String> before = queue.head();
-            boolean hasTurn = queue.requestTurn(context.nowNanos(), name);
+            boolean hasTurn = queue.requestTurn(context.nowNanos(), repository);
             if (!hasTurn && !queue.head().equals(before)) {
                 queueChanged.run();
             }
@@ -206,7 +210,7 @@ final class ImageFollower {
     }
 
     /** Looks up the layers of the current download once, and passes them to the queue. They stay unknown if no member delivers the manifest. */
-    void lookUpLayers(Function<String, CompletionStage<Set<String>>> layers) {
+    void lookUpLayers(Function<String, CompletionStage<Set<String>>> layerFinder) {
         Optional<Content> current = downloads.currentVersion();
         if (current.isEmpty() || current.equals(layersRequestedFor)) {
             return;
@@ -215,8 +219,8 @@ final class ImageFollower {
         wantedImages.stream()
                 .filter(image -> image.content().equals(current.get()))
                 .limit(1)
-                .forEach(image -> layers.apply(image.digest()).thenAccept(digests -> {
-                    queue.setLayers(context.nowNanos(), name, digests);
+                .forEach(image -> layerFinder.apply(image.digest()).thenAccept(digests -> {
+                    queue.setLayers(context.nowNanos(), repository, digests);
                     queueChanged.run();
                 }));
     }
@@ -229,7 +233,7 @@ final class ImageFollower {
 
     private void leaveQueue() {
         layersRequestedFor = Optional.empty();
-        if (queue.leave(context.nowNanos(), name)) {
+        if (queue.leave(context.nowNanos(), repository)) {
             queueChanged.run();
         }
     }
@@ -251,7 +255,7 @@ final class ImageFollower {
             // Verification is slow, and would delay all pushes if it ran on the deploy thread.
             Callbacks.POOL.execute(() -> {
                 try {
-                    new ImageVersions(context, context.directory().orElseThrow(), name).verify(content);
+                    new ImageVersions(context, context.directory().orElseThrow(), repository).verify(content);
                 } catch (IOException e) {
                     toVerifyAgain.add(content);
                 } finally {
@@ -279,16 +283,16 @@ final class ImageFollower {
     /** Whether the download of an image is about to start, or has ended and the image is about to be served. Any thread. */
     boolean isExpected(PushedImage image) {
         synchronized (downloads) {
-            ArrivingImage stream = arriving.get(image.content());
+            ArrivingImage download = arriving.get(image.content());
             return !published.inspected().contains(image)
-                    || (stream != null
-                            ? stream.hasEnded()
+                    || (download != null
+                            ? download.hasEnded()
                             : downloads.isImminent(image.content()) && !isPostponedOrQueued());
         }
     }
 
     private boolean isPostponedOrQueued() {
-        return postponements.get() > 0 || (needsTurn() && !queue.hasTurn(name));
+        return postponements.get() > 0 || (needsTurn() && !queue.hasTurn(repository));
     }
 
     /** Starts no download until the returned action is run; see {@link MemberImages#postponeDownloads}. Any thread. */
@@ -323,7 +327,7 @@ final class ImageFollower {
                             ? ImageState.of(ImageState.Kind.READY)
                             : new ImageState(
                                     ImageState.Kind.FETCHING,
-                                    needsTurn() && !queue.hasTurn(name)
+                                    needsTurn() && !queue.hasTurn(repository)
                                             ? "queued behind the download of another image"
                                             : ""));
         }
@@ -349,23 +353,23 @@ final class ImageFollower {
         synchronized (downloads) {
             return downloads
                     .acceptTransfer(content ->
-                            postponements.get() == 0 && DeployedVersions.isSupplyHeaderFor(header, name, content))
+                            postponements.get() == 0 && DeployedVersions.isSupplyHeaderFor(header, repository, content))
                     .map(content -> startArrival(content, header));
         }
     }
 
     private VersionSupply.Arrival startArrival(Content content, TransferHeader header) {
         String holder = header.source().name();
-        ArrivingImage stream =
+        ArrivingImage download =
                 new ArrivingImage(TransferKind.Directory.of(header).directory().manifestBytes(), context::nowNanos);
-        arriving.put(content, stream);
-        queue.downloadStarted(name);
-        return new VersionSupply.Arrival(Optional.of(content.digest()), stream, failure -> {
-            stream.end();
-            downloadLog.downloadEnded(context.nowNanos(), "an image of " + name, failure);
+        arriving.put(content, download);
+        queue.downloadStarted(repository);
+        return new VersionSupply.Arrival(Optional.of(content.digest()), download, failure -> {
+            download.end();
+            downloadLog.downloadEnded(context.nowNanos(), "an image of " + repository, failure);
             context.thread().execute(() -> {
                 transferEnded(content, holder, failure);
-                arriving.remove(content, stream);
+                arriving.remove(content, download);
             });
         });
     }

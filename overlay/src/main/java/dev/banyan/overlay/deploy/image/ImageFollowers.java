@@ -38,7 +38,7 @@ public final class ImageFollowers implements MemberImages {
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private final DeployContext context;
-    private final RootRequests root;
+    private final RootRequests rootRequests;
     private final TagChecks tagChecks;
 
     /** By {@link StoredImages#name}. */
@@ -46,7 +46,7 @@ public final class ImageFollowers implements MemberImages {
 
     private final DownloadQueue queue = new DownloadQueue();
     private final Runnable recordsListener = this::scheduleUpdate;
-    private final Reservations.Source reservation = (_, name) -> StoredImages.isRepositoryName(name);
+    private final Reservations.Source reservedNames = (_, name) -> StoredImages.isRepositoryName(name);
     private volatile boolean isStarted;
     private volatile Function<String, CompletionStage<Set<String>>> layerFinder = _ -> new CompletableFuture<>();
 
@@ -56,10 +56,10 @@ public final class ImageFollowers implements MemberImages {
     /** Updates wait until this is true, because with records missing, a tag could resolve to an earlier image. */
     private volatile boolean areRecordsRestored;
 
-    public ImageFollowers(DeployContext context, RootRequests root, TagChecks tagChecks) {
+    public ImageFollowers(DeployContext context, RootRequests rootRequests, TagChecks tagChecks) {
         this.tagChecks = tagChecks;
         this.context = context;
-        this.root = root;
+        this.rootRequests = rootRequests;
     }
 
     int mirrorPort() {
@@ -69,17 +69,17 @@ public final class ImageFollowers implements MemberImages {
     public void start(int port) {
         mirrorPort = port;
         isStarted = true;
-        watchRecords();
-        context.storage().directories().reservations().add(reservation);
+        watchForStaleRecords();
+        context.storage().directories().reservations().add(reservedNames);
         context.records().images().listen(recordsListener);
-        context.records().restored().thenRun(() -> {
+        context.records().damageRepaired().thenRun(() -> {
             areRecordsRestored = true;
             scheduleUpdate();
         });
     }
 
     public void stop() {
-        context.storage().directories().reservations().remove(reservation);
+        context.storage().directories().reservations().remove(reservedNames);
         context.records().images().unlisten(recordsListener);
     }
 
@@ -97,7 +97,8 @@ public final class ImageFollowers implements MemberImages {
         }
         view.repositories()
                 .forEach((name, repository) -> followers
-                        .computeIfAbsent(name, _ -> new ImageFollower(context, root, name, queue, this::queueChanged))
+                        .computeIfAbsent(
+                                name, _ -> new ImageFollower(context, rootRequests, name, queue, this::advanceQueue))
                         .update(view.trusted().of(repository), imagesToServe(repository)));
         Map.copyOf(followers).forEach((name, follower) -> {
             if (!view.repositories().containsKey(name)) {
@@ -111,7 +112,7 @@ public final class ImageFollowers implements MemberImages {
     }
 
     private void refresh() {
-        watchRecords();
+        watchForStaleRecords();
         update();
         followers.values().forEach(ImageFollower::reconcileWithDisk);
         Path directory = context.directory().orElseThrow();
@@ -128,13 +129,13 @@ public final class ImageFollowers implements MemberImages {
         }
     }
 
-    private void watchRecords() {
+    private void watchForStaleRecords() {
         if (followsAnyAuthor()) {
             tagChecks.recheckWhileStale();
         }
     }
 
-    private void queueChanged() {
+    private void advanceQueue() {
         context.thread().execute(() -> {
             List<String> head = queue.head();
             for (String name : head) {
@@ -205,9 +206,9 @@ public final class ImageFollowers implements MemberImages {
 
     @Override
     public Runnable postponeDownloads(String repository) {
-        List<Runnable> ends =
+        List<Runnable> resumeActions =
                 followersWithAuxiliary(repository).map(ImageFollower::postpone).toList();
-        return () -> ends.forEach(Runnable::run);
+        return () -> resumeActions.forEach(Runnable::run);
     }
 
     private Stream<ImageFollower> followersWithAuxiliary(String repository) {
@@ -247,15 +248,15 @@ public final class ImageFollowers implements MemberImages {
         if (!DeployContext.matches(probe.selector(), context.host().labels())) {
             return ImageState.of(ImageState.Kind.OTHER);
         }
-        Optional<String> refusal = refusal(probe.author());
-        if (refusal.isPresent()) {
+        Optional<String> refusalReason = refusalReason(probe.author());
+        if (refusalReason.isPresent()) {
             // A push to all members skips its author and members not set up for images, instead of failing.
             boolean isExempt = context.storage().directory().isEmpty()
                     || probe.author().equalsIgnoreCase(context.self())
                     || (mirrorPort == 0 && context.settings().follows(context.self()));
             return probe.selector().isEmpty() && isExempt
                     ? ImageState.of(ImageState.Kind.OTHER)
-                    : new ImageState(ImageState.Kind.REFUSED, refusal.get());
+                    : new ImageState(ImageState.Kind.REFUSED, refusalReason.get());
         }
         List<PushedImage> images = context.images().followed().ofPush(probe.push());
         return images.size() < probe.tagCount()
@@ -266,7 +267,7 @@ public final class ImageFollowers implements MemberImages {
                         .orElseGet(() -> ImageState.of(ImageState.Kind.READY));
     }
 
-    private Optional<String> refusal(String author) {
+    private Optional<String> refusalReason(String author) {
         if (context.storage().directory().isEmpty()) {
             return Optional.of("banyan.bulk.receive-directory is not set there; set it");
         }

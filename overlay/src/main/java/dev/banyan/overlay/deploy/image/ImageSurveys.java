@@ -91,7 +91,9 @@ public final class ImageSurveys {
         long revision = context.imageRecordRevision(context.self());
         // Also wait for a no-op on the deployment thread; by then, this node's own follower has seen the new versions.
         return awaitPushesKnown(revision, startNanos)
-                .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, _) -> outdated);
+                .thenCombine(
+                        context.thread().call(Duration.ZERO, () -> true),
+                        (membersNeedingCopy, _) -> membersNeedingCopy);
     }
 
     private CompletableFuture<List<String>> awaitPushesKnown(long revision, long startNanos) {
@@ -115,7 +117,7 @@ public final class ImageSurveys {
                                             POLL_INTERVAL.toMillis() + replies.size(),
                                             TimeUnit.MILLISECONDS,
                                             Callbacks.POOL))
-                            .thenCompose(same -> awaitPushesKnown(same, startNanos));
+                            .thenCompose(sameRevision -> awaitPushesKnown(sameRevision, startNanos));
                 });
     }
 

@@ -47,7 +47,7 @@ final class ImageVersions {
     Map<Content, StoredVersion> findIntact(List<Content> contents) throws IOException {
         Map<VersionId, StoredVersion> intact = new HashMap<>();
         versions.all().stream()
-                .filter(version -> version.modification().isEmpty() && isComplete(version))
+                .filter(version -> version.modification().isEmpty() && checkComplete(version))
                 .forEach(version -> intact.put(version.metadata().id(), version));
         Map<Content, StoredVersion> found = new LinkedHashMap<>();
         for (Content content : contents) {
@@ -58,7 +58,7 @@ final class ImageVersions {
     }
 
     /** Returns whether no file is missing. Otherwise records the version as modified. */
-    private boolean isComplete(StoredVersion version) {
+    private boolean checkComplete(StoredVersion version) {
         Optional<String> missing = Integrity.findMissingFile(version, versions.opener());
         if (missing.isPresent() && Files.exists(version.directory())) {
             LOG.warn("{} is damaged, and is downloaded again: {}", version.directory(), missing.get());
@@ -98,17 +98,17 @@ final class ImageVersions {
      *
      * @param damaged versions that the member has served, and must remember across a restart until they are repaired
      */
-    void retain(Map<Content, StoredVersion> held, List<Content> damaged) throws IOException {
+    void retain(Map<Content, StoredVersion> intact, List<Content> damaged) throws IOException {
         List<Content> pinned =
-                Stream.concat(held.keySet().stream(), damaged.stream()).toList();
+                Stream.concat(intact.keySet().stream(), damaged.stream()).toList();
         DeploymentFile state = DeploymentFile.of(group, pinned, Follower.Stored.NONE);
-        if (held.isEmpty()) {
+        if (intact.isEmpty()) {
             return;
         }
         if (!deployed.state().equals(Optional.of(state))) {
             deployed.storeState(state);
         }
-        StoredVersion newest = held.values().iterator().next();
+        StoredVersion newest = intact.values().iterator().next();
         if (versions.current()
                 .filter(current -> current.number() == newest.number())
                 .isEmpty()) {
@@ -128,18 +128,20 @@ final class ImageVersions {
      * Replaces the blobs that the node also has elsewhere with hard links. Such duplicates come from earlier releases of Banyan, from small
      * images, and from concurrent downloads. If hard links are unsupported, each version keeps its own copy.
      */
-    static void hardLinkDuplicateBlobs(StoredVersion added, ContentIndex stored) {
-        Path link = added.directory().resolve("blob" + AtomicFile.TEMPORARY_SUFFIX);
+    static void hardLinkDuplicateBlobs(StoredVersion added, ContentIndex index) {
+        Path temporaryLink = added.directory().resolve("blob" + AtomicFile.TEMPORARY_SUFFIX);
         try (Stream<Path> blobs = Files.list(added.files().resolve(StoredImages.BLOBS))) {
             for (Path blob : blobs.toList()) {
                 // All copies of a blob choose the file with the most hard links, and so converge on it.
-                Path same = stored.withDigest(String.valueOf(blob.getFileName()), Files.size(blob)).stream()
+                Path mostLinked = index.withDigest(String.valueOf(blob.getFileName()), Files.size(blob)).stream()
                         .filter(other -> isLinkable(other, blob))
                         .max(Comparator.comparingInt(ImageVersions::linkCount))
                         .orElse(blob);
-                if (linkCount(same) >= linkCount(blob) && !same.equals(blob) && Files.mismatch(same, blob) < 0) {
-                    Files.deleteIfExists(link);
-                    AtomicFile.at(blob).moveFrom(FileLinks.createHard(link, same));
+                if (linkCount(mostLinked) >= linkCount(blob)
+                        && !mostLinked.equals(blob)
+                        && Files.mismatch(mostLinked, blob) < 0) {
+                    Files.deleteIfExists(temporaryLink);
+                    AtomicFile.at(blob).moveFrom(FileLinks.createHard(temporaryLink, mostLinked));
                 }
             }
         } catch (IOException e) {
@@ -159,7 +161,7 @@ final class ImageVersions {
     private static int linkCount(Path file) {
         try {
             FileStatus.Identity identity = FileStatus.of(file).identity();
-            return identity == null ? 1 : identity.names();
+            return identity == null ? 1 : identity.linkCount();
         } catch (IOException e) {
             return 0;
         }

@@ -40,5 +40,5 @@ public interface MemberImages {
     Runnable postponeDownloads(String repository);
 
     /** Sets the function that maps the digest of an image to the digests of its large blobs. The function must not block. */
-    void setLayerFinder(Function<String, CompletionStage<Set<String>>> layers);
+    void setLayerFinder(Function<String, CompletionStage<Set<String>>> finder);
 }

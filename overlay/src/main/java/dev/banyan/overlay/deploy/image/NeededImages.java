@@ -66,7 +66,7 @@ public final class NeededImages {
                     name + " is missing, because it has been removed or was not pushed to this member; push it again"));
         }
         unknownSinceNanos.remove(image);
-        ImageState state = state(pushed, verify);
+        ImageState state = checkStateAndRepair(pushed, verify);
         return switch (state.kind()) {
             case READY -> Optional.empty();
             case FAILED ->
@@ -86,7 +86,7 @@ public final class NeededImages {
         return nowNanos - unknownSinceNanos.computeIfAbsent(image, _ -> nowNanos) < RECORD_TIMEOUT.toNanos();
     }
 
-    private ImageState state(PushedImage image, boolean verify) throws IOException {
+    private ImageState checkStateAndRepair(PushedImage image, boolean verify) throws IOException {
         ImageFollower follower = followers.followerOf(image.repository()).orElse(null);
         if (follower == null) {
             return ImageState.of(ImageState.Kind.FETCHING);
@@ -116,15 +116,17 @@ public final class NeededImages {
         variables.put("BANYAN_IMAGE", images.isEmpty() ? "" : mirror + images.getFirst());
         variables.put(
                 "BANYAN_IMAGES", images.stream().map(image -> mirror + image).collect(Collectors.joining(" ")));
-        images.stream().collect(Collectors.groupingBy(NeededImages::variable)).forEach((variable, named) -> {
-            if (named.size() == 1) {
-                variables.put(variable, mirror + named.getFirst());
-            }
-        });
+        images.stream()
+                .collect(Collectors.groupingBy(NeededImages::variableName))
+                .forEach((variable, named) -> {
+                    if (named.size() == 1) {
+                        variables.put(variable, mirror + named.getFirst());
+                    }
+                });
         return variables;
     }
 
-    private static String variable(Application.Image image) {
+    private static String variableName(Application.Image image) {
         String last = image.repository().substring(image.repository().lastIndexOf('/') + 1);
         return "BANYAN_IMAGE_" + last.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
     }

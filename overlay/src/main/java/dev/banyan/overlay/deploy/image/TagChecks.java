@@ -71,9 +71,9 @@ public final class TagChecks {
 
     // Guarded by this object.
     private final RecordStaleness staleness;
-    private @Nullable CompletableFuture<Revisions> survey;
+    private @Nullable CompletableFuture<Revisions> cachedSurvey;
     private long surveyStartNanos;
-    private boolean isWatching;
+    private boolean isRecheckPending;
 
     public TagChecks(DeployContext context, QueryService queries) {
         this.context = context;
@@ -100,7 +100,7 @@ public final class TagChecks {
     /** Updates {@link #staleness}, and returns whether this node may rely on its own records. */
     private synchronized boolean isSettled() {
         if (staleness.observe(host.nowNanos(), pausedNanos(), host.rootSinceNanos())) {
-            survey = null;
+            cachedSurvey = null;
         }
         return staleness.mayRelyOnRecords(host.nowNanos());
     }
@@ -108,12 +108,12 @@ public final class TagChecks {
     /** Polls while the records may be stale, so that the confirmation timeout starts then, not at the next pull. */
     synchronized void recheckWhileStale() {
         isSettled();
-        if (staleness.mayBeStale() && !isWatching) {
-            isWatching = true;
+        if (staleness.mayBeStale() && !isRecheckPending) {
+            isRecheckPending = true;
             context.thread().schedule(RECHECK_INTERVAL.toNanos(), () -> {
                 var _ = requiredRevisions().thenRun(() -> {
                     synchronized (this) {
-                        isWatching = false;
+                        isRecheckPending = false;
                     }
                     recheckWhileStale();
                 });
@@ -154,7 +154,7 @@ public final class TagChecks {
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     LOG.debug("cannot check the image records", failure);
-                    return recordResult(new Revisions(false, Map.of()));
+                    return updateStalenessFrom(new Revisions(false, Map.of()));
                 })
                 .thenApply(
                         known -> Optional.of(known).filter(Revisions::isSettled).map(Revisions::byAuthor));
@@ -162,14 +162,14 @@ public final class TagChecks {
 
     private CompletionStage<Revisions> askRoot(Optional<String> root) {
         if (root.isEmpty()) {
-            recordResult(new Revisions(false, Map.of()));
+            updateStalenessFrom(new Revisions(false, Map.of()));
             return CompletableFuture.completedStage(new Revisions(isSettled(), Map.of()));
         }
         return root.get().equals(context.self())
                 ? revisionsAsRoot()
                 : rootQuery
                         .query("", TIMEOUT, List.of(root.get()))
-                        .thenApply(result -> recordResult(responseOfRoot(result)));
+                        .thenApply(result -> updateStalenessFrom(responseOfRoot(result)));
     }
 
     /** A root that runs Banyan 0.3.0 does not know the query; its response then counts as settled. */
@@ -179,41 +179,41 @@ public final class TagChecks {
                 .orElseGet(() -> new Revisions(!result.answers().without().isEmpty(), Map.of()));
     }
 
-    private synchronized Revisions recordResult(Revisions result) {
+    private synchronized Revisions updateStalenessFrom(Revisions result) {
         staleness.recordConfirmation(host.nowNanos(), result.isSettled());
         return result;
     }
 
     private synchronized CompletableFuture<Revisions> revisionsAsRoot() {
         boolean isSettled = isSettled();
-        CompletableFuture<Revisions> current = survey;
+        CompletableFuture<Revisions> current = cachedSurvey;
         if (current == null || System.nanoTime() - surveyStartNanos >= CACHE_LIFETIME.toNanos()) {
             surveyStartNanos = System.nanoTime();
-            current = survey(isSettled).thenApply(this::recordResult);
-            survey = current;
+            current = startSurvey(isSettled).thenApply(this::updateStalenessFrom);
+            cachedSurvey = current;
         }
-        return current.thenApply(known -> merged(known.isSettled(), List.of(known)));
+        return current.thenApply(known -> mergedWithOwn(known.isSettled(), List.of(known)));
     }
 
     /** Asks the authors for their revisions. A root that may be stale asks all members, since a current one can stand in for an author. */
-    private CompletableFuture<Revisions> survey(boolean isSettled) {
+    private CompletableFuture<Revisions> startSurvey(boolean isSettled) {
         Set<String> authors = ownRevisions().keySet();
-        List<String> online = host.members().stream()
+        List<String> onlineAuthors = host.members().stream()
                 .filter(member -> !member.equals(context.self())
                         && (authors.contains(CertificateNames.normalized(member))
                                 || context.settings().follows(member)))
                 .toList();
-        if (isSettled && online.isEmpty()) {
+        if (isSettled && onlineAuthors.isEmpty()) {
             return CompletableFuture.completedFuture(new Revisions(true, Map.of()));
         }
         return memberQuery
-                .query("", AUTHOR_TIMEOUT, isSettled ? online : List.of())
+                .query("", AUTHOR_TIMEOUT, isSettled ? onlineAuthors : List.of())
                 .thenApply(result -> {
                     Map<String, Revisions> replies = result.answers().byMember();
                     Set<String> responded = replies.keySet().stream()
                             .map(CertificateNames::normalized)
                             .collect(Collectors.toSet());
-                    return merged(
+                    return mergedWithOwn(
                             isSettled
                                     || responded.containsAll(authors)
                                     || replies.values().stream().anyMatch(Revisions::isSettled)
@@ -223,7 +223,7 @@ public final class TagChecks {
                 .toCompletableFuture();
     }
 
-    private Revisions merged(boolean isSettled, Collection<Revisions> others) {
+    private Revisions mergedWithOwn(boolean isSettled, Collection<Revisions> others) {
         Map<String, Long> highest = new HashMap<>(ownRevisions());
         others.forEach(one -> one.byAuthor().forEach((author, number) -> highest.merge(author, number, Math::max)));
         return new Revisions(isSettled, highest);

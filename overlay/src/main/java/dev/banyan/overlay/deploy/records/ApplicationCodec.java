@@ -21,10 +21,10 @@ public final class ApplicationCodec {
     /** Reads the fields of {@link Application#write}. Builds {@link DeployOptions} only to check their limits. */
     static Application read(FieldReader in) {
         Map<DeployHook, List<String>> hooks = new EnumMap<>(DeployHook.class);
-        in.list(DeployHook.values().length, one -> Map.entry(DeployHook.ofKey(one.text()), command(one)))
+        in.list(DeployHook.values().length, item -> Map.entry(DeployHook.ofKey(item.text()), command(item)))
                 .forEach(hook -> hooks.put(hook.getKey(), hook.getValue()));
         List<Application.Image> images =
-                in.list(DeployOptions.IMAGES_MAX, one -> new Application.Image(one.text(), one.text()));
+                in.list(DeployOptions.IMAGES_MAX, item -> new Application.Image(item.text(), item.text()));
         DeployOptions.defaults()
                 .withHooks(hooks)
                 .withImages(images.stream().map(Application.Image::toString).toList());

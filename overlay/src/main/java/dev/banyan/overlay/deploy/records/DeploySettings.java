@@ -76,8 +76,8 @@ public record DeploySettings(
 
     /** The hooks and the health check that apply to one deployed name. */
     public Follower.Programs programs(String name) {
-        boolean isListed = Wildcards.anyMatches(applicationHooks, name);
-        return new Follower.Programs(commands.keySet(), checkInterval, checkThreshold, isListed);
+        boolean allowsApplicationHooks = Wildcards.anyMatches(applicationHooks, name);
+        return new Follower.Programs(commands.keySet(), checkInterval, checkThreshold, allowsApplicationHooks);
     }
 
     /** Whether a deployment can start a program on this member. */

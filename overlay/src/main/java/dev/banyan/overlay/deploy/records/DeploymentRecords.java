@@ -41,7 +41,7 @@ public final class DeploymentRecords {
     private final RecordService service;
     private final ImageRecords images;
 
-    private final Map<RecordId, DurableRecord> records = new ConcurrentSkipListMap<>();
+    private final Map<RecordId, DurableRecord> ledgerRecords = new ConcurrentSkipListMap<>();
 
     /** The keys of this node's records. */
     private final Set<String> ownKeys = ConcurrentHashMap.newKeySet();
@@ -50,7 +50,7 @@ public final class DeploymentRecords {
     private final Map<String, Revocation> revocations = new ConcurrentHashMap<>();
 
     /** The records of the authorised authors and of this node. */
-    private final LedgerIndex index = new LedgerIndex();
+    private final LedgerIndex trustedIndex = new LedgerIndex();
 
     private final ForeignLedgers foreign = new ForeignLedgers();
 
@@ -63,7 +63,7 @@ public final class DeploymentRecords {
         this.settings = settings;
         this.service = service;
         this.images = new ImageRecords(settings);
-        stored.forEach(record -> changed(record.id(), Optional.of(record)));
+        stored.forEach(record -> onRecordChanged(record.id(), Optional.of(record)));
     }
 
     public ImageRecords images() {
@@ -74,7 +74,7 @@ public final class DeploymentRecords {
         return settings;
     }
 
-    synchronized void changed(RecordId id, Optional<DurableRecord> record) {
+    synchronized void onRecordChanged(RecordId id, Optional<DurableRecord> record) {
         record.flatMap(RecordSignatures::revocationIn)
                 .ifPresent(revocation -> revocations.merge(
                         revocation.name(), revocation, (one, other) -> one.at().isAfter(other.at()) ? one : other));
@@ -87,9 +87,10 @@ public final class DeploymentRecords {
         if (!id.key().startsWith(LedgerIndex.PREFIX)) {
             return;
         }
-        record.ifPresentOrElse(stored -> records.put(id, stored), () -> records.remove(id));
+        record.ifPresentOrElse(stored -> ledgerRecords.put(id, stored), () -> ledgerRecords.remove(id));
         if (isTrusted(id.author())) {
-            index.put(id, record.flatMap(DeploymentRecords::decode))
+            trustedIndex
+                    .put(id, record.flatMap(DeploymentRecords::decode))
                     .forEach(name -> listeners.stream()
                             .filter(listener -> listener.getKey().equals(name.group()))
                             .forEach(listener -> listener.getValue().accept(name.name())));
@@ -134,17 +135,17 @@ public final class DeploymentRecords {
 
     /** The ledgers that this member follows, by environment. */
     public SortedMap<String, Ledger> followedLedgers(String group, String name) {
-        return index.ledgers(group, name, id -> settings.follows(id.author()));
+        return trustedIndex.ledgers(group, name, id -> settings.follows(id.author()));
     }
 
     /** The ledgers merged from the records of this node and of the authors that it follows, by environment. */
     public SortedMap<String, Ledger> trustedLedgers(String group, String name) {
-        return index.ledgers(group, name, _ -> true);
+        return trustedIndex.ledgers(group, name, _ -> true);
     }
 
     /** The last generation of each author that this member follows. */
     public List<Generation> lastGenerationsOfAuthors(String group, DeploymentKey key) {
-        return index.heads(group, key, id -> settings.follows(id.author()));
+        return trustedIndex.heads(group, key, id -> settings.follows(id.author()));
     }
 
     /** The ledgers to display: for each environment the trusted ledger or, if there is none, the ledger of the other authors. */
@@ -156,24 +157,25 @@ public final class DeploymentRecords {
 
     /** The names with a trusted ledger or tombstone. */
     public List<String> trustedNames(String group) {
-        return index.names(group);
+        return trustedIndex.names(group);
     }
 
     /** The deployments that have a trusted record, excluding those of which only a tombstone remains. */
     public List<DeploymentKey> trustedKeys(String group) {
-        return index.keys(group);
+        return trustedIndex.keys(group);
     }
 
     /** The deployments with a record to display, sorted. */
     public List<DeploymentKey> displayedKeys(String group) {
-        return Stream.concat(index.keys(group).stream(), foreign.index().keys(group).stream())
+        return Stream.concat(trustedIndex.keys(group).stream(), foreign.index().keys(group).stream())
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    private LedgerIndex.Slot slot(String group, DeploymentKey key) {
-        return index.slot(
+    private LedgerIndex.Slot chooseSlot(String group, DeploymentKey key) {
+        return trustedIndex
+                .chooseSlot(
                         self,
                         group,
                         key,
@@ -191,14 +193,14 @@ public final class DeploymentRecords {
 
     /** Throws if this node has used up its quota of records, and so cannot record the deployment. */
     public void requireRoomFor(String group, DeploymentKey key) {
-        slot(group, key);
+        chooseSlot(group, key);
     }
 
     /** Signs and stores this node's ledger of a deployment. */
     public void write(String group, DeploymentKey key, Ledger ledger) {
         // The lock keeps concurrent writes for two groups from choosing the same record.
         synchronized (ownKeys) {
-            LedgerIndex.Slot slot = slot(group, key);
+            LedgerIndex.Slot slot = chooseSlot(group, key);
             byte[] body = LedgerCodec.encode(new LedgerCodec.Entry(group, key, ledger, slot.tombstones()));
             // Check that the body can be decoded, because an unreadable record would end the deployment.
             LedgerCodec.decode(body);
@@ -216,17 +218,18 @@ public final class DeploymentRecords {
             Iterator<String> freeKeys = Stream.generate(() -> ImageRecords.newKey(group))
                     .limit(Math.max(0, freeCount))
                     .iterator();
-            Map<String, ImagePage> changed = images.view(group).pages().pagesToWrite(self, added, removed, freeKeys);
+            Map<String, ImagePage> changedPages =
+                    images.view(group).pages().pagesToWrite(self, added, removed, freeKeys);
             // Check that the pages can be decoded, because an unreadable record would remove all its tags.
-            changed.values().forEach(page -> ImagePage.decode(self, page.encode()));
-            changed.entrySet().stream()
+            changedPages.values().forEach(page -> ImagePage.decode(self, page.encode()));
+            changedPages.entrySet().stream()
                     .sorted(Comparator.comparing(
                             page -> Collections.disjoint(page.getValue().images(), added)))
                     .forEachOrdered(page -> write(page.getKey(), page.getValue().encode(), "the images"));
             // Only a push must have reached the disk before it is acknowledged. A removal must succeed even if the disk
             // is full.
             if (isPush
-                    && changed.keySet().stream()
+                    && changedPages.keySet().stream()
                             .anyMatch(key -> service.isUnsaved(new RecordId(self, key))
                                     .orTimeout(1, TimeUnit.MINUTES)
                                     .join())) {
@@ -252,21 +255,26 @@ public final class DeploymentRecords {
     /** On a deployer, re-signs a ledger whose head new members would reject, as its signer's CA is now untrusted. */
     public void renewSignatures(String group, DeploymentKey key) {
         if (settings.follows(self)
-                || !index.heads(group, key, id -> id.author().equals(self)).isEmpty()) {
+                || !trustedIndex
+                        .heads(group, key, id -> id.author().equals(self))
+                        .isEmpty()) {
             Ledger ledger = trustedLedgers(group, key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
-            Ledger accepted = new Ledger(index.heads(
+            Ledger validlySigned = new Ledger(trustedIndex.heads(
                     group,
                     key,
-                    id -> Optional.ofNullable(records.get(id))
+                    id -> Optional.ofNullable(ledgerRecords.get(id))
                             .filter(service::isValid)
                             .isPresent()));
-            if (!accepted.head().map(Generation::token).equals(ledger.head().map(Generation::token))) {
+            if (!validlySigned
+                    .head()
+                    .map(Generation::token)
+                    .equals(ledger.head().map(Generation::token))) {
                 write(group, key, ledger);
             }
         }
     }
 
-    public CompletionStage<Boolean> restored() {
+    public CompletionStage<Boolean> damageRepaired() {
         return service.damageRepaired();
     }
 }

@@ -54,7 +54,7 @@ public final class DeploymentWatch {
 
     private synchronized void apply(RecordId id, Optional<DurableRecord> record) {
         if (records != null) {
-            records.changed(id, record);
+            records.onRecordChanged(id, record);
         } else if (record.isPresent()) {
             buffered.put(id, record.get());
         } else {

@@ -22,15 +22,15 @@ public final class FailureOutput {
     public static List<String> appendLogTail(List<String> programOutput, List<String> log) {
         List<String> lines = new ArrayList<>(programOutput);
         lines.add(ProgramOutput.LOG_HEADING);
-        int first = lines.size();
+        int logStart = lines.size();
         for (int index = log.size() - 1; index >= 0 && lines.size() < LINES_MAX; index--) {
-            lines.add(first, UntrustedText.abbreviate(log.get(index), LINE_CHARS_MAX));
+            lines.add(logStart, UntrustedText.abbreviate(log.get(index), LINE_CHARS_MAX));
             if (utf8Length(lines) > BYTES_MAX) {
-                lines.remove(first);
+                lines.remove(logStart);
                 break;
             }
         }
-        return lines.size() == first ? programOutput : sanitize(lines);
+        return lines.size() == logStart ? programOutput : sanitize(lines);
     }
 
     private static int utf8Length(List<String> lines) {

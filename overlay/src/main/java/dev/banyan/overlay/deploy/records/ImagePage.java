@@ -85,7 +85,7 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
         if (!in.text().equals(FORMAT)) {
             throw new IllegalArgumentException("its format is not '" + FORMAT + "'; upgrade this node");
         }
-        List<PushedImage> images = new ArrayList<>(in.list(BYTES_MAX, one -> image(author, one)));
+        List<PushedImage> images = new ArrayList<>(in.list(BYTES_MAX, one -> readImage(author, one)));
         List<Long> removed = in.list(BYTES_MAX, FieldReader::number);
         IntPredicate expires = in.hasMore()
                 ? BitSet.valueOf(in.bytes())::get
@@ -98,7 +98,7 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
         return new ImagePage(List.copyOf(images), removed);
     }
 
-    private static PushedImage image(String author, FieldReader in) {
+    private static PushedImage readImage(String author, FieldReader in) {
         return new PushedImage(
                 new PushedImage.Push(in.number(), author, readPositive(in, MILLIS_MAX), LedgerCodec.readSelector(in)),
                 in.text(),

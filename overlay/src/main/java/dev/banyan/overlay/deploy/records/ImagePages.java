@@ -23,9 +23,9 @@ public record ImagePages(Map<RecordId, ImagePage> pages) {
     /** The maximum number of records that one author uses for the images of a group. */
     static final int PAGES_MAX = RecordTable.NODE_QUOTA / 2;
 
-    ImageCatalog catalog(Predicate<String> authors) {
+    ImageCatalog catalog(Predicate<String> includesAuthor) {
         List<ImagePage> selected = pages.entrySet().stream()
-                .filter(page -> authors.test(page.getKey().author()))
+                .filter(page -> includesAuthor.test(page.getKey().author()))
                 .map(Map.Entry::getValue)
                 .toList();
         Set<Long> removed =
@@ -48,40 +48,43 @@ public record ImagePages(Map<RecordId, ImagePage> pages) {
             String author, List<PushedImage> added, List<PushedImage> removed, Iterator<String> freeKeys) {
         Set<PushedImage> live = new HashSet<>(catalog(_ -> true).all());
         removed.forEach(live::remove);
-        Set<Long> recorded = pages.values().stream()
+        Set<Long> recordedImageIds = pages.values().stream()
                 .flatMap(page -> page.images().stream())
                 .map(PushedImage::id)
                 .collect(Collectors.toSet());
-        Map<String, ImagePage> own = new TreeMap<>();
+        Map<String, ImagePage> authorPages = new TreeMap<>();
         pages.forEach((id, page) -> {
             if (id.author().equals(author)) {
-                own.put(
+                authorPages.put(
                         id.key(),
                         new ImagePage(
                                 page.images().stream().filter(live::contains).toList(),
                                 page.removed().stream()
-                                        .filter(recorded::contains)
+                                        .filter(recordedImageIds::contains)
                                         .toList()));
             }
         });
-        added.forEach(image -> addToFirstPageWithRoom(new ImagePage(List.of(image), List.of()), own, freeKeys));
+        added.forEach(image -> addToFirstPageWithRoom(new ImagePage(List.of(image), List.of()), authorPages, freeKeys));
         removed.stream()
                 .filter(image -> !image.push().author().equals(author))
-                .forEach(image -> addToFirstPageWithRoom(new ImagePage(List.of(), List.of(image.id())), own, freeKeys));
-        own.entrySet().removeIf(page -> page.getValue().equals(pages.get(new RecordId(author, page.getKey()))));
-        return own;
+                .forEach(image ->
+                        addToFirstPageWithRoom(new ImagePage(List.of(), List.of(image.id())), authorPages, freeKeys));
+        authorPages.entrySet().removeIf(page -> page.getValue().equals(pages.get(new RecordId(author, page.getKey()))));
+        return authorPages;
     }
 
-    private static void addToFirstPageWithRoom(ImagePage entry, Map<String, ImagePage> own, Iterator<String> freeKeys) {
-        String key = own.entrySet().stream()
+    private static void addToFirstPageWithRoom(
+            ImagePage entry, Map<String, ImagePage> authorPages, Iterator<String> freeKeys) {
+        String key = authorPages.entrySet().stream()
                 .filter(page -> page.getValue().plus(entry).fitsInRecord())
                 .map(Map.Entry::getKey)
                 .findFirst()
-                .or(() ->
-                        own.size() < PAGES_MAX && freeKeys.hasNext() ? Optional.of(freeKeys.next()) : Optional.empty())
+                .or(() -> authorPages.size() < PAGES_MAX && freeKeys.hasNext()
+                        ? Optional.of(freeKeys.next())
+                        : Optional.empty())
                 .orElseThrow(
                         () -> new OverlayException(
                                 "this node has no room to record more tags; remove some with 'banyan image remove', push with --keep N to keep only the last N images of the repository, or use another deployer"));
-        own.merge(key, entry, ImagePage::plus);
+        authorPages.merge(key, entry, ImagePage::plus);
     }
 }

@@ -79,10 +79,10 @@ public final class LedgerCodec {
     /** Encodes a ledger. If it is too large, names of targets are dropped first, and then the oldest generations. */
     static byte[] encode(Entry entry) {
         List<Generation> generations = entry.ledger().generations();
-        for (int names = NAMES_MAX, count = generations.size(); count > 0; ) {
-            int namesMax = names;
+        for (int namesLimit = NAMES_MAX, generationCount = generations.size(); generationCount > 0; ) {
+            int namesMax = namesLimit;
             List<Generation> kept = generations.stream()
-                    .limit(count)
+                    .limit(generationCount)
                     .map(one -> one.with(
                             one.progress().with(one.progress().targets().truncated(namesMax))))
                     .toList();
@@ -99,8 +99,8 @@ public final class LedgerCodec {
             if (body.length <= BODY_BYTES_MAX && fields.length <= INFLATED_BYTES_MAX) {
                 return body;
             }
-            count -= names == 0 ? 1 : 0;
-            names /= 2;
+            generationCount -= namesLimit == 0 ? 1 : 0;
+            namesLimit /= 2;
         }
         throw new OverlayException("the record of " + entry.key() + " exceeds " + BODY_BYTES_MAX
                 + " bytes; use fewer shared paths or a smaller batch");
@@ -134,7 +134,7 @@ public final class LedgerCodec {
                 in,
                 in.text(),
                 DeploymentKey.decode(in.text()),
-                in.list(Ledger.GENERATIONS_MAX, one -> new Generation(intent(one), progress(one))));
+                in.list(Ledger.GENERATIONS_MAX, one -> new Generation(readIntent(one), readProgress(one))));
     }
 
     /** Validates and returns the name of a deployment. The limit on its length leaves room for the suffixes of temporary files. */
@@ -177,31 +177,31 @@ public final class LedgerCodec {
                 .number(strategy.keepVersions());
     }
 
-    private static Intent intent(FieldReader in) {
+    private static Intent readIntent(FieldReader in) {
         return new Intent(
-                count(in),
-                id(in),
+                readCount(in),
+                readGenerationId(in),
                 Intent.Kind.valueOf(in.text()),
                 readNodeName(in),
                 in.number(),
                 in.text(),
                 readSelector(in),
-                content(in),
-                in.list(1, LedgerCodec::content).stream().findFirst(),
+                readContent(in),
+                in.list(1, LedgerCodec::readContent).stream().findFirst(),
                 readSelector(in),
                 new Strategy(
-                        count(in),
-                        count(in),
+                        readCount(in),
+                        readCount(in),
                         in.flag(),
                         readDuration(in),
                         in.flag(),
                         in.flag(),
-                        new Strategy.Gate(readDuration(in), readDuration(in), count(in), in.flag(), count(in)),
-                        Math.min(count(in), DirectoryHeader.KEEP_VERSIONS_MAX)),
+                        new Strategy.Gate(readDuration(in), readDuration(in), readCount(in), in.flag(), readCount(in)),
+                        Math.min(readCount(in), DirectoryHeader.KEEP_VERSIONS_MAX)),
                 Optional.empty());
     }
 
-    public static String id(FieldReader in) {
+    public static String readGenerationId(FieldReader in) {
         String id = in.text();
         if (!GENERATION_ID_PATTERN.matcher(id).matches()) {
             throw new IllegalArgumentException("the ID of a generation is malformed");
@@ -229,7 +229,7 @@ public final class LedgerCodec {
                 .texts(content.shared());
     }
 
-    public static Content content(FieldReader in) {
+    public static Content readContent(FieldReader in) {
         String first = in.text();
         boolean hasApplication = first.equals(ApplicationCodec.TAG);
         Application application = hasApplication ? ApplicationCodec.read(in) : Application.NONE;
@@ -267,7 +267,7 @@ public final class LedgerCodec {
                 .flag(progress.repairs())
                 .number(waves.count())
                 .list(waves.sizes(), (fields, size) -> fields.number(size))
-                .bytes(bytes(waves.open()))
+                .bytes(encodeMemberHashes(waves.open()))
                 .flag(waves.forEveryone())
                 .flag(waves.promoted())
                 .number(waves.limit())
@@ -283,34 +283,34 @@ public final class LedgerCodec {
                                 .texts(failure.output()));
     }
 
-    private static Progress progress(FieldReader in) {
+    private static Progress readProgress(FieldReader in) {
         return new Progress(
-                new Progress.Turn(count(in), readNodeName(in), count(in)),
+                new Progress.Turn(readCount(in), readNodeName(in), readCount(in)),
                 Progress.Phase.valueOf(in.text()),
-                count(in),
+                readCount(in),
                 in.flag(),
                 new Waves(
-                        count(in),
-                        in.list(Waves.SIZES_MAX, LedgerCodec::count),
+                        readCount(in),
+                        in.list(Waves.SIZES_MAX, LedgerCodec::readCount),
                         readMemberHashes(in),
                         in.flag(),
                         in.flag(),
-                        count(in)),
+                        readCount(in)),
                 readTargets(in),
                 in.list(
                         Driver.FAILURES_MAX + 1,
-                        one -> new Failure(one.text(), count(one), one.text(), one.texts(FailureOutput.LINES_MAX))),
+                        one -> new Failure(one.text(), readCount(one), one.text(), one.texts(FailureOutput.LINES_MAX))),
                 Migration.UNSUPPORTED);
     }
 
     private static Targets readTargets(FieldReader in) {
         SortedMap<String, Integer> missed = new TreeMap<>();
-        in.list(NAMES_MAX, one -> Map.entry(one.text(), count(one)))
+        in.list(NAMES_MAX, one -> Map.entry(one.text(), readCount(one)))
                 .forEach(target -> missed.put(target.getKey(), target.getValue()));
-        return new Targets(missed, count(in));
+        return new Targets(missed, readCount(in));
     }
 
-    public static byte[] bytes(MemberHashes members) {
+    public static byte[] encodeMemberHashes(MemberHashes members) {
         ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES * members.hashes().size());
         members.hashes().forEach(bytes::putInt);
         return bytes.array();
@@ -330,7 +330,7 @@ public final class LedgerCodec {
         return name;
     }
 
-    public static int count(FieldReader in) {
+    public static int readCount(FieldReader in) {
         long value = in.number();
         if (value < 0 || value > COUNTER_MAX) {
             throw new IllegalArgumentException("the number " + value + " is out of range");
@@ -339,7 +339,7 @@ public final class LedgerCodec {
     }
 
     private static Duration readDuration(FieldReader in) {
-        return Duration.ofMillis(count(in));
+        return Duration.ofMillis(readCount(in));
     }
 
     private static byte[] deflate(byte[] bytes) {

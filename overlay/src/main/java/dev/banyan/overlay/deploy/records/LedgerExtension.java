@@ -1,6 +1,6 @@
 package dev.banyan.overlay.deploy.records;
 
-import static dev.banyan.overlay.deploy.records.LedgerCodec.count;
+import static dev.banyan.overlay.deploy.records.LedgerCodec.readCount;
 import static dev.banyan.overlay.deploy.records.LedgerCodec.readSelector;
 
 import dev.banyan.overlay.base.digest.FieldReader;
@@ -47,7 +47,7 @@ final class LedgerExtension {
         write(out, tombstones).number(ATTRIBUTIONS_FORMAT);
         generations.stream()
                 .map(one -> one.intent().attribution())
-                .forEach(by -> out.text(by.subject()).text(by.job()));
+                .forEach(attribution -> out.text(attribution.subject()).text(attribution.job()));
         if (generations.stream().anyMatch(one -> !namedOptions(one).isEmpty())) {
             out.number(OPTIONS_FORMAT);
             generations.forEach(one -> out.list(
@@ -65,7 +65,7 @@ final class LedgerExtension {
 
     private static Generation readNamedOptions(FieldReader in, Generation generation) {
         Intent intent = generation.intent();
-        for (Map.Entry<String, Integer> option : in.list(OPTIONS_MAX, one -> Map.entry(one.text(), count(one)))) {
+        for (Map.Entry<String, Integer> option : in.list(OPTIONS_MAX, one -> Map.entry(one.text(), readCount(one)))) {
             Intent.Details details = intent.details()
                     .orElseThrow(() -> new IllegalArgumentException("an intent of format 1 has options"));
             intent = intent.with(intent.strategy().withExtension(option.getKey(), option.getValue()), details);
@@ -115,40 +115,42 @@ final class LedgerExtension {
                 Ledger.GENERATIONS_MAX * StableVersions.SIZE_MAX,
                 one -> new Assignment(
                         readSelector(one),
-                        LedgerCodec.content(one),
+                        LedgerCodec.readContent(one),
                         one.text(),
                         one.list(Assignment.EXCEPTIONS_MAX, LedgerCodec::readSelector)));
-        List<Generation> completed = new ArrayList<>();
+        List<Generation> extended = new ArrayList<>();
         for (Generation one : generations) {
-            completed.add(new Generation(
-                    in.flag() ? intent(in, one.intent(), table) : one.intent(), progress(in, one.progress())));
+            extended.add(new Generation(
+                    in.flag() ? readIntentDetails(in, one.intent(), table) : one.intent(),
+                    readProgressDetails(in, one.progress())));
         }
         List<Tombstone> tombstones = in.list(
                 Tombstone.COUNT_MAX,
                 one -> new Tombstone(
                         one.text(),
                         DeploymentKey.decode(one.text()),
-                        count(one),
-                        LedgerCodec.id(one),
+                        readCount(one),
+                        LedgerCodec.readGenerationId(one),
                         one.flag(),
                         LedgerCodec.readNodeName(one),
                         one.number(),
                         readSelector(one)));
         if (in.hasMore() && in.number() == ATTRIBUTIONS_FORMAT) {
-            completed.replaceAll(one ->
+            extended.replaceAll(one ->
                     new Generation(one.intent().with(new Attribution(in.text(), in.text())), one.progress()));
         }
         if (in.hasMore() && in.number() == OPTIONS_FORMAT) {
-            completed.replaceAll(one -> readNamedOptions(in, one));
+            extended.replaceAll(one -> readNamedOptions(in, one));
         }
-        return new LedgerCodec.Entry(group, key, new Ledger(completed), tombstones);
+        return new LedgerCodec.Entry(group, key, new Ledger(extended), tombstones);
     }
 
-    private static Intent intent(FieldReader in, Intent intent, List<Assignment> table) {
+    private static Intent readIntentDetails(FieldReader in, Intent intent, List<Assignment> table) {
         return intent.with(
-                intent.strategy().withExtension(Strategy.BAKE, count(in)),
+                intent.strategy().withExtension(Strategy.BAKE, readCount(in)),
                 new Intent.Details(
-                        new StableVersions(in.list(StableVersions.SIZE_MAX, one -> assignmentAt(table, count(one)))),
+                        new StableVersions(
+                                in.list(StableVersions.SIZE_MAX, one -> assignmentAt(table, readCount(one)))),
                         in.text(),
                         readSelector(in),
                         in.flag(),
@@ -162,8 +164,8 @@ final class LedgerExtension {
         return table.get(index);
     }
 
-    private static Progress progress(FieldReader in, Progress progress) {
-        Migration migration = new Migration(Migration.State.valueOf(in.text()), in.text(), count(in));
+    private static Progress readProgressDetails(FieldReader in, Progress progress) {
+        Migration migration = new Migration(Migration.State.valueOf(in.text()), in.text(), readCount(in));
         List<String> switched = new ArrayList<>();
         for (String member : progress.targets().missed().keySet()) {
             if (in.flag()) {

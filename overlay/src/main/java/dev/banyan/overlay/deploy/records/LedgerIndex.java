@@ -43,33 +43,33 @@ final class LedgerIndex {
             RecordId id, Optional<LedgerCodec.Entry> record) {
         return record.stream()
                 .flatMap(entry -> Stream.concat(
-                        Stream.of(part(id, entry.group(), entry.key(), entry.ledger())),
-                        entry.tombstones().stream().map(one -> part(id, one.group(), one.key(), one.ledger()))))
+                        Stream.of(indexEntry(id, entry.group(), entry.key(), entry.ledger())),
+                        entry.tombstones().stream().map(one -> indexEntry(id, one.group(), one.key(), one.ledger()))))
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    private static Map.Entry<GroupAndName, RecordedLedger> part(
+    private static Map.Entry<GroupAndName, RecordedLedger> indexEntry(
             RecordId id, String group, DeploymentKey key, Ledger ledger) {
         return Map.entry(new GroupAndName(group, key.name()), new RecordedLedger(id, key.environment(), ledger));
     }
 
     /** Replaces or deletes a record, and returns the names whose ledgers may have changed. */
     synchronized Set<GroupAndName> put(RecordId id, Optional<LedgerCodec.Entry> entry) {
-        Set<Map.Entry<GroupAndName, RecordedLedger>> gone = ledgersIn(
+        Set<Map.Entry<GroupAndName, RecordedLedger>> obsolete = ledgersIn(
                 id, Optional.ofNullable(entry.isPresent() ? entries.put(id, entry.get()) : entries.remove(id)));
         Set<GroupAndName> changed = new HashSet<>();
-        for (Map.Entry<GroupAndName, RecordedLedger> part : ledgersIn(id, entry)) {
-            if (!gone.remove(part)) {
+        for (Map.Entry<GroupAndName, RecordedLedger> indexed : ledgersIn(id, entry)) {
+            if (!obsolete.remove(indexed)) {
                 ledgersByName
-                        .computeIfAbsent(part.getKey(), _ -> new ArrayList<>())
-                        .add(part.getValue());
-                changed.add(part.getKey());
+                        .computeIfAbsent(indexed.getKey(), _ -> new ArrayList<>())
+                        .add(indexed.getValue());
+                changed.add(indexed.getKey());
             }
         }
-        for (Map.Entry<GroupAndName, RecordedLedger> part : gone) {
+        for (Map.Entry<GroupAndName, RecordedLedger> indexed : obsolete) {
             ledgersByName.computeIfPresent(
-                    part.getKey(), (_, all) -> all.remove(part.getValue()) && all.isEmpty() ? null : all);
-            changed.add(part.getKey());
+                    indexed.getKey(), (_, all) -> all.remove(indexed.getValue()) && all.isEmpty() ? null : all);
+            changed.add(indexed.getKey());
         }
         return changed;
     }
@@ -79,18 +79,19 @@ final class LedgerIndex {
     }
 
     /** The merged ledgers of a name in the selected records, by environment. */
-    SortedMap<String, Ledger> ledgers(String group, String name, Predicate<RecordId> records) {
+    SortedMap<String, Ledger> ledgers(String group, String name, Predicate<RecordId> isSelected) {
         return ledgersNamed(group, name).stream()
-                .filter(part -> records.test(part.id()))
+                .filter(indexed -> isSelected.test(indexed.id()))
                 .collect(Collectors.toMap(
                         RecordedLedger::environment, RecordedLedger::ledger, Ledger::merge, TreeMap::new));
     }
 
     /** The last generation in each selected record. */
-    List<Generation> heads(String group, DeploymentKey key, Predicate<RecordId> records) {
+    List<Generation> heads(String group, DeploymentKey key, Predicate<RecordId> isSelected) {
         return ledgersNamed(group, key.name()).stream()
-                .filter(part -> records.test(part.id()) && part.environment().equals(key.environment()))
-                .flatMap(part -> part.ledger().head().stream())
+                .filter(indexed ->
+                        isSelected.test(indexed.id()) && indexed.environment().equals(key.environment()))
+                .flatMap(indexed -> indexed.ledger().head().stream())
                 .toList();
     }
 
@@ -118,7 +119,8 @@ final class LedgerIndex {
      * @param mayAdd whether the author is below its quota
      * @param foreign the records of authors that this node does not follow, but other members may
      */
-    Optional<Slot> slot(String author, String group, DeploymentKey key, boolean mayAdd, Supplier<LedgerIndex> foreign) {
+    Optional<Slot> chooseSlot(
+            String author, String group, DeploymentKey key, boolean mayAdd, Supplier<LedgerIndex> foreign) {
         Map<RecordId, LedgerCodec.Entry> own = entriesOf(author);
         List<Slot> reusable = new ArrayList<>();
         for (Map.Entry<RecordId, LedgerCodec.Entry> record : own.entrySet()) {

@@ -32,13 +32,13 @@ final class AdoptedFilesSource extends InPlaceSource {
         OVER
     }
 
-    private final Alarm renewal;
+    private final Alarm renewalAlarm;
     private Stage stage = Stage.IDLE;
     private Runnable pendingFinishAction = () -> {};
 
     AdoptedFilesSource(TransferParts parts, LocalRecovery recovery) {
         super(parts, recovery);
-        this.renewal = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::renewHoldBack);
+        this.renewalAlarm = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::renewHoldBack);
     }
 
     @Override
@@ -58,7 +58,7 @@ final class AdoptedFilesSource extends InPlaceSource {
     private void renewHoldBack() {
         if (!isCancelled() && (stage == Stage.AWAITING_MANIFEST || stage == Stage.WORKING)) {
             holdBackChunksAfterManifest();
-            renewal.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
+            renewalAlarm.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
         }
     }
 
@@ -88,7 +88,7 @@ final class AdoptedFilesSource extends InPlaceSource {
     }
 
     private void afterAdoption(Runnable next) {
-        renewal.cancel();
+        renewalAlarm.cancel();
         boolean wasFinishRequested = stage == Stage.OVER;
         stage = Stage.OVER;
         if (wasFinishRequested) {
@@ -113,7 +113,7 @@ final class AdoptedFilesSource extends InPlaceSource {
 
     @Override
     void onCandidatesChecked(int count, BitSet valid) {
-        recovery.found(valid);
+        recovery.reportFound(valid);
     }
 
     @Override
@@ -134,13 +134,13 @@ final class AdoptedFilesSource extends InPlaceSource {
 
     @Override
     public void finish(Runnable action) {
-        boolean isWorking = stage == Stage.WORKING;
+        boolean isAdopting = stage == Stage.WORKING;
         stage = Stage.OVER;
         dropCandidates();
-        if (isWorking) {
+        if (isAdopting) {
             pendingFinishAction = action;
         } else {
-            renewal.cancel();
+            renewalAlarm.cancel();
             action.run();
         }
     }

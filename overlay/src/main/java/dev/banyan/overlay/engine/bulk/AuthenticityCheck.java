@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 /** Decides whether received content really comes from its stated sender, and so may be committed, that is, given its final path. */
 public interface AuthenticityCheck {
     /** Accepts everything. */
-    AuthenticityCheck NONE = (_, _, step) -> step.run();
+    AuthenticityCheck NONE = (_, _, commit) -> commit.run();
 
     @FunctionalInterface
     interface CommitAction {
@@ -29,5 +29,5 @@ public interface AuthenticityCheck {
      * @param exactHeader the transfer's header, with the exact length of the content instead of an upper bound
      * @param digest the digest over the digests of all chunks, as computed on this node; empty if there is no content
      */
-    void commitIfAuthentic(TransferHeader exactHeader, byte[] digest, CommitAction step) throws StoreException;
+    void commitIfAuthentic(TransferHeader exactHeader, byte[] digest, CommitAction commit) throws StoreException;
 }

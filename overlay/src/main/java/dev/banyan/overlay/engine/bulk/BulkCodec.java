@@ -124,7 +124,8 @@ final class BulkCodec {
             case PURE_RELAY -> new DecodedFrame.Control(new BulkFrame.PureRelay());
             case END -> end(in);
             case PAGES_WANTED ->
-                new DecodedFrame.Control(new BulkFrame.PagesWanted(1 + index(in, "page request", header.pageCount())));
+                new DecodedFrame.Control(
+                        new BulkFrame.PagesWanted(1 + readIndex(in, "page request", header.pageCount())));
             case PAGE -> page(in);
             case CHUNK -> chunk(in, false);
             case COMPRESSED_CHUNK -> chunk(in, true);
@@ -143,8 +144,8 @@ final class BulkCodec {
     }
 
     private DecodedFrame have(ByteBuf in) throws MalformedFrameException {
-        int first = index(in, "have", header.chunkCount());
-        int last = index(in, "have", header.chunkCount());
+        int first = readIndex(in, "have", header.chunkCount());
+        int last = readIndex(in, "have", header.chunkCount());
         if (first > last) {
             throw new MalformedFrameException("invalid have range: chunk " + first + " to " + last);
         }
@@ -170,7 +171,7 @@ final class BulkCodec {
         List<Integer> indexes = new ArrayList<>(Math.min(count, in.readableBytes() / INDEX_BYTES));
         int previous = -1;
         for (int i = 0; i < count; i++) {
-            int index = index(in, label, header.chunkCount());
+            int index = readIndex(in, label, header.chunkCount());
             if (index <= previous) {
                 throw new MalformedFrameException(label + " is out of order: chunk " + index + " after " + previous);
             }
@@ -192,7 +193,7 @@ final class BulkCodec {
     }
 
     private DecodedFrame page(ByteBuf in) throws MalformedFrameException {
-        int page = index(in, "page", header.pageCount());
+        int page = readIndex(in, "page", header.pageCount());
         int bytes = in.readableBytes() - PAGE_CHECKSUM_BYTES;
         int expected = header.pageBytes(page) + header.pageChecksumBytes(page);
         if (bytes != expected) {
@@ -220,7 +221,7 @@ final class BulkCodec {
     }
 
     private DecodedFrame chunk(ByteBuf in, boolean compressed) throws MalformedFrameException {
-        int index = index(in, "chunk", header.chunkCount());
+        int index = readIndex(in, "chunk", header.chunkCount());
         int max = header.chunkLength(index);
         int wireBytes = in.readableBytes();
         int bytes = compressed ? in.readInt() : wireBytes;
@@ -234,7 +235,7 @@ final class BulkCodec {
         return new DecodedFrame.Chunk(index, bytes, compressed);
     }
 
-    private static int index(ByteBuf in, String label, int count) throws MalformedFrameException {
+    private static int readIndex(ByteBuf in, String label, int count) throws MalformedFrameException {
         long index = in.readUnsignedInt();
         if (index >= count) {
             throw new MalformedFrameException(label + " index " + index + " is out of range; the count is " + count);
@@ -281,15 +282,15 @@ final class BulkCodec {
                     new Frame(HAVE, allocator.buffer(8).writeInt(have.first()).writeInt(have.last()));
                 case BulkFrame.Grant grant ->
                     new Frame(GRANT, allocator.buffer(8).writeLong(grant.bytes()));
-                case BulkFrame.HaveList have -> new Frame(HAVE_LIST, indexes(have.indexes()));
+                case BulkFrame.HaveList have -> new Frame(HAVE_LIST, encodeIndexes(have.indexes()));
                 case BulkFrame.Status status -> status(status);
-                case BulkFrame.Pull pull -> new Frame(PULL, indexes(pull.indexes()));
-                case BulkFrame.Decline decline -> new Frame(DECLINE, indexes(decline.indexes()));
-                case BulkFrame.Request request -> new Frame(REQUEST, indexes(request.indexes()));
+                case BulkFrame.Pull pull -> new Frame(PULL, encodeIndexes(pull.indexes()));
+                case BulkFrame.Decline decline -> new Frame(DECLINE, encodeIndexes(decline.indexes()));
+                case BulkFrame.Request request -> new Frame(REQUEST, encodeIndexes(request.indexes()));
                 case BulkFrame.PagesWanted wanted ->
                     new Frame(PAGES_WANTED, allocator.buffer(INDEX_BYTES).writeInt(wanted.end() - 1));
                 case BulkFrame.HaveMap map -> haveMap(map);
-                case BulkFrame.Upstream upstream -> new Frame(UPSTREAM, stripes(upstream.stripes()));
+                case BulkFrame.Upstream upstream -> new Frame(UPSTREAM, encodeStripes(upstream.stripes()));
                 case BulkFrame.Stopped stopped ->
                     new Frame(STOPPED, allocator.buffer(8).writeLong(stopped.sentBytes()));
                 case BulkFrame.PureRelay _ -> new Frame(PURE_RELAY, allocator.buffer(0));
@@ -312,7 +313,7 @@ final class BulkCodec {
         }
 
         private Frame status(BulkFrame.Status frame) {
-            ByteBuf payload = stripes(frame.pulled())
+            ByteBuf payload = encodeStripes(frame.pulled())
                     .writeBoolean(frame.serves())
                     .writeBoolean(frame.lagging())
                     .writeBoolean(frame.saturated())
@@ -321,11 +322,11 @@ final class BulkCodec {
             return new Frame(STATUS, payload);
         }
 
-        private ByteBuf stripes(StripeSet set) {
+        private ByteBuf encodeStripes(StripeSet set) {
             return allocator.buffer(2 * Long.BYTES).writeByte(set.count()).writeLong(set.stripes());
         }
 
-        private ByteBuf indexes(List<Integer> indexes) {
+        private ByteBuf encodeIndexes(List<Integer> indexes) {
             int count = indexes.size();
             if (count == 0 || count > INDEXES_MAX) {
                 throw new IllegalArgumentException("a request must have 1 to " + INDEXES_MAX + " indexes: " + count);

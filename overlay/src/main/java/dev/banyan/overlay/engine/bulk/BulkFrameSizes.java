@@ -28,7 +28,7 @@ public final class BulkFrameSizes {
     }
 
     /** The payload size of a chunk with {@code chunkBytes} of content. */
-    public static int chunkFrameBytes(int fileBytes) {
-        return BulkCodec.INDEX_BYTES + fileBytes;
+    public static int chunkFrameBytes(int chunkBytes) {
+        return BulkCodec.INDEX_BYTES + chunkBytes;
     }
 }

@@ -45,18 +45,18 @@ final class BulkLinkPort implements LinkListener {
     /** The minimum number of event loops for spreading links. A smaller node has no idle processor, so the hand-offs would only cost time. */
     private static final int SPREAD_LOOPS_MIN = 3;
 
-    private static final ByteBuf EMPTY = Unpooled.EMPTY_BUFFER;
+    private static final ByteBuf NO_PAYLOAD = Unpooled.EMPTY_BUFFER;
 
     private final BulkLinkPorts ports;
     private final CoreDriver driver;
     private final EventLoop loop;
-    private final boolean sharesLoop;
+    private final boolean runsOnTransferLoop;
     private final NodeId peer;
     private final LinkRole role;
     private final Deque<ChunkSender.QueuedChunk> outbox = new ArrayDeque<>();
     private final ChunkSender.CurrentSend currentSend = new ChunkSender.CurrentSend();
     private final ChunkFragments fragments;
-    private final Optional<CrossSitePeer> remote;
+    private final Optional<CrossSitePeer> crossSitePeer;
     private final CompressionHandshake compression;
     private final List<Pacer> pacers;
     private boolean acceptsFragments;
@@ -69,24 +69,29 @@ final class BulkLinkPort implements LinkListener {
     private int number = -1;
     private @Nullable Link link;
 
-    BulkLinkPort(BulkLinkPorts ports, TransferParts parts, NodeId peer, LinkRole role, Optional<CrossSitePeer> remote) {
+    BulkLinkPort(
+            BulkLinkPorts ports,
+            TransferParts parts,
+            NodeId peer,
+            LinkRole role,
+            Optional<CrossSitePeer> crossSitePeer) {
         TransferRunner.Wiring wiring = parts.wiring();
-        this.remote = remote;
+        this.crossSitePeer = crossSitePeer;
         this.ports = ports;
         this.driver = parts.driver();
         EventLoopGroup loops = wiring.loop().parent();
-        boolean spreads = driver.header().chunkBytes() >= SPREAD_CHUNK_BYTES_MIN
+        boolean spreadsOverLoops = driver.header().chunkBytes() >= SPREAD_CHUNK_BYTES_MIN
                 && StreamSupport.stream(loops.spliterator(), false).count() >= SPREAD_LOOPS_MIN;
-        this.loop = spreads ? loops.next() : wiring.loop();
-        this.sharesLoop = loop.equals(wiring.loop());
+        this.loop = spreadsOverLoops ? loops.next() : wiring.loop();
+        this.runsOnTransferLoop = loop.equals(wiring.loop());
         this.peer = peer;
         this.role = role;
         this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkBytes());
         this.compression = new CompressionHandshake(wiring.settings().patch(), parts.disk());
         Stream<Pacer> limits =
                 parts.file().isOriginal() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
-        this.pacers =
-                Stream.concat(limits, remote.map(CrossSitePeer::limit).stream()).toList();
+        this.pacers = Stream.concat(limits, crossSitePeer.map(CrossSitePeer::limit).stream())
+                .toList();
     }
 
     /**
@@ -109,9 +114,9 @@ final class BulkLinkPort implements LinkListener {
     }
 
     @Override
-    public void opened(Link opened) {
-        loopLoad = sharesLoop ? null : new LoopLoad(System.nanoTime(), CpuDemand.ofCurrentThread()::nanos);
-        driver.execute(() -> ports.opened(this, opened));
+    public void opened(Link openedLink) {
+        loopLoad = runsOnTransferLoop ? null : new LoopLoad(System.nanoTime(), CpuDemand.ofCurrentThread()::nanos);
+        driver.execute(() -> ports.opened(this, openedLink));
     }
 
     /** Whether the link runs on a different event loop from the transfer, and that loop is CPU-bound. */
@@ -120,47 +125,48 @@ final class BulkLinkPort implements LinkListener {
     }
 
     @Override
-    public void received(Link from, Frame frame) {
+    public void received(Link fromLink, Frame frame) {
         if (!fragments.isPartOfFragmentedChunk(frame)) {
-            onCompleteFrame(from, frame);
+            onCompleteFrame(fromLink, frame);
         } else if (fragments.hasRoomFor(frame)) {
             Frame whole = fragments.add(frame);
             if (whole != null) {
-                onCompleteFrame(from, whole);
+                onCompleteFrame(fromLink, whole);
             }
         } else {
             frame.release();
-            failAsMalformed(from, "the fragments of a chunk exceed the chunk size");
+            failAsMalformed(fromLink, "the fragments of a chunk exceed the chunk size");
         }
     }
 
-    private void onCompleteFrame(Link from, Frame frame) {
+    private void onCompleteFrame(Link fromLink, Frame frame) {
         if (!BulkCodec.supportsFrameType(frame.type())) {
             frame.release();
-            from.countIgnoredMessage();
+            fromLink.countIgnoredMessage();
             return;
         }
         ByteBuf payload = frame.payload();
         switch (ports.codec().decode(frame)) {
-            case DecodedFrame.Chunk chunk -> onChunk(from, chunk, payload);
-            case DecodedFrame.Control control -> postControl(from, payload, () -> onControl(control));
+            case DecodedFrame.Chunk chunk -> onChunk(fromLink, chunk, payload);
+            case DecodedFrame.Control control -> postControl(fromLink, payload, () -> onControl(control));
             case DecodedFrame.Page page ->
-                postToTransferLoop(from, page.bytes(), payload, () -> ports.receivedPage(this, page, payload));
-            case DecodedFrame.CompressionQuery _ -> postControl(from, payload, () -> compression.answerQueryOnce(from));
-            case DecodedFrame.CompressionReply reply -> postControl(from, payload, () -> onCompressionReply(reply));
+                postToTransferLoop(fromLink, page.bytes(), payload, () -> ports.receivedPage(this, page, payload));
+            case DecodedFrame.CompressionQuery _ ->
+                postControl(fromLink, payload, () -> compression.answerQueryOnce(fromLink));
+            case DecodedFrame.CompressionReply reply -> postControl(fromLink, payload, () -> onCompressionReply(reply));
             case DecodedFrame.Malformed malformed -> {
                 payload.release();
-                failAsMalformed(from, malformed.reason());
+                failAsMalformed(fromLink, malformed.reason());
             }
         }
     }
 
-    private void onChunk(Link from, DecodedFrame.Chunk chunk, ByteBuf payload) {
+    private void onChunk(Link fromLink, DecodedFrame.Chunk chunk, ByteBuf payload) {
         if (chunk.compressed() && compression.localSupport() != CompressionSupport.YES) {
             payload.release();
-            failAsMalformed(from, "chunk " + chunk.index() + " is compressed without agreement");
+            failAsMalformed(fromLink, "chunk " + chunk.index() + " is compressed without agreement");
         } else {
-            postToTransferLoop(from, chunk.bytes(), payload, () -> ports.receivedChunk(this, chunk, payload));
+            postToTransferLoop(fromLink, chunk.bytes(), payload, () -> ports.receivedChunk(this, chunk, payload));
         }
     }
 
@@ -176,16 +182,16 @@ final class BulkLinkPort implements LinkListener {
     }
 
     /** Releases the payload of a decoded control frame, and handles the frame on the transfer's loop. */
-    private void postControl(Link from, ByteBuf payload, Runnable task) {
+    private void postControl(Link fromLink, ByteBuf payload, Runnable task) {
         payload.release();
-        postToTransferLoop(from, CONTROL_COST_BYTES, EMPTY, task);
+        postToTransferLoop(fromLink, CONTROL_COST_BYTES, NO_PAYLOAD, task);
     }
 
-    private void postToTransferLoop(Link from, int costBytes, ByteBuf payload, Runnable task) {
-        long waiting = inboxBytes.get() + costBytes;
-        if (waiting > ports.inboxLimitBytes()) {
+    private void postToTransferLoop(Link fromLink, int costBytes, ByteBuf payload, Runnable task) {
+        long queuedBytes = inboxBytes.get() + costBytes;
+        if (queuedBytes > ports.inboxLimitBytes()) {
             payload.release();
-            failAsMalformed(from, waiting + " unprocessed bytes exceed the credit of the link");
+            failAsMalformed(fromLink, queuedBytes + " unprocessed bytes exceed the credit of the link");
             return;
         }
         inboxBytes.addAndGet(costBytes);
@@ -195,23 +201,24 @@ final class BulkLinkPort implements LinkListener {
         });
     }
 
-    private void failAsMalformed(Link from, String reason) {
+    private void failAsMalformed(Link fromLink, String reason) {
         driver.execute(ports::countMalformed);
-        from.fail(LinkReason.MALFORMED_FRAME, "bulk link of " + driver.header().id() + ": " + reason);
+        fromLink.fail(
+                LinkReason.MALFORMED_FRAME, "bulk link of " + driver.header().id() + ": " + reason);
     }
 
     @Override
-    public void drained(Link from) {
+    public void drained(Link fromLink) {
         driver.executeInThisTurn(() -> ports.drained(this));
     }
 
     @Override
-    public void suspected(Link from) {
+    public void suspected(Link fromLink) {
         driver.execute(() -> ports.suspected(this, true));
     }
 
     @Override
-    public void recovered(Link from) {
+    public void recovered(Link fromLink) {
         driver.execute(() -> ports.suspected(this, false));
     }
 
@@ -226,11 +233,11 @@ final class BulkLinkPort implements LinkListener {
     }
 
     boolean isRemote() {
-        return remote.isPresent();
+        return crossSitePeer.isPresent();
     }
 
     Optional<Site> remoteSite() {
-        return remote.map(CrossSitePeer::site);
+        return crossSitePeer.map(CrossSitePeer::site);
     }
 
     CompressionHandshake compression() {
@@ -261,9 +268,9 @@ final class BulkLinkPort implements LinkListener {
         return link;
     }
 
-    void markOpened(int newNumber, Link opened) {
+    void markOpened(int newNumber, Link openedLink) {
         number = newNumber;
-        link = opened;
+        link = openedLink;
     }
 
     /**

@@ -21,7 +21,7 @@ final class ChangeTrackingReader implements ChunkFile {
     static final long FLUSH_DELAY_MILLIS = 20;
 
     private final SourceContent content;
-    private final AtomicLong unflushedEnd = new AtomicLong();
+    private final AtomicLong endOfReadsBeforeFlush = new AtomicLong();
     private volatile boolean flushed;
 
     ChangeTrackingReader(SourceContent content) {
@@ -39,7 +39,7 @@ final class ChangeTrackingReader implements ChunkFile {
     @Override
     public void read(long position, int length, ByteBuf into) throws StoreException {
         if (!flushed) {
-            unflushedEnd.accumulateAndGet(position + length, Math::max);
+            endOfReadsBeforeFlush.accumulateAndGet(position + length, Math::max);
         }
         content.read(position, length, into);
     }
@@ -49,7 +49,7 @@ final class ChangeTrackingReader implements ChunkFile {
         if (!content.mayChangeUndetected()) {
             return 0;
         }
-        long end = unflushedEnd.get();
+        long end = endOfReadsBeforeFlush.get();
         return end < content.sizeBytes() && !content.hasNewChangeTime() ? end : content.sizeBytes();
     }
 

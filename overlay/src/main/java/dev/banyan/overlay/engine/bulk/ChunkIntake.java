@@ -80,10 +80,10 @@ final class ChunkIntake {
         ByteBuf frame =
                 payload.compressed() ? ChunkCompression.allocatePlain(wireFrame, allocator) : wireFrame.retain();
         memory.hold(index, frame);
-        Pages.ChunkVerifier digest = pages.verifierOf(index);
+        Pages.ChunkVerifier digestCheck = pages.verifierOf(index);
         Pages.ChunkVerifier check = payload.compressed()
-                ? plain -> ChunkCompression.decompress(wireFrame, plain) && digest.matches(plain)
-                : digest;
+                ? plain -> ChunkCompression.decompress(wireFrame, plain) && digestCheck.matches(plain)
+                : digestCheck;
         if (!verifiesOnEventLoop) {
             verifyOnPool(index, payload, frame.retain(), check, store);
             return;
@@ -99,22 +99,22 @@ final class ChunkIntake {
         }
     }
 
-    private void verifyOnPool(int index, Payload payload, ByteBuf shared, Pages.ChunkVerifier check, boolean store) {
+    private void verifyOnPool(int index, Payload payload, ByteBuf frame, Pages.ChunkVerifier check, boolean store) {
         disk.run(
-                () -> check.matches(shared),
+                () -> check.matches(frame),
                 isValid -> {
                     try {
                         if (isValid && store) {
-                            writes.add(index, shared.retain(), true);
+                            writes.add(index, frame.retain(), true);
                         }
-                        onVerificationResult(index, payload, shared, isValid);
+                        onVerificationResult(index, payload, frame, isValid);
                     } finally {
-                        shared.release();
+                        frame.release();
                         payload.frame().release();
                     }
                 },
                 e -> {
-                    shared.release();
+                    frame.release();
                     payload.frame().release();
                     // This is an internal error, not a fault of the peer or the disk. The exception fails the transfer,
                     // so that this member still reports an outcome for the transfer.
@@ -131,7 +131,7 @@ final class ChunkIntake {
                         .countCompressionSaving(
                                 frame.readableBytes() - payload.frame().readableBytes());
             }
-            meter.countVerifiedChunk(
+            meter.countVerifiedFromPeer(
                     nanoClock.getAsLong(), TransferFile.content(frame).readableBytes());
             coreInputs.accept((core, now) -> core.chunkVerified(now, index));
         } else {

@@ -25,7 +25,7 @@ final class ChunkSender {
     private static final long SLOW_CHUNK_NANOS = 200_000_000;
 
     private final TransferRunner.Wiring wiring;
-    private final CompressionPolicy policy;
+    private final CompressionPolicy compressionPolicy;
     private final TransferFile file;
     private final DiskQueue disk;
     private final ChunkMemory memory;
@@ -36,7 +36,7 @@ final class ChunkSender {
 
     ChunkSender(TransferParts parts) {
         this.wiring = parts.wiring();
-        this.policy = new CompressionPolicy(wiring.settings().patch());
+        this.compressionPolicy = new CompressionPolicy(wiring.settings().patch());
         this.file = parts.file();
         this.disk = parts.disk();
         this.memory = parts.memory();
@@ -114,7 +114,7 @@ final class ChunkSender {
             beginSend(next, next.frame);
             next = port.outbox().peek();
         }
-        policy.setLinkFull(
+        compressionPolicy.setLinkFull(
                 wiring.nanoClock().getAsLong(),
                 port.number(),
                 (next != null || port.currentSend().completionReport != null) && !link.writable());
@@ -144,10 +144,10 @@ final class ChunkSender {
         return current.completionReport == null && link.writable();
     }
 
-    private void beginSend(QueuedChunk first, ByteBuf plain) {
-        BulkLinkPort port = first.port;
+    private void beginSend(QueuedChunk chunk, ByteBuf plain) {
+        BulkLinkPort port = chunk.port;
         port.outbox().remove();
-        ByteBuf compressed = port.compression().isPossible() ? first.compressed : null;
+        ByteBuf compressed = port.compression().isPossible() ? chunk.compressed : null;
         ByteBuf frame = compressed == null ? plain : compressed;
         int wireBytes = frame.readableBytes() - BulkCodec.INDEX_BYTES;
         CurrentSend current = port.currentSend();
@@ -155,12 +155,12 @@ final class ChunkSender {
         current.unsent = frame.retainedSlice();
         current.beganNanos = wiring.nanoClock().getAsLong();
         meter.countSent(port, plain.readableBytes() - BulkCodec.INDEX_BYTES, wireBytes);
-        policy.setLinkFull(wiring.nanoClock().getAsLong(), port.number(), false);
-        policy.recordSent(wireBytes);
-        first.drop();
+        compressionPolicy.setLinkFull(wiring.nanoClock().getAsLong(), port.number(), false);
+        compressionPolicy.recordSent(wireBytes);
+        chunk.drop();
         current.completionReport = (core, now) -> compressed == null
-                ? core.sendDone(now, port.number(), first.index)
-                : core.compressedSendDone(now, port.number(), first.index, wireBytes, policy.areLinksSlow());
+                ? core.sendDone(now, port.number(), chunk.index)
+                : core.compressedSendDone(now, port.number(), chunk.index, wireBytes, compressionPolicy.areLinksSlow());
     }
 
     /**
@@ -176,7 +176,7 @@ final class ChunkSender {
         if (cached != null) {
             outgoing.compressionDecided = true;
             outgoing.compressed = cached.retain();
-        } else if (policy.isWorthCompressing(outgoing.port.isRemote(), outgoing.port.limitBitsPerSecond())) {
+        } else if (compressionPolicy.isWorthCompressing(outgoing.port.isRemote(), outgoing.port.limitBitsPerSecond())) {
             outgoing.compressionDecided = true;
             compress(outgoing, plain);
         }
@@ -188,7 +188,7 @@ final class ChunkSender {
         if (waiting != null) {
             outgoing.awaitsCompression = true;
             waiting.add(outgoing);
-        } else if (policy.tryAcquireAttempt()) {
+        } else if (compressionPolicy.attemptOrSkipNextChunk()) {
             outgoing.awaitsCompression = true;
             awaitingCompression.put(index, new ArrayList<>(List.of(outgoing)));
             ByteBuf shared = plain.retainedSlice();
@@ -200,7 +200,7 @@ final class ChunkSender {
     }
 
     private void compressDone(int index, ByteBuf plain, Optional<ByteBuf> result) {
-        policy.recordAttempt(plain.readableBytes(), result.isPresent());
+        compressionPolicy.recordAttempt(plain.readableBytes(), result.isPresent());
         plain.release();
         List<QueuedChunk> waiting = takeWaiting(awaitingCompression, index);
         result.ifPresent(frame -> {
@@ -222,7 +222,7 @@ final class ChunkSender {
             current.unsent = null;
         }
         current.completionReport = null;
-        policy.setLinkFull(wiring.nanoClock().getAsLong(), port.number(), false);
+        compressionPolicy.setLinkFull(wiring.nanoClock().getAsLong(), port.number(), false);
     }
 
     private void read(QueuedChunk outgoing) {
@@ -250,14 +250,14 @@ final class ChunkSender {
     private void readFailed(int index, @Nullable String reason) {
         for (QueuedChunk outgoing : takeWaiting(awaitingRead, index)) {
             outgoing.port.outbox().remove(outgoing);
-            int link = outgoing.port.number();
-            coreInputs.accept((core, now) -> core.sendFailed(now, link, index, String.valueOf(reason)));
+            int linkNumber = outgoing.port.number();
+            coreInputs.accept((core, now) -> core.sendFailed(now, linkNumber, index, String.valueOf(reason)));
             sendWhileWritable(outgoing.port);
         }
     }
 
-    private static List<QueuedChunk> takeWaiting(Map<Integer, List<QueuedChunk>> tasks, int index) {
-        List<QueuedChunk> waiting = tasks.remove(index);
+    private static List<QueuedChunk> takeWaiting(Map<Integer, List<QueuedChunk>> waitingByIndex, int index) {
+        List<QueuedChunk> waiting = waitingByIndex.remove(index);
         if (waiting == null) {
             throw new IllegalStateException("no link is waiting for chunk " + index);
         }

@@ -8,7 +8,7 @@ import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
  * <em>turn</em>.
  *
  * <p>During its turn, a source holds back the chunks that it may have, which keeps peers from sending them ({@link LocalRecovery#holdBack}).
- * It verifies each chunk against its digest, stores it and reports it ({@link LocalRecovery#found}). If chunks are left for the next source,
+ * It verifies each chunk against its digest, stores it and reports it ({@link LocalRecovery#reportFound}). If chunks are left for the next source,
  * the source calls {@link LocalRecovery#tryNextSource} once.
  *
  * <p>All methods are called on the transfer's event loop and must not block. All methods except {@link #begin} may also

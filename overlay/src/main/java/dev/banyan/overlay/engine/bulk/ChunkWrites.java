@@ -34,26 +34,26 @@ final class ChunkWrites {
     /**
      * The thresholds at which a batch is written.
      *
-     * @param togetherBytes the size at which a batch is full
-     * @param withinNanos the maximum time that a chunk waits in a batch
+     * @param fullBytes the size at which a batch is full
+     * @param delayNanosMax the maximum time that a chunk waits in a batch
      */
-    record BatchLimits(long togetherBytes, long withinNanos) {}
+    record BatchLimits(long fullBytes, long delayNanosMax) {}
 
     private final TransferHeader header;
     private final TransferFile file;
     private final DiskQueue disk;
     private final ChunkMemory memory;
-    private final Pages pages;
+    private final Pages digestPages;
     private final IntConsumer onStored;
     private final Consumer<String> onFailed;
     private final BatchLimits batchLimits;
     private final LongSupplier nanoClock;
     private final Alarm flushAlarm;
     private final NavigableMap<Integer, ByteBuf> waiting = new TreeMap<>();
-    private final Deque<Runnable> whenWritten = new ArrayDeque<>();
+    private final Deque<Runnable> writtenCallbacks = new ArrayDeque<>();
     private long waitingBytes;
     private long unsyncedBytes;
-    private int writingCount;
+    private int runningWrites;
 
     /** Whether the waiting chunks are due, and wait only for a running write. */
     private boolean isFlushDue;
@@ -71,7 +71,7 @@ final class ChunkWrites {
             TransferFile file,
             DiskQueue disk,
             ChunkMemory memory,
-            Pages pages,
+            Pages digestPages,
             IntConsumer onStored,
             Consumer<String> onFailed,
             BatchLimits batchLimits,
@@ -81,7 +81,7 @@ final class ChunkWrites {
         this.file = file;
         this.disk = disk;
         this.memory = memory;
-        this.pages = pages;
+        this.digestPages = digestPages;
         this.onStored = onStored;
         this.onFailed = onFailed;
         this.batchLimits = batchLimits;
@@ -93,10 +93,10 @@ final class ChunkWrites {
     void add(int index, ByteBuf frame, boolean urgent) {
         waiting.put(index, frame);
         waitingBytes += TransferFile.content(frame).readableBytes();
-        if (urgent || closed || waitingBytes >= batchLimits.togetherBytes()) {
+        if (urgent || closed || waitingBytes >= batchLimits.fullBytes()) {
             flush();
         } else {
-            flushAlarm.fireBy(nanoClock.getAsLong() + batchLimits.withinNanos());
+            flushAlarm.fireBy(nanoClock.getAsLong() + batchLimits.delayNanosMax());
         }
     }
 
@@ -105,7 +105,7 @@ final class ChunkWrites {
         isFlushDue = !waiting.isEmpty();
         // The kernel runs the writes to one file one at a time, so further tasks would only block threads.
         int concurrentWritesMax = header.kind().isDirectory() ? disk.concurrencyPerKind() : 1;
-        while (isFlushDue && writingCount < concurrentWritesMax) {
+        while (isFlushDue && runningWrites < concurrentWritesMax) {
             write(nextBatch());
             isFlushDue = !waiting.isEmpty();
         }
@@ -113,8 +113,8 @@ final class ChunkWrites {
 
     private NavigableMap<Integer, ByteBuf> nextBatch() {
         NavigableMap<Integer, ByteBuf> batch = new TreeMap<>();
-        long bytesAfterBatch = waitingBytes - BATCH_BYTES_MAX;
-        while (!waiting.isEmpty() && waitingBytes > bytesAfterBatch) {
+        long waitingBytesTarget = waitingBytes - BATCH_BYTES_MAX;
+        while (!waiting.isEmpty() && waitingBytes > waitingBytesTarget) {
             Map.Entry<Integer, ByteBuf> chunk = waiting.pollFirstEntry();
             batch.put(chunk.getKey(), chunk.getValue());
             int bytes = TransferFile.content(chunk.getValue()).readableBytes();
@@ -125,7 +125,7 @@ final class ChunkWrites {
     }
 
     private void write(NavigableMap<Integer, ByteBuf> batch) {
-        writingCount++;
+        runningWrites++;
         disk.runAction(
                 () -> store(batch),
                 () -> onWriteEnded(batch, () -> {
@@ -147,18 +147,18 @@ final class ChunkWrites {
         for (List<Integer> run : ChunkRuns.of(List.copyOf(batch.keySet()), countMax)) {
             List<ByteBuf> contents =
                     run.stream().map(batch::get).map(TransferFile::content).toList();
-            file.storeRun(run.getFirst(), contents, pages::digests);
+            file.storeConsecutive(run.getFirst(), contents, digestPages::digests);
         }
     }
 
-    private void onWriteEnded(Map<Integer, ByteBuf> batch, Runnable report) {
+    private void onWriteEnded(Map<Integer, ByteBuf> batch, Runnable handleResult) {
         batch.values().forEach(ByteBuf::release);
-        writingCount--;
+        runningWrites--;
         if (isFlushDue) {
             flush();
         }
         try {
-            report.run();
+            handleResult.run();
         } finally {
             notifyIfWritten();
         }
@@ -188,25 +188,25 @@ final class ChunkWrites {
     }
 
     /** Runs the callback once all chunks so far have been written or have failed, and no background sync is running. */
-    void whenWritten(Runnable then) {
-        whenWritten.add(then);
+    void whenWritten(Runnable callback) {
+        writtenCallbacks.add(callback);
         flush();
         notifyIfWritten();
     }
 
     private void notifyIfWritten() {
-        while (writingCount == 0 && !syncing && !whenWritten.isEmpty()) {
-            whenWritten.remove().run();
+        while (runningWrites == 0 && !syncing && !writtenCallbacks.isEmpty()) {
+            writtenCallbacks.remove().run();
         }
     }
 
     /**
      * Writes the remaining chunks at the end of the transfer, so that they need not be received again after a restart. Then runs the
-     * callback, as {@link #whenWritten} does.
+     * callback, as {@link #writtenCallbacks} does.
      */
-    void close(Runnable written) {
+    void close(Runnable callback) {
         closed = true;
-        whenWritten(written);
+        whenWritten(callback);
     }
 
     /** Marks the file as no longer usable. Written chunks then stay in memory until the core releases them. */

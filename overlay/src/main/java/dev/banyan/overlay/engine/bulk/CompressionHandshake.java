@@ -14,8 +14,8 @@ final class CompressionHandshake {
     private final PatchMode mode;
     private final DiskQueue disk;
     private CompressionSupport peerSupport = CompressionSupport.UNKNOWN;
-    private boolean asked;
-    private boolean answered;
+    private boolean querySent;
+    private boolean queryAnswered;
 
     CompressionHandshake(PatchMode mode, DiskQueue disk) {
         this.mode = mode;
@@ -46,15 +46,15 @@ final class CompressionHandshake {
     }
 
     void sendQueryOnce(Link link) {
-        if (!asked) {
-            asked = true;
+        if (!querySent) {
+            querySent = true;
             link.send(BulkCodec.COMPRESSION_QUERY, Unpooled.EMPTY_BUFFER);
         }
     }
 
     void answerQueryOnce(Link link) {
-        if (!answered) {
-            answered = true;
+        if (!queryAnswered) {
+            queryAnswered = true;
             disk.run(
                     () -> mode == PatchMode.NEVER ? CompressionSupport.NO : ChunkCompression.loadLibrary(),
                     support -> reply(link, support),

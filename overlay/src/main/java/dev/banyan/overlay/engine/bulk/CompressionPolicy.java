@@ -86,10 +86,10 @@ final class CompressionPolicy {
     }
 
     /** Returns true to try compressing the next chunk, or counts it as skipped. Backs off after failed attempts. */
-    boolean tryAcquireAttempt() {
-        boolean attempts = skippedChunks >= incompressibleBytes / FAILED_BYTES_PER_SKIP;
-        skippedChunks = attempts ? 0 : skippedChunks + 1;
-        return attempts;
+    boolean attemptOrSkipNextChunk() {
+        boolean shouldAttempt = skippedChunks >= incompressibleBytes / FAILED_BYTES_PER_SKIP;
+        skippedChunks = shouldAttempt ? 0 : skippedChunks + 1;
+        return shouldAttempt;
     }
 
     void recordAttempt(int plainBytes, boolean hasShrunk) {

@@ -56,7 +56,7 @@ final class CoreDriver {
     }
 
     /** Whether the source declines pulls because it has reached {@code max-source-copies}. */
-    boolean isAtCopiesCap() {
+    boolean isAtCopiesLimit() {
         return core.isAtCopiesLimit();
     }
 
@@ -76,7 +76,7 @@ final class CoreDriver {
      */
     void execute(Runnable task) {
         try {
-            wiring.loop().execute(failingTransferOnException(task));
+            wiring.loop().execute(withExceptionHandler(task));
         } catch (RejectedExecutionException e) {
             LOG.debug("{}: the event loop has shut down", core.header().id());
         }
@@ -90,13 +90,13 @@ final class CoreDriver {
      */
     void executeInThisTurn(Runnable task) {
         if (wiring.loop().inEventLoop() && !wiring.loop().isShuttingDown()) {
-            LinkLoops.atEndOfTurn(wiring.loop(), failingTransferOnException(task));
+            LinkLoops.atEndOfTurn(wiring.loop(), withExceptionHandler(task));
         } else {
             execute(task);
         }
     }
 
-    private Runnable failingTransferOnException(Runnable task) {
+    private Runnable withExceptionHandler(Runnable task) {
         return () -> {
             try {
                 task.run();

@@ -45,7 +45,7 @@ final class DeltaSource implements ChunkSource {
     private Stage stage = Stage.IDLE;
     private boolean searching;
     /** Whether the latest step of the search found no chunk. */
-    private boolean foundNothing;
+    private boolean lastStepFoundNothing;
 
     private boolean stopped;
     private Runnable pendingFinishAction = () -> {};
@@ -69,7 +69,7 @@ final class DeltaSource implements ChunkSource {
             startFullSearch();
         } else {
             stage = Stage.SAMPLE;
-            requestPages(SAMPLE_PAGES);
+            requestPagesAndSearch(SAMPLE_PAGES);
         }
         return true;
     }
@@ -78,7 +78,7 @@ final class DeltaSource implements ChunkSource {
         recovery.holdBack(recovery.missingChunks(0, header.chunkCount()));
     }
 
-    private void requestPages(int count) {
+    private void requestPagesAndSearch(int count) {
         recovery.callCore((core, now) -> core.requestPagesEarly(now, Math.min(count, header.pageCount())));
         searchIfReady();
     }
@@ -93,12 +93,12 @@ final class DeltaSource implements ChunkSource {
             return;
         }
         if (stage == Stage.SAMPLE && hasSamplePages()) {
-            BitSet lacking =
+            BitSet missing =
                     recovery.missingChunks(0, Math.min(header.chunkCount(), SAMPLE_PAGES * header.chunksPerPage()));
-            if (lacking.isEmpty()) {
+            if (missing.isEmpty()) {
                 startFullSearch();
             } else {
-                search(lacking);
+                search(missing);
             }
         } else if (stage == Stage.ALL && pages.areAllHeld()) {
             search(recovery.missingChunks(0, header.chunkCount()));
@@ -111,63 +111,63 @@ final class DeltaSource implements ChunkSource {
 
     private void startFullSearch() {
         stage = Stage.ALL;
-        requestPages(header.pageCount());
+        requestPagesAndSearch(header.pageCount());
     }
 
-    private void search(BitSet lacking) {
+    private void search(BitSet missing) {
         searching = true;
         Pages snapshot = pages.snapshot();
         disk.run(
-                () -> PreviousVersionSearch.of(header, file, snapshot, lacking),
-                previous -> previous.ifPresentOrElse(this::continueSearch, this::end),
+                () -> PreviousVersionSearch.of(header, file, snapshot, missing),
+                versionSearch -> versionSearch.ifPresentOrElse(this::continueSearch, this::endAndTryNextSource),
                 this::onSearchFailed);
     }
 
-    private void continueSearch(PreviousVersionSearch previous) {
-        boolean areRelated = stage == Stage.SAMPLE && previous.areVersionsRelated();
-        if (stopped || previous.isOver() || areRelated) {
-            disk.runAction(previous::close, () -> onSearchEnded(areRelated), this::onSearchFailed);
+    private void continueSearch(PreviousVersionSearch versionSearch) {
+        boolean sampleMatched = stage == Stage.SAMPLE && versionSearch.areVersionsRelated();
+        if (stopped || versionSearch.isOver() || sampleMatched) {
+            disk.runAction(versionSearch::close, () -> onSearchEnded(sampleMatched), this::onSearchFailed);
             return;
         }
         disk.run(
-                previous::next,
+                versionSearch::next,
                 chunks -> {
                     reportFound(chunks);
-                    continueSearch(previous);
+                    continueSearch(versionSearch);
                 },
                 failure -> {
                     LOG.info("stopped reusing the previous version of {}: {}", header.fileName(), failure.getMessage());
-                    disk.runAction(previous::close, this::end, this::onSearchFailed);
+                    disk.runAction(versionSearch::close, this::endAndTryNextSource, this::onSearchFailed);
                 });
     }
 
     private void reportFound(BitSet chunks) {
         foundBytes += chunks.stream().mapToLong(header::chunkLength).sum();
         if (!stopped && !chunks.isEmpty()) {
-            recovery.found(chunks);
-            if (foundNothing) {
+            recovery.reportFound(chunks);
+            if (lastStepFoundNothing) {
                 // The hold-back may have expired while the search found nothing.
                 holdBackMissing();
             }
         }
-        foundNothing = chunks.isEmpty();
+        lastStepFoundNothing = chunks.isEmpty();
     }
 
-    private void onSearchEnded(boolean areRelated) {
-        if (areRelated && !stopped) {
+    private void onSearchEnded(boolean sampleMatched) {
+        if (sampleMatched && !stopped) {
             searching = false;
             startFullSearch();
         } else {
-            end();
+            endAndTryNextSource();
         }
     }
 
     private void onSearchFailed(StoreException failure) {
         LOG.info("cannot reuse the previous version of {}: {}", header.fileName(), failure.getMessage());
-        end();
+        endAndTryNextSource();
     }
 
-    private void end() {
+    private void endAndTryNextSource() {
         searching = false;
         stage = Stage.OVER;
         if (!stopped) {

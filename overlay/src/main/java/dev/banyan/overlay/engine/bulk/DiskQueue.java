@@ -28,7 +28,7 @@ final class DiskQueue {
     private final Deque<Task<?>> waiting = new ArrayDeque<>();
     private int running;
     private boolean isRetryScheduled;
-    private Runnable whenIdle = () -> {};
+    private Runnable idleCallback = () -> {};
 
     /** @param onFault called if a task's callback throws, which indicates a bug */
     DiskQueue(DiskPool pool, EventExecutor loop, Consumer<RuntimeException> onFault) {
@@ -83,7 +83,7 @@ final class DiskQueue {
      * earlier callback that has not run yet.
      */
     void whenIdle(Runnable callback) {
-        whenIdle = callback;
+        idleCallback = callback;
         notifyIfIdle();
     }
 
@@ -158,8 +158,8 @@ final class DiskQueue {
 
     private void notifyIfIdle() {
         if (pendingCount() == 0) {
-            Runnable callback = whenIdle;
-            whenIdle = () -> {};
+            Runnable callback = idleCallback;
+            idleCallback = () -> {};
             callback.run();
         }
     }

@@ -63,7 +63,7 @@ public final class DownloadWriter {
 
     private final VerifiedFile verifiedFile;
     private long position;
-    private boolean hasWrongDigest;
+    private boolean hasDigestMismatch;
 
     DownloadWriter(
             TransferHeader header, TransferFile file, ByteBufAllocator allocator, ContentSink sink, Listener listener) {
@@ -71,7 +71,7 @@ public final class DownloadWriter {
         this.file = file;
         this.allocator = allocator;
         this.listener = listener;
-        this.contentDigest = contentKey().startsWith(Digests.KEY_PREFIX) ? Sha256.create() : null;
+        this.contentDigest = cacheKey().startsWith(Digests.KEY_PREFIX) ? Sha256.create() : null;
         this.sink = sink;
         this.chunkDigests = new byte[header.chunkCount()][];
         this.verifiedFile = file.verifyingView(index -> chunkDigests[index]);
@@ -79,10 +79,10 @@ public final class DownloadWriter {
 
     /** Whether the content's digest differs from its cache key, so that the copy has been discarded. */
     public boolean hasDigestMismatch() {
-        return hasWrongDigest;
+        return hasDigestMismatch;
     }
 
-    private String contentKey() {
+    private String cacheKey() {
         return header.kind().cacheKey().orElseThrow();
     }
 
@@ -97,10 +97,10 @@ public final class DownloadWriter {
      * @throws StoreException if this node cannot store the content
      */
     public long resume() throws StoreException {
-        PartialCopy earlier = file.open().earlier().orElse(null);
+        PartialCopy earlier = file.open().earlierCopy().orElse(null);
         if (earlier != null) {
             int index = 0;
-            while (index < header.chunkCount() && verifyStored(index, earlier)) {
+            while (index < header.chunkCount() && tryResumeChunk(index, earlier)) {
                 index++;
             }
         }
@@ -108,7 +108,7 @@ public final class DownloadWriter {
         return position;
     }
 
-    private boolean verifyStored(int index, PartialCopy earlier) throws StoreException {
+    private boolean tryResumeChunk(int index, PartialCopy earlier) throws StoreException {
         byte[] digests = earlier.pages().get(index);
         if (digests == null || !earlier.claimed().get(index)) {
             return false;
@@ -122,7 +122,7 @@ public final class DownloadWriter {
             if (isValid) {
                 byte[] array = new byte[length];
                 bytes.getBytes(0, array);
-                digest(array, 0, length);
+                hashAndAdvance(array, 0, length);
             }
             return isValid;
         } finally {
@@ -148,7 +148,7 @@ public final class DownloadWriter {
         while (done < length) {
             int part = (int) Math.min(length - done, header.chunkBytes() - position % header.chunkBytes());
             store.write(position, Unpooled.wrappedBuffer(bytes, done, part));
-            digest(bytes, done, part);
+            hashAndAdvance(bytes, done, part);
             done += part;
         }
         if (position / header.chunkBytes() > chunksBefore || position == header.fileBytes()) {
@@ -157,7 +157,7 @@ public final class DownloadWriter {
     }
 
     /** Hashes bytes that do not cross a chunk boundary, advances the position, and completes the chunk if they end it. */
-    private void digest(byte[] bytes, int from, int length) throws StoreException {
+    private void hashAndAdvance(byte[] bytes, int from, int length) throws StoreException {
         chunkDigest.update(bytes, from, length);
         checksum.update(bytes, from, length);
         if (contentDigest != null) {
@@ -184,7 +184,7 @@ public final class DownloadWriter {
         }
         // In a download, each chunk has a digest page of its own.
         byte[] page = digests;
-        file.open().claim(index, () -> page);
+        file.open().recordChunk(index, () -> page);
         listener.chunkWritten(index, page);
     }
 
@@ -193,9 +193,9 @@ public final class DownloadWriter {
             return;
         }
         try {
-            Digests.requireMatchesKey(contentKey(), contentDigest);
+            Digests.requireMatchesKey(cacheKey(), contentDigest);
         } catch (StoreException e) {
-            hasWrongDigest = true;
+            hasDigestMismatch = true;
             file.discardCopy();
             throw e;
         }
@@ -216,6 +216,6 @@ public final class DownloadWriter {
 
     /** Reports that the download has failed. A later download can resume the partial copy, unless the digest was wrong. */
     public void fail(String reason) {
-        listener.failed(reason, !hasWrongDigest);
+        listener.failed(reason, !hasDigestMismatch);
     }
 }

@@ -82,13 +82,13 @@ final class DryRunComparison {
                 new ChunkSearch.CandidateVerifier<StoreException>() {
                     @Override
                     public boolean verify(int chunk, byte[] bytes, int from, int length) {
-                        boolean right = pages.matchesDigest(chunk, Unpooled.wrappedBuffer(bytes, from, length));
-                        missing.set(chunk, !right);
-                        return right;
+                        boolean matches = pages.matchesDigest(chunk, Unpooled.wrappedBuffer(bytes, from, length));
+                        missing.set(chunk, !matches);
+                        return matches;
                     }
 
                     @Override
-                    public void duplicate(int right, int other) {
+                    public void duplicate(int verified, int other) {
                         missing.clear(other);
                     }
                 });
@@ -118,7 +118,7 @@ final class DryRunComparison {
 
     private void compareAtSameOffsets(SourceContent content) throws StoreException {
         ByteBuf chunk = Unpooled.buffer(header.chunkBytes(), header.chunkBytes());
-        for (long done = 0; done < STEP_BYTES && nextChunk < header.chunkCount(); nextChunk++) {
+        for (long comparedBytes = 0; comparedBytes < STEP_BYTES && nextChunk < header.chunkCount(); nextChunk++) {
             int length = header.chunkLength(nextChunk);
             if (header.chunkOffset(nextChunk) + length > content.sizeBytes()) {
                 nextChunk = header.chunkCount();
@@ -126,7 +126,7 @@ final class DryRunComparison {
             }
             content.read(header.chunkOffset(nextChunk), length, chunk.clear());
             missing.set(nextChunk, !pages.matchesDigest(nextChunk, chunk));
-            done += length;
+            comparedBytes += length;
         }
     }
 

@@ -73,9 +73,9 @@ final class DryRunReceiver {
                         _ -> reportFailure(failure)));
     }
 
-    private void reportMissingBytes(long lackingBytes) {
+    private void reportMissingBytes(long missingBytes) {
         if (!cancelled) {
-            onResult.accept(new MemberState.Verified(Optional.empty(), Optional.of(lackingBytes), Optional.empty()));
+            onResult.accept(new MemberState.Verified(Optional.empty(), Optional.of(missingBytes), Optional.empty()));
         }
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExistingFileSource extends InPlaceSource {
     private @Nullable ExistingFile existing;
-    private boolean streamEnded;
+    private boolean hasPipedInputEnded;
     private boolean copying;
     private Runnable afterCopy = () -> {};
 
@@ -30,30 +30,30 @@ final class ExistingFileSource extends InPlaceSource {
     private void startComparison(ExistingFile file) {
         existing = file;
         addCandidates(Bitmap.all(file.chunkCount()).toBitSet());
-        compareLength();
+        setIncomingLengthIfKnown();
         recovery.holdBack(uncheckedCandidates());
     }
 
     @Override
     public void pipedInputEnded() {
         super.pipedInputEnded();
-        streamEnded = true;
-        compareLength();
+        hasPipedInputEnded = true;
+        setIncomingLengthIfKnown();
     }
 
     /**
      * Passes on the length of piped input, once it has ended, for comparison with the file's. Matching chunks alone do
      * not prove that the content and the file are identical, because one may be a prefix of the other.
      */
-    private void compareLength() {
-        if (streamEnded && existing != null) {
+    private void setIncomingLengthIfKnown() {
+        if (hasPipedInputEnded && existing != null) {
             existing.setIncomingLength(recovery.header().fileBytes());
         }
     }
 
     @Override
     void onCandidatesChecked(int count, BitSet valid) {
-        recovery.found(valid);
+        recovery.reportFound(valid);
         if (valid.cardinality() < count) {
             dropCandidates();
             recovery.tryNextSource();

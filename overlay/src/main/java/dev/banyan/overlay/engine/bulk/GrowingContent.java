@@ -49,7 +49,7 @@ final class GrowingContent {
                     if (!driver.isOver()) {
                         long nowNanos = parts.wiring().nanoClock().getAsLong();
                         parts.meter()
-                                .countVerifiedChunk(nowNanos, driver.header().chunkLength(index));
+                                .countVerifiedFromPeer(nowNanos, driver.header().chunkLength(index));
                         addPage(index, digests);
                     }
                 });

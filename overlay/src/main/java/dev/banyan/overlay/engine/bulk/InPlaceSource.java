@@ -124,11 +124,11 @@ abstract class InPlaceSource implements ChunkSource {
 
     private Map<Integer, Pages.ChunkVerifier> takeNextBatch() {
         Map<Integer, Pages.ChunkVerifier> batch = new LinkedHashMap<>();
-        long room = TASK_BYTES_MAX;
+        long remainingBytes = TASK_BYTES_MAX;
         for (int index = checkQueue.nextSetBit(0); index >= 0; index = checkQueue.nextSetBit(index + 1)) {
             if (recovery.lacks(index)) {
-                room -= recovery.header().chunkLength(index);
-                if (room < 0 && !batch.isEmpty()) {
+                remainingBytes -= recovery.header().chunkLength(index);
+                if (remainingBytes < 0 && !batch.isEmpty()) {
                     break;
                 }
                 batch.put(index, parts.pages().verifierOf(index));

@@ -49,7 +49,7 @@ final class LocalRecovery {
      * TransferCore#storeFailed}.
      */
     void begin() {
-        parts.disk().run(parts.file()::open, this::opened, this::reportStoreFailure);
+        parts.disk().run(parts.file()::open, this::onOpened, this::reportStoreFailure);
     }
 
     /** Called instead of {@link #begin} for a small file whose content came with its announcement. Tries no source. */
@@ -67,7 +67,7 @@ final class LocalRecovery {
         callCore((core, now) -> core.recovered(now, Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
     }
 
-    private void opened(IncomingFile opened) {
+    private void onOpened(IncomingFile opened) {
         copy = opened;
         partialCopy.resume(opened, () -> {
             // The order matters: reportResumed makes the core permit peers to send, so the first source must have
@@ -143,12 +143,12 @@ final class LocalRecovery {
      * or a chunk, counts as progress.
      */
     void holdBack(BitSet chunks) {
-        Bitmap held = Bitmap.of(header.chunkCount(), chunks);
-        callCore((core, now) -> core.holdBackChunks(now, held));
+        Bitmap heldBack = Bitmap.of(header.chunkCount(), chunks);
+        callCore((core, now) -> core.holdBackChunks(now, heldBack));
     }
 
     /** Reports verified chunks that can now be read from the copy, except those that a peer has delivered meanwhile. */
-    void found(BitSet found) {
+    void reportFound(BitSet found) {
         BitSet lacking = new BitSet();
         found.stream().filter(coreLacks).forEach(lacking::set);
         if (!lacking.isEmpty() && !cancelled) {
@@ -160,7 +160,7 @@ final class LocalRecovery {
         }
     }
 
-    /** The total size of the chunks that {@link #found} has accepted. */
+    /** The total size of the chunks that {@link #reportFound} has accepted. */
     long foundBytes() {
         return foundBytes;
     }

@@ -8,33 +8,35 @@ import java.util.function.LongSupplier;
  * buffers, so the links appear to be limited by the network although the uplink is mostly idle. Not thread-safe.
  */
 final class LoopLoad {
-    private static final long INTERVAL_NANOS = 200_000_000;
+    private static final long SAMPLE_INTERVAL_NANOS = 200_000_000;
 
     /** A loop is CPU-bound if it runs or waits for a CPU for more than this fraction of the time. */
     private static final double CPU_BOUND_FRACTION = 0.65;
 
     private final LongSupplier demandNanos;
-    private long sampledNanos;
-    private long sampledDemandNanos;
-    private double busyFraction = Double.NaN;
+    private long lastSampleAtNanos;
+    private long lastDemandNanos;
+    private double smoothedBusyFraction = Double.NaN;
 
     /**
      * @param demandNanos supplies the total time for which the loop's thread has run or waited for a CPU, starting at
      *     0; see {@link CpuDemand#nanos}
      */
     LoopLoad(long nowNanos, LongSupplier demandNanos) {
-        this.sampledNanos = nowNanos;
+        this.lastSampleAtNanos = nowNanos;
         this.demandNanos = demandNanos;
     }
 
     boolean isCpuBound(long nowNanos) {
-        if (nowNanos - sampledNanos >= INTERVAL_NANOS) {
+        if (nowNanos - lastSampleAtNanos >= SAMPLE_INTERVAL_NANOS) {
             long demand = demandNanos.getAsLong();
-            double latest = (double) (demand - sampledDemandNanos) / (nowNanos - sampledNanos);
-            busyFraction = Double.isNaN(busyFraction) ? latest : (2 * busyFraction + latest) / 3;
-            sampledNanos = nowNanos;
-            sampledDemandNanos = demand;
+            double latestFraction = (double) (demand - lastDemandNanos) / (nowNanos - lastSampleAtNanos);
+            smoothedBusyFraction = Double.isNaN(smoothedBusyFraction)
+                    ? latestFraction
+                    : (2 * smoothedBusyFraction + latestFraction) / 3;
+            lastSampleAtNanos = nowNanos;
+            lastDemandNanos = demand;
         }
-        return busyFraction > CPU_BOUND_FRACTION;
+        return smoothedBusyFraction > CPU_BOUND_FRACTION;
     }
 }

@@ -19,7 +19,7 @@ final class PageHasher {
 
     private final TransferHeader header;
     private final TransferFile file;
-    private final int first;
+    private final int firstChunk;
     private final int chunkCount;
     private final Fingerprints fingerprints;
 
@@ -27,25 +27,25 @@ final class PageHasher {
     private int readCount;
 
     /** The number of tasks that have not succeeded yet. Used on the event loop. */
-    private long unfinishedCount;
+    private long unfinishedTasks;
 
     PageHasher(TransferHeader header, TransferFile file, int page) {
         this.header = header;
         this.file = file;
-        this.first = header.firstChunkOfPage(page);
+        this.firstChunk = header.firstChunkOfPage(page);
         this.chunkCount = header.chunkCountOfPage(page);
         this.fingerprints = new Fingerprints(chunkCount);
     }
 
     /** Starts the computation. The callbacks run on the event loop; {@code failed} may run more than once. */
     void start(DiskQueue disk, Consumer<Fingerprints> done, Consumer<StoreException> failed) {
-        unfinishedCount = Math.max(
+        unfinishedTasks = Math.max(
                 1, Math.min(disk.concurrencyPerKind(), (long) chunkCount * header.chunkBytes() / BYTES_PER_THREAD_MIN));
-        for (long task = unfinishedCount; task > 0; task--) {
+        for (long task = unfinishedTasks; task > 0; task--) {
             disk.run(
                     this::hashRemainingChunks,
                     result -> {
-                        if (--unfinishedCount == 0) {
+                        if (--unfinishedTasks == 0) {
                             done.accept(result);
                         }
                     },
@@ -56,17 +56,17 @@ final class PageHasher {
     /** Hashes chunks until none is left. The result is complete when all calls have returned. Blocking. */
     Fingerprints hashRemainingChunks() throws StoreException {
         while (true) {
-            int slot;
+            int indexInPage;
             ByteBuf frame;
             synchronized (this) {
                 if (readCount == chunkCount) {
                     return fingerprints;
                 }
-                slot = readCount++;
-                frame = file.read(first + slot);
+                indexInPage = readCount++;
+                frame = file.read(firstChunk + indexInPage);
             }
             try {
-                fingerprints.set(slot, TransferFile.content(frame));
+                fingerprints.set(indexInPage, TransferFile.content(frame));
             } finally {
                 frame.release();
             }

@@ -44,8 +44,8 @@ final class Pages {
     }
 
     /** Records the final header and the file's digest when piped input has ended. */
-    void pipedInputEnded(TransferHeader exact, BulkFrame.End end) {
-        header = exact;
+    void pipedInputEnded(TransferHeader finalHeader, BulkFrame.End end) {
+        header = finalHeader;
         streamDigest = HexFormat.of().parseHex(end.digest());
     }
 
@@ -74,8 +74,8 @@ final class Pages {
         byte[] sums = Arrays.copyOf(chunks.sums(), header.pageChecksumBytes(page));
         byte[] frame = encode(page, digests, sums);
         if (page == header.pageCount() - 1) {
-            byte[] file = computeFileDigest(frame);
-            System.arraycopy(file, 0, digests, digests.length - file.length, file.length);
+            byte[] fileDigest = computeFileDigest(frame);
+            System.arraycopy(fileDigest, 0, digests, digests.length - fileDigest.length, fileDigest.length);
             frame = encode(page, digests, sums);
         }
         return frame;
@@ -106,14 +106,15 @@ final class Pages {
     }
 
     /** The checksums of a chunk, or {@link ChunkSums#UNKNOWN}; its page must be held. */
-    long checksumsOf(int index) {
-        int page = header.pageOf(index);
+    long checksumsOf(int chunkIndex) {
+        int page = header.pageOf(chunkIndex);
         int at = BulkCodec.INDEX_BYTES + header.pageBytes(page);
-        return ByteBuffer.wrap(frame(page)).getLong(at + (index - header.firstChunkOfPage(page)) * ChunkSums.BYTES);
+        return ByteBuffer.wrap(frame(page))
+                .getLong(at + (chunkIndex - header.firstChunkOfPage(page)) * ChunkSums.BYTES);
     }
 
     /** An exclusive upper bound on the indexes of the held pages. */
-    int end() {
+    int pageIndexLimit() {
         return Math.min(header.pageCount(), frames.length);
     }
 
@@ -123,11 +124,11 @@ final class Pages {
 
     /** Returns a snapshot of the held pages, which any thread may read. */
     Pages snapshot() {
-        Pages now = new Pages(header);
-        now.frames = frames.clone();
-        now.heldCount = heldCount;
-        now.streamDigest = streamDigest;
-        return now;
+        Pages copy = new Pages(header);
+        copy.frames = frames.clone();
+        copy.heldCount = heldCount;
+        copy.streamDigest = streamDigest;
+        return copy;
     }
 
     void remove(int page) {
@@ -147,26 +148,26 @@ final class Pages {
     }
 
     /** Returns the digest of a chunk whose page is held. May be called on any thread. */
-    byte[] digestOf(int index) {
-        int from =
-                BulkCodec.INDEX_BYTES + (index - header.firstChunkOfPage(header.pageOf(index))) * Digests.DIGEST_BYTES;
-        return Arrays.copyOfRange(frame(header.pageOf(index)), from, from + Digests.DIGEST_BYTES);
+    byte[] digestOf(int chunkIndex) {
+        int from = BulkCodec.INDEX_BYTES
+                + (chunkIndex - header.firstChunkOfPage(header.pageOf(chunkIndex))) * Digests.DIGEST_BYTES;
+        return Arrays.copyOfRange(frame(header.pageOf(chunkIndex)), from, from + Digests.DIGEST_BYTES);
     }
 
     /** Returns a verifier, which may run on any thread, for a chunk whose page is held. */
-    ChunkVerifier verifierOf(int index) {
-        byte[] frame = frame(header.pageOf(index));
-        return chunk -> matchesDigest(index, frame, TransferFile.content(chunk));
+    ChunkVerifier verifierOf(int chunkIndex) {
+        byte[] frame = frame(header.pageOf(chunkIndex));
+        return chunk -> matchesDigest(chunkIndex, frame, TransferFile.content(chunk));
     }
 
     /** Whether the content matches the digest of the chunk, whose page must be held. */
-    boolean matchesDigest(int index, ByteBuf content) {
-        return matchesDigest(index, frame(header.pageOf(index)), content);
+    boolean matchesDigest(int chunkIndex, ByteBuf content) {
+        return matchesDigest(chunkIndex, frame(header.pageOf(chunkIndex)), content);
     }
 
-    private boolean matchesDigest(int index, byte[] frame, ByteBuf content) {
-        int from =
-                BulkCodec.INDEX_BYTES + (index - header.firstChunkOfPage(header.pageOf(index))) * Digests.DIGEST_BYTES;
+    private boolean matchesDigest(int chunkIndex, byte[] frame, ByteBuf content) {
+        int from = BulkCodec.INDEX_BYTES
+                + (chunkIndex - header.firstChunkOfPage(header.pageOf(chunkIndex))) * Digests.DIGEST_BYTES;
         byte[] digest = Digests.ofChunk(content);
         return Arrays.equals(digest, 0, digest.length, frame, from, from + Digests.DIGEST_BYTES);
     }

@@ -20,11 +20,11 @@ final class PartialCopySource extends InPlaceSource {
     private static final Logger LOG = LoggerFactory.getLogger(PartialCopySource.class);
 
     /** The chunks that match the digest pages in the state file. */
-    private final BitSet resumed = new BitSet();
+    private final BitSet resumedChunks = new BitSet();
     /** The action to run when {@link #resume} has finished; null unless it is in progress. */
     private @Nullable Runnable afterResume;
 
-    private int checkedChunks;
+    private int chunksCheckedByResume;
     /** The size of the candidates (chunks that may be valid) that were unchecked at {@link #begin}. */
     private long candidateBytes;
 
@@ -35,7 +35,7 @@ final class PartialCopySource extends InPlaceSource {
     /** Verifies the chunks whose pages are in the state file. Then runs the action, unless this source is cancelled. */
     void resume(IncomingFile copy, Runnable action) {
         afterResume = action;
-        copy.earlier().ifPresent(this::addRecordedChunksAndPages);
+        copy.earlierCopy().ifPresent(this::addRecordedChunksAndPages);
         checkQueuedCandidates();
     }
 
@@ -49,11 +49,11 @@ final class PartialCopySource extends InPlaceSource {
     }
 
     boolean hasResumed(int index) {
-        return resumed.get(index);
+        return resumedChunks.get(index);
     }
 
     boolean hasResumedAny() {
-        return !resumed.isEmpty();
+        return !resumedChunks.isEmpty();
     }
 
     /**
@@ -63,29 +63,29 @@ final class PartialCopySource extends InPlaceSource {
     void reportResumed() {
         TransferHeader header = recovery.header();
         Pages pages = parts.pages();
-        BitSet held = new BitSet();
-        for (int page = 0; page < pages.end(); page++) {
+        BitSet heldPages = new BitSet();
+        for (int page = 0; page < pages.pageIndexLimit(); page++) {
             int first = header.firstChunkOfPage(page);
-            int firstValid = resumed.nextSetBit(first);
+            int firstValid = resumedChunks.nextSetBit(first);
             if (firstValid >= 0 && firstValid < first + header.chunkCountOfPage(page)) {
-                held.set(page);
+                heldPages.set(page);
             } else {
                 pages.remove(page);
             }
         }
-        long bytes = recovery.bytesOf(resumed);
-        parts.meter().countRecovered(bytes, resumed.cardinality());
-        if (checkedChunks > 0) {
+        long bytes = recovery.bytesOf(resumedChunks);
+        parts.meter().countRecovered(bytes, resumedChunks.cardinality());
+        if (chunksCheckedByResume > 0) {
             LOG.info(
                     "transfer {} resumes with {} of {} bytes of {}; {} stored chunks failed verification",
                     header.id(),
                     bytes,
                     header.fileBytes(),
                     header.fileName(),
-                    checkedChunks - resumed.cardinality());
+                    chunksCheckedByResume - resumedChunks.cardinality());
         }
-        Bitmap chunks = Bitmap.of(header.chunkCount(), resumed);
-        recovery.callCore((core, now) -> core.recovered(now, chunks, Bitmap.of(header.pageCount(), held)));
+        Bitmap chunks = Bitmap.of(header.chunkCount(), resumedChunks);
+        recovery.callCore((core, now) -> core.recovered(now, chunks, Bitmap.of(header.pageCount(), heldPages)));
     }
 
     @Override
@@ -97,10 +97,10 @@ final class PartialCopySource extends InPlaceSource {
     @Override
     void onCandidatesChecked(int count, BitSet valid) {
         if (afterResume == null) {
-            recovery.found(valid);
+            recovery.reportFound(valid);
         } else {
-            checkedChunks += count;
-            resumed.or(valid);
+            chunksCheckedByResume += count;
+            resumedChunks.or(valid);
         }
         if (valid.cardinality() < count) {
             recovery.holdBack(uncheckedCandidates());
@@ -122,7 +122,7 @@ final class PartialCopySource extends InPlaceSource {
     @Override
     public void pipedInputEnded() {
         super.pipedInputEnded();
-        clearBeyondEnd(resumed);
+        clearBeyondEnd(resumedChunks);
     }
 
     @Override

@@ -33,7 +33,7 @@ final class PatchSource implements ChunkSource {
     private static final int BATCH_BYTES = 1 << 20;
 
     /** The interval at which the hold-back is renewed; well below its default timeout ({@code compare-patience}). */
-    private static final long RENEWAL_NANOS = 500_000_000;
+    private static final long RENEWAL_INTERVAL_NANOS = 500_000_000;
 
     /**
      * In a download, one more leading chunk is released from the hold-back after each such interval, so that peers send it. Container
@@ -76,7 +76,7 @@ final class PatchSource implements ChunkSource {
         if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(recovery::lacks)) {
             Optional<String> noPatchReason = supplier.request(new PatchListener());
             startNanos = parts.wiring().nanoClock().getAsLong();
-            noPatchReason.ifPresent(parts.meter().savings()::notPatched);
+            noPatchReason.ifPresent(parts.meter().savings()::recordNotPatched);
             stage = noPatchReason.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
             holdBack();
         }
@@ -91,7 +91,7 @@ final class PatchSource implements ChunkSource {
     private void holdBack() {
         if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {
             recovery.callCore((core, now) -> core.holdBackChunks(now, chunksToHoldBack(now)));
-            renewal.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
+            renewal.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_INTERVAL_NANOS);
         }
     }
 
@@ -138,7 +138,7 @@ final class PatchSource implements ChunkSource {
 
     private void giveUp(String reason) {
         cancel();
-        parts.meter().savings().notPatched(reason);
+        parts.meter().savings().recordNotPatched(reason);
         recovery.tryNextSource();
     }
 
@@ -208,7 +208,7 @@ final class PatchSource implements ChunkSource {
         private byte[] storing = new byte[0];
         private int filledBytes;
         private long position;
-        private CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
+        private CompletableFuture<Void> lastBatchStored = CompletableFuture.completedFuture(null);
 
         RestoredContentStream(Pages pages, long patchBytes) {
             this.pages = pages;
@@ -223,13 +223,13 @@ final class PatchSource implements ChunkSource {
         @Override
         public void write(byte[] bytes, int from, int length) throws IOException {
             Objects.checkFromIndexSize(position + filledBytes, length, header.fileBytes());
-            for (int done = 0; done < length; ) {
+            for (int copiedBytes = 0; copiedBytes < length; ) {
                 if (filling.length == 0) {
                     filling = new byte[Math.max(1, BATCH_BYTES / header.chunkBytes()) * header.chunkBytes()];
                 }
-                int part = Math.min(length - done, filling.length - filledBytes);
-                System.arraycopy(bytes, from + done, filling, filledBytes, part);
-                done += part;
+                int part = Math.min(length - copiedBytes, filling.length - filledBytes);
+                System.arraycopy(bytes, from + copiedBytes, filling, filledBytes, part);
+                copiedBytes += part;
                 filledBytes += part;
                 if (filledBytes == filling.length || position + filledBytes == header.fileBytes()) {
                     swapBuffers();
@@ -238,15 +238,15 @@ final class PatchSource implements ChunkSource {
         }
 
         private void swapBuffers() throws IOException {
-            CompletableFuture.anyOf(stored, ended).join();
+            CompletableFuture.anyOf(lastBatchStored, ended).join();
             if (ended.isDone()) {
                 throw new ClosedChannelException();
             }
             ByteBuf batch = Unpooled.wrappedBuffer(filling, 0, filledBytes);
-            int first = (int) (position / header.chunkBytes());
+            int firstChunk = (int) (position / header.chunkBytes());
             CompletableFuture<Void> done = new CompletableFuture<>();
-            stored = done;
-            runIfInStage(Stage.RESTORING, () -> submit(batch, first, done));
+            lastBatchStored = done;
+            runIfInStage(Stage.RESTORING, () -> submitBatch(batch, firstChunk, done));
             byte[] free = storing;
             storing = filling;
             filling = free;
@@ -254,13 +254,13 @@ final class PatchSource implements ChunkSource {
             filledBytes = 0;
         }
 
-        private void submit(ByteBuf batch, int first, CompletableFuture<Void> done) {
-            BitSet wanted =
-                    recovery.missingChunks(first, first + (batch.readableBytes() - 1) / header.chunkBytes() + 1);
+        private void submitBatch(ByteBuf batch, int firstChunk, CompletableFuture<Void> done) {
+            BitSet wanted = recovery.missingChunks(
+                    firstChunk, firstChunk + (batch.readableBytes() - 1) / header.chunkBytes() + 1);
             writing = true;
             parts.disk()
                     .run(
-                            () -> store(batch, first, wanted),
+                            () -> store(batch, firstChunk, wanted),
                             chunks -> {
                                 if (stage == Stage.RESTORING && !chunks.isEmpty()) {
                                     reportRestored(chunks);
@@ -279,7 +279,7 @@ final class PatchSource implements ChunkSource {
                 restoredAny = true;
                 parts.meter().savings().recordPatchUsed(patchBytes);
             }
-            recovery.found(chunks);
+            recovery.reportFound(chunks);
         }
 
         private void onWriteEnded() {
@@ -290,10 +290,10 @@ final class PatchSource implements ChunkSource {
         }
 
         /** Stores the wanted chunks that match their digests, and returns them. Runs on a disk thread. */
-        private BitSet store(ByteBuf batch, int first, BitSet wanted) throws StoreException {
+        private BitSet store(ByteBuf batch, int firstChunk, BitSet wanted) throws StoreException {
             BitSet valid = new BitSet();
             for (int index : wanted.stream().toArray()) {
-                ByteBuf content = batch.slice((index - first) * header.chunkBytes(), header.chunkLength(index));
+                ByteBuf content = batch.slice((index - firstChunk) * header.chunkBytes(), header.chunkLength(index));
                 if (pages.matchesDigest(index, content)) {
                     parts.file().storeContent(index, content, () -> pages.digests(header.pageOf(index)));
                     valid.set(index);

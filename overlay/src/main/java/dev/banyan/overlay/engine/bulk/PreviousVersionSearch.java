@@ -42,11 +42,12 @@ final class PreviousVersionSearch {
     /**
      * A missing chunk that has the same checksums as a found chunk, and so is probably its duplicate.
      */
-    private record Duplicate(int found, int other) {}
+    private record Duplicate(int found, int missing) {}
 
     private final TransferHeader header;
     /** The previous version. */
     private final SourceContent file;
+
     private final TransferFile copy;
     private final Pages pages;
     private final ChunkSearch search;
@@ -55,23 +56,23 @@ final class PreviousVersionSearch {
 
     private final ArrayDeque<Duplicate> duplicates = new ArrayDeque<>();
     private int consecutiveReadFailures;
-    private boolean alike;
+    private boolean areVersionsRelated;
     private boolean hasSearchEnded;
 
     private PreviousVersionSearch(
-            TransferHeader header, SourceContent file, TransferFile copy, Pages pages, BitSet lacking) {
+            TransferHeader header, SourceContent file, TransferFile copy, Pages pages, BitSet missingChunks) {
         this.header = header;
         this.file = file;
         this.copy = copy;
         this.pages = pages;
         int last = header.chunkCount() - 1;
-        shortLastChunk = lacking.get(last) && header.chunkLength(last) < header.chunkBytes() ? last : -1;
-        search = newChunkSearch(lacking, header, pages, file.sizeBytes());
+        shortLastChunk = missingChunks.get(last) && header.chunkLength(last) < header.chunkBytes() ? last : -1;
+        search = newChunkSearch(missingChunks, header, pages, file.sizeBytes());
     }
 
     /** Creates a search for the missing full-size chunks in a version of {@code versionBytes} bytes. */
-    static ChunkSearch newChunkSearch(BitSet lacking, TransferHeader header, Pages pages, long versionBytes) {
-        int[] chunks = lacking.stream()
+    static ChunkSearch newChunkSearch(BitSet missingChunks, TransferHeader header, Pages pages, long versionBytes) {
+        int[] chunks = missingChunks.stream()
                 .filter(index -> header.chunkLength(index) == header.chunkBytes())
                 .filter(index -> pages.checksumsOf(index) != ChunkSums.UNKNOWN)
                 .toArray();
@@ -88,12 +89,12 @@ final class PreviousVersionSearch {
      * Opens the previous version that {@link TransferFile#openPreviousVersion} selects; empty if there is none.
      *
      * @param pages the digests of all chunks to search for, as a snapshot that no other thread modifies
-     * @param lacking the chunks to search for
+     * @param missingChunks the chunks to search for
      */
-    static Optional<PreviousVersionSearch> of(TransferHeader header, TransferFile file, Pages pages, BitSet lacking)
-            throws StoreException {
-        return file.openPreviousVersion()
-                .map(previous -> new PreviousVersionSearch(header, previous, file, pages, lacking));
+    static Optional<PreviousVersionSearch> of(
+            TransferHeader header, TransferFile newCopy, Pages pages, BitSet missingChunks) throws StoreException {
+        return newCopy.openPreviousVersion()
+                .map(previous -> new PreviousVersionSearch(header, previous, newCopy, pages, missingChunks));
     }
 
     /** Whether the search has ended and all duplicates have been copied. */
@@ -106,7 +107,7 @@ final class PreviousVersionSearch {
      * one repeated byte does not count, because any file may contain it.
      */
     boolean areVersionsRelated() {
-        return alike;
+        return areVersionsRelated;
     }
 
     /**
@@ -118,51 +119,52 @@ final class PreviousVersionSearch {
     BitSet next() throws StoreException {
         BitSet found = new BitSet();
         if (duplicates.isEmpty()) {
-            search(found);
+            searchNextRange(found);
         } else {
-            copy(found);
+            writeDuplicates(found);
         }
         return found;
     }
 
-    private void search(BitSet found) throws StoreException {
+    private void searchNextRange(BitSet found) throws StoreException {
         boolean more = search.next(this::read, new ChunkSearch.CandidateVerifier<StoreException>() {
             @Override
             public boolean verify(int chunk, byte[] bytes, int from, int length) throws StoreException {
-                boolean right = storeIfValid(chunk, Unpooled.wrappedBuffer(bytes, from, length));
-                if (right) {
+                boolean verified = storeIfValid(chunk, Unpooled.wrappedBuffer(bytes, from, length));
+                if (verified) {
                     found.set(chunk);
-                    alike |= Arrays.mismatch(bytes, from, from + length - 1, bytes, from + 1, from + length) >= 0;
+                    areVersionsRelated |=
+                            Arrays.mismatch(bytes, from, from + length - 1, bytes, from + 1, from + length) >= 0;
                 }
-                return right;
+                return verified;
             }
 
             @Override
-            public void duplicate(int right, int other) {
-                duplicates.add(new Duplicate(right, other));
+            public void duplicate(int verified, int missing) {
+                duplicates.add(new Duplicate(verified, missing));
             }
         });
-        boolean givesUp = !alike && shouldGiveUp(search.searchedBytes(), file.sizeBytes());
+        boolean givesUp = !areVersionsRelated && shouldGiveUp(search.searchedBytes(), file.sizeBytes());
         hasSearchEnded = !more || givesUp || consecutiveReadFailures >= READ_FAILURES_MAX;
-        if (hasSearchEnded && alike && shortLastChunk >= 0) {
+        if (hasSearchEnded && areVersionsRelated && shortLastChunk >= 0) {
             compareLastChunk(found);
         }
     }
 
     /** Writes a batch of duplicate chunks. A disk image may contain thousands of identical chunks. */
-    private void copy(BitSet found) throws StoreException {
+    private void writeDuplicates(BitSet found) throws StoreException {
         ByteBuf content = Unpooled.buffer(header.chunkBytes(), header.chunkBytes());
-        long room = DUPLICATE_BYTES_PER_STEP;
+        long remainingBytes = DUPLICATE_BYTES_PER_STEP;
         int bufferedChunk = -1;
-        for (Duplicate next = duplicates.poll(); next != null; next = room > 0 ? duplicates.poll() : null) {
+        for (Duplicate next = duplicates.poll(); next != null; next = remainingBytes > 0 ? duplicates.poll() : null) {
             if (bufferedChunk != next.found()) {
                 copy.open().read(header.chunkOffset(next.found()), header.chunkBytes(), content.clear());
                 bufferedChunk = next.found();
             }
-            if (storeIfValid(next.other(), content)) {
-                found.set(next.other());
+            if (storeIfValid(next.missing(), content)) {
+                found.set(next.missing());
             }
-            room -= header.chunkBytes();
+            remainingBytes -= header.chunkBytes();
         }
     }
 

@@ -17,9 +17,9 @@ final class ProgressPublisher {
     private final TransferMeter meter;
     private final TransferCore core;
     private final BulkLinkPorts links;
-    private final HotChunks hot;
+    private final HotChunks chunkCache;
     private final LongSupplier knownBytes;
-    private final VerifiedFile verified;
+    private final VerifiedFile verifiedFile;
     private final Alarm snapshotAlarm;
     /** Whether clients read the content while it arrives from other members. */
     private final boolean feedsSink;
@@ -27,32 +27,32 @@ final class ProgressPublisher {
     private long readableBytes;
     private boolean receiving;
     private @Nullable MemberState unreportedState;
-    private volatile TransferSnapshot published;
+    private volatile TransferSnapshot lastSnapshot;
 
     ProgressPublisher(TransferParts parts, TransferCore core, BulkLinkPorts links, LongSupplier knownBytes) {
         this.wiring = parts.wiring();
         this.meter = parts.meter();
         this.core = core;
         this.links = links;
-        this.hot = parts.memory().cache;
+        this.chunkCache = parts.memory().cache;
         this.knownBytes = knownBytes;
-        this.verified = parts.file().verifyingView(parts.pages()::digestOf);
-        this.snapshotAlarm = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
+        this.verifiedFile = parts.file().verifyingView(parts.pages()::digestOf);
+        this.snapshotAlarm = new Alarm(wiring.loop(), wiring.nanoClock(), this::trimCacheAndPublish);
         this.feedsSink = !parts.file().isOriginal() && !wiring.listener().sink().equals(ContentSink.NONE);
-        this.published = snapshot();
+        this.lastSnapshot = snapshot();
     }
 
     /** Notifies the sink if the stored prefix of the content has grown. */
     void publishReadable() {
         if (feedsSink && core.storedPrefixBytes() > readableBytes) {
             readableBytes = core.storedPrefixBytes();
-            wiring.listener().sink().onReadable(verified, readableBytes);
+            wiring.listener().sink().onReadable(verifiedFile, readableBytes);
         }
     }
 
     /** Notifies the sink that the copy is complete. Called on a disk thread. */
     void publishComplete() throws StoreException {
-        wiring.listener().sink().onComplete(verified, false);
+        wiring.listener().sink().onComplete(verifiedFile, false);
     }
 
     /** Schedules a snapshot to be published within {@link BulkSettings#snapshotInterval}. */
@@ -78,14 +78,14 @@ final class ProgressPublisher {
         }
         if (state.isFinal()) {
             // Listeners read the final statistics when they see the final state.
-            publish();
+            publishSnapshot();
         }
         wiring.listener().stateChanged(state);
     }
 
-    private void tick() {
-        hot.trim();
-        publish();
+    private void trimCacheAndPublish() {
+        chunkCache.trim();
+        publishSnapshot();
         MemberState state = unreportedState;
         unreportedState = null;
         if (state != null) {
@@ -93,14 +93,14 @@ final class ProgressPublisher {
         }
     }
 
-    void publish() {
-        published = snapshot();
-        wiring.listener().snapshot(published);
+    void publishSnapshot() {
+        lastSnapshot = snapshot();
+        wiring.listener().snapshot(lastSnapshot);
     }
 
     /** Returns the last published snapshot with the current byte counts. Any thread. */
     TransferSnapshot snapshotWithCurrentCounts() {
-        TransferSnapshot last = published;
+        TransferSnapshot last = lastSnapshot;
         return meter.snapshot(
                 wiring.nanoClock().getAsLong(),
                 last.state(),
@@ -119,10 +119,10 @@ final class ProgressPublisher {
                 core.isLengthUnknown(),
                 core.stats(),
                 links.count(),
-                hot.heldBytes());
+                chunkCache.heldBytes());
     }
 
-    void cancel() {
+    void cancelScheduledSnapshot() {
         snapshotAlarm.cancel();
     }
 }

@@ -25,7 +25,7 @@ final class TransferEffectRunner {
     private final ChunkWrites writes;
     private final LocalRecovery recovery;
     private final ChunkSender sender;
-    private final GrowingContent growing;
+    private final GrowingContent growingContent;
     private final ProgressPublisher progress;
     private @Nullable LoopLoad loopLoad;
 
@@ -37,7 +37,7 @@ final class TransferEffectRunner {
             ChunkWrites writes,
             LocalRecovery recovery,
             ChunkSender sender,
-            GrowingContent growing,
+            GrowingContent growingContent,
             ProgressPublisher progress) {
         this.runner = runner;
         this.wiring = parts.wiring();
@@ -51,7 +51,7 @@ final class TransferEffectRunner {
         this.writes = writes;
         this.recovery = recovery;
         this.sender = sender;
-        this.growing = growing;
+        this.growingContent = growingContent;
         this.progress = progress;
     }
 
@@ -122,7 +122,7 @@ final class TransferEffectRunner {
     private void makePage(TransferEffect.MakePage effect) {
         int page = effect.page();
         if (file.isGrowingSource()) {
-            growing.notifyWhenPageReady(page);
+            growingContent.notifyWhenPageReady(page);
             return;
         }
         new PageHasher(driver.header(), file, page)
@@ -151,9 +151,9 @@ final class TransferEffectRunner {
     }
 
     private void finish() {
-        AuthenticityCheck source = wiring.listener().authenticityCheck();
-        CompletableFuture<?> ready = source.whenReady();
-        Runnable commit = () -> recovery.finishSources(() -> writes.whenWritten(() -> commit(source)));
+        AuthenticityCheck authenticity = wiring.listener().authenticityCheck();
+        CompletableFuture<?> ready = authenticity.whenReady();
+        Runnable commit = () -> recovery.finishSources(() -> writes.whenWritten(() -> commit(authenticity)));
         if (ready.isDone()) {
             commit.run();
         } else {
@@ -161,15 +161,15 @@ final class TransferEffectRunner {
         }
     }
 
-    private void commit(AuthenticityCheck source) {
+    private void commit(AuthenticityCheck authenticity) {
         if (driver.isOver()) {
             return;
         }
-        TransferHeader exact = driver.header();
+        TransferHeader finalHeader = driver.header();
         disk.runAction(
                 () -> {
-                    file.check(pages);
-                    source.commitIfAuthentic(exact, pages.computeFileDigest(), () -> {
+                    file.verifyCopy(pages);
+                    authenticity.commitIfAuthentic(finalHeader, pages.computeFileDigest(), () -> {
                         progress.publishComplete();
                         file.commit(wiring.listener()::beforeCommit);
                     });
@@ -188,14 +188,14 @@ final class TransferEffectRunner {
     }
 
     private void streamEnds(TransferEffect.StreamEnds effect) {
-        TransferHeader exact = driver.header();
-        file.pipedInputEnded(exact);
-        pages.pipedInputEnded(exact, effect.end());
-        recovery.pipedInputEnded(exact);
+        TransferHeader finalHeader = driver.header();
+        file.pipedInputEnded(finalHeader);
+        pages.pipedInputEnded(finalHeader, effect.end());
+        recovery.pipedInputEnded(finalHeader);
         if (file.isOriginal()) {
-            wiring.listener().contentDigestKnown(exact, pages.claimedFileDigest());
+            wiring.listener().contentDigestKnown(finalHeader, pages.claimedFileDigest());
         }
-        progress.publish();
+        progress.publishSnapshot();
         wiring.listener().pipedInputEnded();
     }
 

@@ -225,7 +225,7 @@ final class TransferFile {
         commitGuard.checkAllowed();
         IncomingFile file = destination(targetDirectory).open(cleaner.keepsPartialCopies());
         if (needsReadBack() && header.fileBytes() > DirectFile.CACHED_BYTES) {
-            file.watch();
+            file.startChangeWatch();
         }
         return file;
     }
@@ -252,7 +252,7 @@ final class TransferFile {
 
     /** As {@link #store}, for a chunk's content without the frame's index. */
     void storeContent(int index, ByteBuf content, Supplier<byte[]> page) throws StoreException {
-        storeRun(index, List.of(content), _ -> page.get());
+        storeConsecutive(index, List.of(content), _ -> page.get());
     }
 
     /**
@@ -260,16 +260,16 @@ final class TransferFile {
      *
      * @param page supplies the digests of a page, given its number
      */
-    void storeRun(int first, List<ByteBuf> contents, IntFunction<byte[]> page) throws StoreException {
-        IncomingFile store = open();
+    void storeConsecutive(int first, List<ByteBuf> contents, IntFunction<byte[]> page) throws StoreException {
+        IncomingFile incoming = open();
         ByteBuf run = contents.size() == 1
                 ? contents.getFirst()
                 : Unpooled.wrappedUnmodifiableBuffer(contents.toArray(ByteBuf[]::new));
-        store.write(header.chunkOffset(first), run.duplicate());
+        incoming.write(header.chunkOffset(first), run.duplicate());
         for (int index = first; index < first + contents.size(); index++) {
-            int number = header.pageOf(index);
+            int pageNumber = header.pageOf(index);
             recordChecksum(index, contents.get(index - first));
-            store.claim(index, () -> page.apply(number));
+            incoming.recordChunk(index, () -> page.apply(pageNumber));
         }
     }
 
@@ -334,24 +334,24 @@ final class TransferFile {
      * @return the valid chunks
      */
     BitSet verifyStored(Map<Integer, Pages.ChunkVerifier> chunks, Pages pages) throws StoreException {
-        IncomingFile store = open();
+        IncomingFile incoming = open();
         BitSet validChunks = new BitSet();
-        Optional<ExistingFile> existing = store.existing();
-        PositionalRead reading =
-                existing.<PositionalRead>map(file -> file::readUnverified).orElse(store::read);
-        chunks.forEach((index, check) -> {
-            Pages.ChunkVerifier recording = frame -> {
-                boolean valid = check.matches(frame);
+        Optional<ExistingFile> existing = incoming.existing();
+        PositionalRead reader =
+                existing.<PositionalRead>map(file -> file::readUnverified).orElse(incoming::read);
+        chunks.forEach((index, verifier) -> {
+            Pages.ChunkVerifier recordingVerifier = frame -> {
+                boolean valid = verifier.matches(frame);
                 if (valid && existing.isEmpty()) {
                     recordChecksum(index, content(frame));
                 }
                 return valid;
             };
-            if (isStoredChunkValid(index, reading, recording)) {
+            if (isStoredChunkValid(index, reader, recordingVerifier)) {
                 validChunks.set(index);
                 existing.ifPresentOrElse(
                         file -> file.markVerified(index),
-                        () -> store.claim(index, () -> pages.digests(header.pageOf(index))));
+                        () -> incoming.recordChunk(index, () -> pages.digests(header.pageOf(index))));
             }
         });
         return validChunks;
@@ -378,11 +378,11 @@ final class TransferFile {
         }
     }
 
-    private boolean isStoredChunkValid(int index, PositionalRead reading, Pages.ChunkVerifier check) {
+    private boolean isStoredChunkValid(int index, PositionalRead reader, Pages.ChunkVerifier verifier) {
         try {
-            ByteBuf frame = read(index, reading);
+            ByteBuf frame = read(index, reader);
             try {
-                return check.matches(frame);
+                return verifier.matches(frame);
             } finally {
                 frame.release();
             }
@@ -401,11 +401,11 @@ final class TransferFile {
      */
     boolean copyFromExistingFile(long bytes, Pages pages) throws StoreException {
         ExistingFile existing = open().existing().orElse(null);
-        long room = bytes;
+        long remainingBytes = bytes;
         int index = existing == null ? -1 : existing.nextToCopy();
-        while (existing != null && index >= 0 && room > 0) {
+        while (existing != null && index >= 0 && remainingBytes > 0) {
             copyFromExistingFile(index, existing, pages);
-            room -= header.chunkLength(index);
+            remainingBytes -= header.chunkLength(index);
             index = existing.nextToCopy();
         }
         return index >= 0;
@@ -434,11 +434,11 @@ final class TransferFile {
 
     /** Reads one chunk: from the existing file at the target if it was verified there, and otherwise from the copy. */
     private void readCopy(long position, int length, ByteBuf into) throws StoreException {
-        IncomingFile store = open();
-        Optional<ExistingFile> existing = store.existing();
+        IncomingFile incoming = open();
+        Optional<ExistingFile> existing = incoming.existing();
         if (existing.isEmpty()
                 || !existing.get().read((int) (position / header.chunkBytes()), position, length, into)) {
-            store.read(position, length, into);
+            incoming.read(position, length, into);
         }
     }
 
@@ -486,7 +486,7 @@ final class TransferFile {
      *
      * @throws StoreException of kind {@link StoreException.Kind#COPY_DAMAGED} if a chunk has changed
      */
-    void check(Pages pages) throws StoreException {
+    void verifyCopy(Pages pages) throws StoreException {
         if (header.pageCount() > 0 && !Arrays.equals(pages.computeFileDigest(), pages.claimedFileDigest())) {
             throw new StoreException(
                     StoreException.Kind.IO,
@@ -498,33 +498,33 @@ final class TransferFile {
     }
 
     private void readBack(Pages pages) throws StoreException {
-        IncomingFile store = open();
-        if (store.existing().filter(ExistingFile::isIdentical).isPresent()) {
+        IncomingFile incoming = open();
+        if (incoming.existing().filter(ExistingFile::isIdentical).isPresent()) {
             return; // The identical content at the target is kept, and this copy is not committed.
         }
         // Always read the first chunk. It reveals that another program has emptied or overwritten the file, which the
         // metadata can miss.
-        int count = header.fileBytes() > DirectFile.CACHED_BYTES && store.isUntouched() ? 1 : header.chunkCount();
+        int count = header.fileBytes() > DirectFile.CACHED_BYTES && incoming.isUntouched() ? 1 : header.chunkCount();
         ByteBuf chunk = allocator.directBuffer(header.chunkBytes(), header.chunkBytes());
         try {
             for (int index = 0; index < count; index++) {
-                readBack(store, index, chunk.clear(), pages);
+                readBack(incoming, index, chunk.clear(), pages);
             }
         } finally {
             chunk.release();
         }
     }
 
-    private void readBack(IncomingFile store, int index, ByteBuf chunk, Pages pages) throws StoreException {
+    private void readBack(IncomingFile incoming, int index, ByteBuf chunk, Pages pages) throws StoreException {
         try {
-            store.read(header.chunkOffset(index), header.chunkLength(index), chunk);
+            incoming.read(header.chunkOffset(index), header.chunkLength(index), chunk);
         } catch (StoreException e) {
             throw new StoreException(StoreException.Kind.COPY_DAMAGED, String.valueOf(e.getMessage()), e);
         }
         if (!ChunkChecksums.matches(checksums.find(index), chunk) && !pages.matchesDigest(index, chunk)) {
             throw new StoreException(
                     StoreException.Kind.COPY_DAMAGED,
-                    "the partial copy of " + store.target() + " was corrupted in the chunk at offset "
+                    "the partial copy of " + incoming.target() + " was corrupted in the chunk at offset "
                             + header.chunkOffset(index) + "; check the disk, and send it again");
         }
     }
@@ -534,12 +534,12 @@ final class TransferFile {
      * listener is called just before the commit.
      */
     void commit(CommitListener listener) throws StoreException {
-        IncomingFile store = open();
+        IncomingFile incoming = open();
         if (!header.kind().announcesLength()) {
-            store.setFinalLength(header.fileBytes());
+            incoming.setFinalLength(header.fileBytes());
         }
         if (!relayOnly) {
-            store.finish(header.metadata(), listener, commitGuard);
+            incoming.finish(header.metadata(), listener, commitGuard);
         }
     }
 

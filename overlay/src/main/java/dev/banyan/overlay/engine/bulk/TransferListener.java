@@ -50,7 +50,7 @@ public interface TransferListener {
     }
 
     /** Called on the disk pool just before the received content is committed; see {@link CommitListener#beforeCommit}. */
-    default void beforeCommit(Path target, Path currentPath, boolean wasThere) throws StoreException {}
+    default void beforeCommit(Path target, Path currentPath, boolean alreadyStored) throws StoreException {}
 
     /** Returns the check that verifies the content's authenticity before the content is committed. */
     default AuthenticityCheck authenticityCheck() {
@@ -61,10 +61,10 @@ public interface TransferListener {
      * Called on the source when the content's final length and digest are known. For an empty file, it is called as
      * soon as the transfer starts.
      *
-     * @param exact the header with the final length
+     * @param finalHeader the header with the final length
      * @param digest the digest of all chunk digests; empty for an empty file
      */
-    default void contentDigestKnown(TransferHeader exact, byte[] digest) {}
+    default void contentDigestKnown(TransferHeader finalHeader, byte[] digest) {}
 
     /** Called when this node has learnt the final length of piped input. */
     default void pipedInputEnded() {}

@@ -22,8 +22,8 @@ final class TransferMeter {
     private final TransferSavings savings;
     private long verifiedBytes;
     private int verifiedChunks;
-    private long resumedBytes;
-    private int resumedChunks;
+    private long recoveredBytes;
+    private int recoveredChunks;
     private long lastVerifiedNanos;
     private long longestGapNanos;
     private long sentBytes;
@@ -45,8 +45,8 @@ final class TransferMeter {
      */
     synchronized void countRecovered(long bytes, int chunks) {
         savings.countRecovered(bytes);
-        resumedBytes += bytes;
-        resumedChunks += chunks;
+        recoveredBytes += bytes;
+        recoveredChunks += chunks;
         addVerified(bytes, chunks);
     }
 
@@ -56,8 +56,8 @@ final class TransferMeter {
         verifiedChunks += chunks;
     }
 
-    synchronized void countVerifiedChunk(long nowNanos, int bytes) {
-        if (verifiedChunks > resumedChunks) {
+    synchronized void countVerifiedFromPeer(long nowNanos, int bytes) {
+        if (verifiedChunks > recoveredChunks) {
             longestGapNanos = Math.max(longestGapNanos, nowNanos - lastVerifiedNanos);
         }
         lastVerifiedNanos = nowNanos;
@@ -107,8 +107,8 @@ final class TransferMeter {
                 growing,
                 verifiedBytes,
                 verifiedChunks,
-                resumedBytes,
-                verifiedRate.update(nowNanos, verifiedBytes - resumedBytes),
+                recoveredBytes,
+                verifiedRate.update(nowNanos, verifiedBytes - recoveredBytes),
                 sentBytes,
                 sentRate.update(nowNanos, sentBytes),
                 sentBytesPerPeer,
@@ -133,24 +133,24 @@ final class TransferMeter {
     /** The exponentially weighted rate of a counter that is sampled at irregular intervals. */
     private static final class Rate {
         private boolean started;
-        private long atNanos;
-        private long count;
+        private long lastSampleNanos;
+        private long lastCount;
         private double perSecond;
         private double peakPerSecond;
 
         double update(long nowNanos, long newCount) {
-            double seconds = (nowNanos - atNanos) / 1e9;
+            double seconds = (nowNanos - lastSampleNanos) / 1e9;
             if (!started) {
                 started = true;
             } else if (seconds <= 0) {
                 return perSecond;
             } else {
                 double weight = 1 - Math.exp(-seconds / RATE_TIME_CONSTANT_SECONDS);
-                perSecond += weight * ((newCount - count) / seconds - perSecond);
+                perSecond += weight * ((newCount - lastCount) / seconds - perSecond);
                 peakPerSecond = Math.max(peakPerSecond, perSecond);
             }
-            atNanos = nowNanos;
-            count = newCount;
+            lastSampleNanos = nowNanos;
+            lastCount = newCount;
             return perSecond;
         }
     }

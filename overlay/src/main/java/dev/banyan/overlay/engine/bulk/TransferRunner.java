@@ -91,14 +91,14 @@ public final class TransferRunner {
     private final ChunkIntake intake;
     private final BulkLinkPorts links;
     private final ProgressPublisher progress;
-    private final GrowingContent growing;
+    private final GrowingContent growingContent;
     private final LocalRecovery recovery;
     private final TransferSampler sampler;
     private final TransferEffectRunner effects;
     /** Null unless the transfer is a dry run. */
     private @Nullable DryRunReceiver dryRun;
 
-    private boolean keepsCopy;
+    private boolean keepsPartialCopy;
     private volatile boolean ending;
 
     private TransferRunner(Wiring wiring, TransferCore core, TransferFile file) {
@@ -134,16 +134,17 @@ public final class TransferRunner {
         ChunkSender sender = new ChunkSender(parts);
         links = new BulkLinkPorts(parts, intake, sender, core.windowBytes());
         progress = new ProgressPublisher(parts, core, links, knownBytes);
-        growing = new GrowingContent(parts, progress);
-        sampler = new TransferSampler(parts, links, growing, progress::snapshot);
+        growingContent = new GrowingContent(parts, progress);
+        sampler = new TransferSampler(parts, links, growingContent, progress::snapshot);
         recovery = new LocalRecovery(parts, core::lacks);
-        effects = new TransferEffectRunner(this, parts, links, intake, writes, recovery, sender, growing, progress);
+        effects = new TransferEffectRunner(
+                this, parts, links, intake, writes, recovery, sender, growingContent, progress);
     }
 
     private static ChunkWrites.BatchLimits batchLimits(BulkSettings settings, long windowBytes) {
         return new ChunkWrites.BatchLimits(
-                Math.min(settings.writeTogetherBytes(), windowBytes / WRITE_BATCHES_PER_WINDOW),
-                settings.writeWithin().toNanos());
+                Math.min(settings.writeBatchBytes(), windowBytes / WRITE_BATCHES_PER_WINDOW),
+                settings.writeBatchDelayMax().toNanos());
     }
 
     /**
@@ -218,7 +219,7 @@ public final class TransferRunner {
                         file,
                         wiring.allocator(),
                         wiring.listener().sink(),
-                        runner.growing.downloadListener(runner::downloadFailed)));
+                        runner.growingContent.downloadListener(runner::downloadFailed)));
                 runner.driver.handleInput(TransferCore::tick);
             }
         }));
@@ -234,7 +235,7 @@ public final class TransferRunner {
         TransferFile file = TransferFile.original(core.header(), stream, wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file, stream::sizeBytes);
         runner.driver.execute(() -> {
-            stream.attach(runner.growing.pipedInputListener());
+            stream.attach(runner.growingContent.pipedInputListener());
             runner.driver.handleInput(TransferCore::tick);
         });
         return runner;
@@ -326,11 +327,11 @@ public final class TransferRunner {
     }
 
     /**
-     * Measures the transfer's rates and bottlenecks for a second, and then calls {@code done} on the transfer's event
+     * Measures the transfer's rates and bottlenecks for a second, and then calls {@code onSample} on the transfer's event
      * loop. There is no call if the loop shuts down first.
      */
-    public void sample(LinkService service, Consumer<TransferSample> done) {
-        driver.execute(() -> sampler.sample(service).thenAccept(done));
+    public void sample(LinkService service, Consumer<TransferSample> onSample) {
+        driver.execute(() -> sampler.sample(service).thenAccept(onSample));
     }
 
     /** Returns the last statistics with current byte counts. A source counts every chunk that may have arrived. */
@@ -355,7 +356,7 @@ public final class TransferRunner {
     public void suspend(String reason) {
         ending = true;
         driver.execute(() -> {
-            keepsCopy = true;
+            keepsPartialCopy = true;
             driver.handleInput((core, now) -> core.cancelled(now, reason));
         });
     }
@@ -393,7 +394,7 @@ public final class TransferRunner {
     }
 
     private void downloadFailed(String reason, boolean keepsPartial) {
-        keepsCopy = keepsPartial;
+        keepsPartialCopy = keepsPartial;
         driver.handleInput((core, now) -> core.sourceFailed(now, reason));
     }
 
@@ -413,11 +414,11 @@ public final class TransferRunner {
         links.closeAll();
         intake.close();
         memory.close();
-        progress.cancel();
+        progress.cancelScheduledSnapshot();
         writes.close(this::closeFile);
         disk.whenIdle(() -> {
             try {
-                progress.publish();
+                progress.publishSnapshot();
             } finally {
                 wiring.listener().ended();
             }
@@ -430,7 +431,7 @@ public final class TransferRunner {
      */
     void closeFile() {
         disk.runAction(
-                keepsCopy ? file::closeKeepingPartialCopy : file::close,
+                keepsPartialCopy ? file::closeKeepingPartialCopy : file::close,
                 () -> {},
                 e -> LOG.warn("transfer {}: {}", header().id(), e.getMessage()));
     }

@@ -48,7 +48,7 @@ final class TransferSampler {
     private final Supplier<TransferSnapshot> snapshots;
     private long inboundSlotEndNanos = Long.MIN_VALUE;
     private long outboundSlotEndNanos = Long.MIN_VALUE;
-    private @Nullable SampleInProgress window;
+    private @Nullable SampleInProgress currentSample;
 
     TransferSampler(
             TransferParts parts, BulkLinkPorts ports, GrowingContent growing, Supplier<TransferSnapshot> snapshots) {
@@ -70,11 +70,11 @@ final class TransferSampler {
 
     /** Takes a sample, which completes after about a second. Concurrent requests share one sample. */
     CompletionStage<TransferSample> sample(LinkService links) {
-        if (window == null || window.result.isDone()) {
-            window = new SampleInProgress(links);
-            window.pollLater();
+        if (currentSample == null || currentSample.result.isDone()) {
+            currentSample = new SampleInProgress(links);
+            currentSample.pollLater();
         }
-        return window.result;
+        return currentSample.result;
     }
 
     private long nowNanos() {
@@ -164,14 +164,15 @@ final class TransferSampler {
             TransferSnapshot.Received nothing = new TransferSnapshot.Received(0, false);
             // Received bytes are counted per peer before decompression, but the bytes that compression saved are known
             // only in total. Each peer's rate is therefore scaled by the overall compression ratio.
-            long wire = rate.applyAsLong(at -> at.receivedPerPeer().values().stream()
+            long wireRate = rate.applyAsLong(at -> at.receivedPerPeer().values().stream()
                     .mapToLong(TransferSnapshot.Received::bytes)
                     .sum());
-            double expansion = 1 + (double) rate.applyAsLong(at -> at.saved().compression()) / Math.max(1, wire);
+            double compressionRatio =
+                    1 + (double) rate.applyAsLong(at -> at.saved().compression()) / Math.max(1, wireRate);
             List<TransferSample.Peer> peers = new ArrayList<>();
             sendLimits.forEach((peer, limits) -> peers.add(new TransferSample.Peer(
                     peer.name(),
-                    Math.round(expansion
+                    Math.round(compressionRatio
                             * rate.applyAsLong(at -> at.receivedPerPeer()
                                     .getOrDefault(peer, nothing)
                                     .bytes())),
@@ -204,7 +205,7 @@ final class TransferSampler {
             if (waits.exceeds(TransferSample.INPUT, MAJORITY_FRACTION * polls)) {
                 return TransferSample.INPUT;
             }
-            return parts.driver().isAtCopiesCap() ? TransferSample.COPIES_CAP : "";
+            return parts.driver().isAtCopiesLimit() ? TransferSample.COPIES_CAP : "";
         }
     }
 }

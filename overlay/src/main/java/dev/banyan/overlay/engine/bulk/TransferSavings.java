@@ -17,13 +17,13 @@ final class TransferSavings {
     private long patchCostBytes;
 
     private boolean patching;
-    private String notPatched = "";
+    private String notPatchedReason = "";
 
     /** Records that the chunks passed to {@link #countRecovered} from now on were restored from a patch of this size. */
     void recordPatchUsed(long patchBytes) {
         patching = true;
         patchCostBytes += patchBytes;
-        notPatched = "";
+        notPatchedReason = "";
     }
 
     /**
@@ -32,9 +32,9 @@ final class TransferSavings {
      *
      * @param reason a short phrase that is the same on all members with this cause, such as "no previous version"
      */
-    void notPatched(String reason) {
+    void recordNotPatched(String reason) {
         patching = false;
-        notPatched = reason;
+        notPatchedReason = reason;
     }
 
     /** Counts chunks of this total size that were recovered on this node instead of being received. */
@@ -54,6 +54,6 @@ final class TransferSavings {
     }
 
     SavedBytes snapshot() {
-        return new SavedBytes(compressionSavedBytes, reusedBytes, patchSavedBytes, notPatched);
+        return new SavedBytes(compressionSavedBytes, reusedBytes, patchSavedBytes, notPatchedReason);
     }
 }

@@ -81,8 +81,8 @@ record WireHeader(
                     : new TransferKind.Release(toDirectory(0), sentMillis.orElse(0L));
         }
 
-        private DirectoryHeader toDirectory(int offset) {
-            return new DirectoryHeader(format - offset, version, manifestBytes, keepVersions, withOwners);
+        private DirectoryHeader toDirectory(int formatOffset) {
+            return new DirectoryHeader(format - formatOffset, version, manifestBytes, keepVersions, withOwners);
         }
     }
 
@@ -139,9 +139,9 @@ record WireHeader(
             };
         }
 
-        private WireHeader directory(DirectoryHeader directory, int offset, Optional<RollbackTarget> target) {
+        private WireHeader directory(DirectoryHeader directory, int formatOffset, Optional<RollbackTarget> target) {
             DirectoryFields fields = new DirectoryFields(
-                    directory.format() + offset,
+                    directory.format() + formatOffset,
                     directory.version(),
                     directory.manifestBytes(),
                     directory.keepVersions(),

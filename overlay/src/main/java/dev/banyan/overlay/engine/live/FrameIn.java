@@ -81,10 +81,10 @@ final class FrameIn {
     /** Reads the length of a list, and rejects it if the rest of the payload cannot hold that many entries. */
     int listLength(String fieldName, int entryBytesMin) throws LiveFormatException {
         long count = number(fieldName);
-        int most = in.readableBytes() / entryBytesMin;
-        if (count > most) {
+        int countMax = in.readableBytes() / entryBytesMin;
+        if (count > countMax) {
             throw new LiveFormatException(
-                    "the " + fieldName + " is " + count + ", but the rest of the frame has room for " + most);
+                    "the " + fieldName + " is " + count + ", but the rest of the frame has room for " + countMax);
         }
         return (int) count;
     }

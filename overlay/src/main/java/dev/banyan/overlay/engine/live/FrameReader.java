@@ -85,7 +85,7 @@ final class FrameReader {
             case FrameKinds.RETAINED ->
                 new RecoveryMessage.Retained(history(), position("end offset of a stream"), endCause(), ageNanos());
             case FrameKinds.ACKNOWLEDGED ->
-                new RecoveryMessage.Acknowledged(stream(), offset("low watermark"), members());
+                new RecoveryMessage.Acknowledged(stream(), offset("low watermark"), memberCount());
             case FrameKinds.FETCH -> new RecoveryMessage.Fetch(stream(), offset("message number"));
             case FrameKinds.SUPPLY ->
                 new RecoveryMessage.Supply(stream(), alias(), position("first position"), offset("end of the log"));
@@ -134,15 +134,15 @@ final class FrameReader {
     private LiveFrame streamAnnounced() throws LiveFormatException {
         int alias = alias();
         StreamId stream = stream();
-        StreamPosition low = position("first position");
+        StreamPosition first = position("first position");
         StreamPosition last = position("last position");
-        long have = offsetOrNone("end of the log");
-        if (have >= 0 && last.offset() > have) {
+        long logEnd = offsetOrNone("end of the log");
+        if (logEnd >= 0 && last.offset() > logEnd) {
             throw new LiveFormatException(
-                    "the last message ends at offset " + last.offset() + ", beyond the end of the log at " + have);
+                    "the last message ends at offset " + last.offset() + ", beyond the end of the log at " + logEnd);
         }
         return new LiveFrame.StreamAnnounced(
-                alias, stream, low, last, have, offset("low watermark"), in.flag("publisher location"));
+                alias, stream, first, last, logEnd, offset("low watermark"), in.flag("publisher location"));
     }
 
     private LiveFrame.Grant grant() throws LiveFormatException {
@@ -186,25 +186,25 @@ final class FrameReader {
 
     private LiveMembershipRecord memberRecord() throws LiveFormatException {
         NodeId member = node();
-        long number = in.number("number of the parent", 1, OFFSET_MAX);
+        long attachNumber = in.number("number of the parent", 1, OFFSET_MAX);
         int state = in.u8("state of a membership record");
         if (state > FrameKinds.GONE) {
             throw new LiveFormatException("the state of a membership record has the unknown value " + state);
         }
         Optional<NodeId> parent = state == FrameKinds.ATTACHED ? Optional.of(node()) : Optional.empty();
-        return new LiveMembershipRecord(member, number, parent, state == FrameKinds.GONE);
+        return new LiveMembershipRecord(member, attachNumber, parent, state == FrameKinds.GONE);
     }
 
     private SubscriberCount subscriberCount() throws LiveFormatException {
         String name = topic();
-        int members = members();
+        int memberCount = memberCount();
         int flags = in.u8("flags of a subscriber count");
         if (flags > (FrameKinds.FLAG_BLOCKING | FrameKinds.FLAG_PATTERN)) {
             throw new LiveFormatException("the flags of a subscriber count are " + flags + "; expected 0 to 3");
         }
         String key =
                 (flags & FrameKinds.FLAG_PATTERN) == 0 ? name : pattern(name).key();
-        return new SubscriberCount(key, members, (flags & FrameKinds.FLAG_BLOCKING) != 0);
+        return new SubscriberCount(key, memberCount, (flags & FrameKinds.FLAG_BLOCKING) != 0);
     }
 
     private static TopicFilter pattern(String text) throws LiveFormatException {
@@ -217,10 +217,15 @@ final class FrameReader {
 
     private Extent extent() throws LiveFormatException {
         int alias = alias();
-        long least = offsetOrNone("lowest offset of an extent");
-        StreamPosition most = position("highest position of an extent");
-        boolean published = in.flag("publisher location");
-        return new Extent(alias, least < 0 ? Extent.NOBODY : least, most, published, members());
+        long lowestOffset = offsetOrNone("lowest offset of an extent");
+        StreamPosition highestPosition = position("highest position of an extent");
+        boolean containsPublisher = in.flag("publisher location");
+        return new Extent(
+                alias,
+                lowestOffset < 0 ? Extent.NOBODY : lowestOffset,
+                highestPosition,
+                containsPublisher,
+                memberCount());
     }
 
     private Departed departed() throws LiveFormatException {
@@ -231,14 +236,14 @@ final class FrameReader {
     }
 
     private Floor floor() throws LiveFormatException {
-        return new Floor(alias(), offset("low watermark"), in.flag("frozen low watermark"), members());
+        return new Floor(alias(), offset("low watermark"), in.flag("frozen low watermark"), memberCount());
     }
 
     private RootTerm term() throws LiveFormatException {
         return new RootTerm(node(), in.number("root term", 1, OFFSET_MAX));
     }
 
-    private int members() throws LiveFormatException {
+    private int memberCount() throws LiveFormatException {
         return (int) in.number("number of members", 0, SubscriberCount.MEMBERS_MAX);
     }
 
@@ -291,11 +296,12 @@ final class FrameReader {
         T read() throws LiveFormatException;
     }
 
-    private <T> List<T> list(String fieldName, int entryBytesMin, EntryReader<T> entry) throws LiveFormatException {
+    private <T> List<T> list(String fieldName, int entryBytesMin, EntryReader<T> entryReader)
+            throws LiveFormatException {
         int count = in.listLength(fieldName, entryBytesMin);
         List<T> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            entries.add(entry.read());
+            entries.add(entryReader.read());
         }
         return entries;
     }

@@ -38,18 +38,18 @@ final class FrameSplitter {
     }
 
     private <T> List<LiveFrame> split(
-            List<T> entries, BiConsumer<FrameWriter, T> writer, Function<List<T>, LiveFrame> part) {
-        PartSize partSize = new PartSize(part.apply(List.of()));
+            List<T> entries, BiConsumer<FrameWriter, T> writer, Function<List<T>, LiveFrame> createPart) {
+        PartSize partSize = new PartSize(createPart.apply(List.of()));
         List<LiveFrame> parts = new ArrayList<>();
         int from = 0;
         for (int i = 0; i < entries.size(); i++) {
             T entry = entries.get(i);
             if (partSize.addStartsNewPart(out -> writer.accept(out, entry))) {
-                parts.add(part.apply(entries.subList(from, i)));
+                parts.add(createPart.apply(entries.subList(from, i)));
                 from = i;
             }
         }
-        parts.add(part.apply(entries.subList(from, entries.size())));
+        parts.add(createPart.apply(entries.subList(from, entries.size())));
         return parts;
     }
 
@@ -65,14 +65,14 @@ final class FrameSplitter {
 
     /** Counts the bytes of the part that is being filled. */
     private final class PartSize {
-        private static final int COUNT_BYTES_MAX = 4;
-        private static final int LISTS_MAX = 4;
+        private static final int LIST_LENGTH_BYTES_MAX = 4;
+        private static final int LISTS_PER_FRAME_MAX = 4;
 
         private final int emptyBytes;
         private int bytes;
 
         PartSize(LiveFrame empty) {
-            this.emptyBytes = LiveFrameSize.of(empty) + LISTS_MAX * COUNT_BYTES_MAX;
+            this.emptyBytes = LiveFrameSize.of(empty) + LISTS_PER_FRAME_MAX * LIST_LENGTH_BYTES_MAX;
             this.bytes = emptyBytes;
         }
 

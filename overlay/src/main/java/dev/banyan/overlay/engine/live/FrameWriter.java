@@ -65,9 +65,9 @@ record FrameWriter(FrameOut out, boolean more) {
         offsetOrNone(held.have());
     }
 
-    void topicInterest(TopicInterest wish) {
-        out.text(wish.topic());
-        flag(wish.wanted());
+    void topicInterest(TopicInterest interest) {
+        out.text(interest.topic());
+        flag(interest.wanted());
     }
 
     void memberRecord(LiveMembershipRecord memberRecord) {
@@ -81,11 +81,11 @@ record FrameWriter(FrameOut out, boolean more) {
         }
     }
 
-    void subscriberCount(SubscriberCount audience) {
-        TopicFilter pattern = TopicFilter.ofKey(audience.topic());
-        out.text(pattern == null ? audience.topic() : pattern.text());
-        out.number(audience.members());
-        out.u8((audience.blocking() ? FrameKinds.FLAG_BLOCKING : 0) | (pattern == null ? 0 : FrameKinds.FLAG_PATTERN));
+    void subscriberCount(SubscriberCount count) {
+        TopicFilter pattern = TopicFilter.ofKey(count.topic());
+        out.text(pattern == null ? count.topic() : pattern.text());
+        out.number(count.members());
+        out.u8((count.blocking() ? FrameKinds.FLAG_BLOCKING : 0) | (pattern == null ? 0 : FrameKinds.FLAG_PATTERN));
     }
 
     void extent(Extent extent) {

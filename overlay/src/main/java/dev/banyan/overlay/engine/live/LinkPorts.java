@@ -127,14 +127,14 @@ final class LinkPorts {
     }
 
     /** Sends bytes of a stream. Returns whether the link is estimated to be full, in which case call {@link #flushFullLinks}. */
-    boolean sendData(int number, int alias, long from, int bytes, List<ByteBuf> parts) {
+    boolean sendData(int number, int alias, long offset, int bytes, List<ByteBuf> parts) {
         Port port = byNumber.get(number);
         if (port == null) {
             parts.forEach(ByteBuf::release);
             return false;
         }
         port.estimatedUnsentBytes += bytes;
-        ByteBuf header = LiveCodec.dataHeader(allocator, alias, from);
+        ByteBuf header = LiveCodec.dataHeader(allocator, alias, offset);
         if (port.hasBacklog()) {
             port.enqueue(new QueuedFrame(LiveCodec.LIVE_DATA, header, parts, bytes));
         } else {
@@ -157,14 +157,14 @@ final class LinkPorts {
     }
 
     /**
-     * Flushes the full links, and calls {@code then} for each link that now has fewer unsent bytes than the core assumes.
+     * Flushes the full links, and calls {@code onRoomFreed} for each link that now has fewer unsent bytes than the core assumes.
      */
-    void flushFullLinks(Consumer<Port> then) {
+    void flushFullLinks(Consumer<Port> onRoomFreed) {
         for (Port port : List.copyOf(byNumber.values())) {
             if (isFull(port)) {
                 port.link.flush();
                 if (port.link.unsentBytes() + port.backlogBytes < port.estimatedUnsentBytes) {
-                    then.accept(port);
+                    onRoomFreed.accept(port);
                 }
             }
         }

@@ -88,16 +88,16 @@ public final class LiveCodec {
         List<LiveFrame> parts = new FrameSplitter(payloadLimitBytes).split(frame);
         List<ByteBuf> payloads = new ArrayList<>(parts.size());
         for (int i = 0; i < parts.size(); i++) {
-            boolean more = frame instanceof LiveFrame.Report && i < parts.size() - 1;
-            payloads.add(encode(parts.get(i), LiveFrameSize.of(parts.get(i)), more));
+            boolean hasContinuation = frame instanceof LiveFrame.Report && i < parts.size() - 1;
+            payloads.add(encode(parts.get(i), LiveFrameSize.of(parts.get(i)), hasContinuation));
         }
         return List.copyOf(payloads);
     }
 
-    private ByteBuf encode(LiveFrame frame, int bytes, boolean more) {
+    private ByteBuf encode(LiveFrame frame, int bytes, boolean hasContinuation) {
         // Measuring the frame has already validated its numbers, so writing it cannot throw and leak the buffer.
         ByteBuf payload = Frame.allocateHead(allocator, bytes);
-        new FrameWriter(new FrameBuffer(payload), more).write(frame);
+        new FrameWriter(new FrameBuffer(payload), hasContinuation).write(frame);
         return payload;
     }
 

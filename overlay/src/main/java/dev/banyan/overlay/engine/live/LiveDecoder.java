@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LiveDecoder {
     private final FrameReader reader = new FrameReader();
-    private @Nullable PartialReport parts;
+    private @Nullable PartialReport partialReport;
 
     /**
      * Decodes one payload, without changing its indices or its reference count.
@@ -30,19 +30,19 @@ public final class LiveDecoder {
         if (!hasKnownKind(payload)) {
             return null;
         }
-        FrameReader.Part read = reader.read(payload);
-        PartialReport before = parts;
-        if (before == null && !read.more()) {
-            return read.frame();
+        FrameReader.Part part = reader.read(payload);
+        PartialReport earlierParts = partialReport;
+        if (earlierParts == null && !part.more()) {
+            return part.frame();
         }
-        if (!(read.frame() instanceof LiveFrame.Report report)) {
+        if (!(part.frame() instanceof LiveFrame.Report report)) {
             throw new LiveFormatException("unexpected frame of kind " + payload.getUnsignedByte(payload.readerIndex())
                     + " between the parts of a report");
         }
-        PartialReport all = before == null ? new PartialReport() : before;
-        all.add(report, payload.readableBytes());
-        parts = read.more() ? all : null;
-        return read.more() ? null : all.toReport(report.height());
+        PartialReport allParts = earlierParts == null ? new PartialReport() : earlierParts;
+        allParts.add(report, payload.readableBytes());
+        partialReport = part.more() ? allParts : null;
+        return part.more() ? null : allParts.toReport(report.height());
     }
 
     /**

@@ -17,12 +17,12 @@ final class LiveLogs {
 
     private static final class Log {
         final StreamLog bytes;
-        final MessageScanner scan;
+        final MessageScanner scanner;
         boolean corruptionLogged;
 
         Log(StreamLog bytes, StreamPosition at) {
             this.bytes = bytes;
-            this.scan = new MessageScanner(bytes, at);
+            this.scanner = new MessageScanner(bytes, at);
         }
     }
 
@@ -51,23 +51,23 @@ final class LiveLogs {
     void append(StreamId stream, ByteBuf bytes) {
         Log log = log(stream);
         log.bytes.append(bytes);
-        log.scan.advance();
-        if (log.scan.isCorrupt() && !log.corruptionLogged) {
+        log.scanner.advance();
+        if (log.scanner.isCorrupt() && !log.corruptionLogged) {
             log.corruptionLogged = true;
             LOG.warn(
                     "stream {} is corrupt after {}: the publisher's node is faulty or malicious; no"
                             + " further messages of this stream are delivered",
                     stream,
-                    log.scan.last());
+                    log.scanner.lastBoundary());
         }
     }
 
-    MessageScanner scan(StreamId stream) {
-        return log(stream).scan;
+    MessageScanner scanner(StreamId stream) {
+        return log(stream).scanner;
     }
 
     /** Takes ownership of a received buffer until {@link #appendReceived} or {@link #dropReceived}, and returns its handle. */
-    long received(ByteBuf bytes) {
+    long holdReceived(ByteBuf bytes) {
         received.put(++lastHandle, bytes);
         return lastHandle;
     }

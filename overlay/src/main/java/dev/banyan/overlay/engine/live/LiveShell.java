@@ -85,7 +85,7 @@ public final class LiveShell implements LiveStreams {
     private final LocalEndpoints endpoints = new LocalEndpoints();
     private final AtomicLong subscriptionNumbers = new AtomicLong();
     private final EffectRunner runner;
-    private boolean isRunning;
+    private boolean isCoreRunning;
     private boolean hasFullLink;
     private boolean flushScheduled;
     private boolean runScheduled;
@@ -171,8 +171,8 @@ public final class LiveShell implements LiveStreams {
     private <T> CompletionStage<T> query(Function<LiveCore, T> question, T defaultAnswer) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Runnable query = () -> {
-            LiveFeed streams = wiring.owner().liveFeedIfCreated();
-            answer.complete(streams == null ? defaultAnswer : question.apply(streams.core()));
+            LiveFeed liveFeed = wiring.owner().liveFeedIfCreated();
+            answer.complete(liveFeed == null ? defaultAnswer : question.apply(liveFeed.core()));
         };
         if (!tryExecute(query)) {
             answer.completeExceptionally(new IllegalStateException("this node has stopped"));
@@ -227,8 +227,8 @@ public final class LiveShell implements LiveStreams {
 
     /** Resumes sending on a link that can accept more data. */
     public void linkDrained(int number) {
-        LinkPorts.Port drained = ports.of(number);
-        if (isRunning && (drained == null || !drained.hasBacklog())) {
+        LinkPorts.Port drainedPort = ports.of(number);
+        if (isCoreRunning && (drainedPort == null || !drainedPort.hasBacklog())) {
             // A flush in flushFullLinks() caused this call. That method reports the drained link to the core itself.
             return;
         }
@@ -238,7 +238,7 @@ public final class LiveShell implements LiveStreams {
             LinkPorts.Port port = ports.of(number);
             if (port != null && wiring.owner().liveFeedIfCreated() != null) {
                 port.sendBacklog();
-                feedAndRun(drained(port));
+                feedAndRun(linkDrainedInput(port));
             }
         });
     }
@@ -295,7 +295,7 @@ public final class LiveShell implements LiveStreams {
             throw e;
         }
         int bytes = payload.readableBytes();
-        long handle = logs.received(payload);
+        long handle = logs.holdReceived(payload);
         feed().add((core, now) -> core.dataReceived(now, port.number, header.alias(), header.offset(), bytes, handle));
         scheduleRunCore();
     }
@@ -343,9 +343,9 @@ public final class LiveShell implements LiveStreams {
         }
         closed = true;
         closeReason = reason;
-        LiveFeed streams = wiring.owner().liveFeedIfCreated();
-        if (streams != null) {
-            streams.close();
+        LiveFeed liveFeed = wiring.owner().liveFeedIfCreated();
+        if (liveFeed != null) {
+            liveFeed.close();
         }
         logs.discardAll();
         ports.dropBacklogs();
@@ -382,8 +382,8 @@ public final class LiveShell implements LiveStreams {
     /** Notifies the core of the bytes that a local publisher has appended, so that they can be sent. */
     void publishedBytesAppended(StreamId stream, long bytes) {
         if (!closed) {
-            MessageScanner scan = logs.scan(stream);
-            StreamPosition last = scan.last();
+            MessageScanner scan = logs.scanner(stream);
+            StreamPosition last = scan.lastBoundary();
             long nextEnd = scan.nextEnd();
             feed().addAppendInput((core, now) -> core.published(now, stream, bytes, last, nextEnd));
             scheduleRunCore();
@@ -392,8 +392,8 @@ public final class LiveShell implements LiveStreams {
 
     /** Notifies the core of the message boundaries after received bytes were appended to the log. */
     void receivedBytesAppended(StreamId stream) {
-        MessageScanner scan = logs.scan(stream);
-        StreamPosition last = scan.last();
+        MessageScanner scan = logs.scanner(stream);
+        StreamPosition last = scan.lastBoundary();
         long nextEnd = scan.nextEnd();
         feed().addAppendInput((core, now) -> core.appended(now, stream, last, nextEnd));
     }
@@ -407,10 +407,10 @@ public final class LiveShell implements LiveStreams {
     }
 
     private void runCore() {
-        if (isRunning || closed) {
+        if (isCoreRunning || closed) {
             return;
         }
-        isRunning = true;
+        isCoreRunning = true;
         try {
             int rounds = 0;
             do {
@@ -419,14 +419,14 @@ public final class LiveShell implements LiveStreams {
         } catch (RuntimeException e) {
             wiring.owner().failed(e);
         } finally {
-            isRunning = false;
+            isCoreRunning = false;
         }
         settled();
     }
 
     /** Called when the core has processed all queued inputs, including those from the {@link StreamsOwner}. */
     void settled() {
-        if (isRunning || closed) {
+        if (isCoreRunning || closed) {
             return;
         }
         wiring.owner().settled();
@@ -444,12 +444,12 @@ public final class LiveShell implements LiveStreams {
             return false;
         }
         hasFullLink = false;
-        LiveFeed streams = feed();
-        ports.flushFullLinks(port -> streams.add(drained(port)));
-        return streams.hasQueuedInput();
+        LiveFeed liveFeed = feed();
+        ports.flushFullLinks(port -> liveFeed.add(linkDrainedInput(port)));
+        return liveFeed.hasQueuedInput();
     }
 
-    private static LiveFeed.Call drained(LinkPorts.Port port) {
+    private static LiveFeed.Call linkDrainedInput(LinkPorts.Port port) {
         long unsentBytes = LinkPorts.measureUnsentBytes(port);
         return (core, now) -> core.linkDrained(now, port.number, unsentBytes);
     }

@@ -22,10 +22,10 @@ final class LocalPublisher implements OutgoingStream {
     private final StreamId stream;
     private final PublisherListener listener;
     private final Queue<Command> commands = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicBoolean isRunScheduled = new AtomicBoolean();
     private final ArrayDeque<ByteBuf> unwritten = new ArrayDeque<>();
     private long limitOffset;
-    private long written;
+    private long writtenBytes;
     private boolean closing;
     private boolean ended;
     private boolean failed;
@@ -63,14 +63,14 @@ final class LocalPublisher implements OutgoingStream {
 
     private void submit(Command command) {
         commands.add(command);
-        if (scheduled.compareAndSet(false, true) && !shell.tryExecute(this::runCommands)) {
+        if (isRunScheduled.compareAndSet(false, true) && !shell.tryExecute(this::runCommands)) {
             // The event loop has stopped, so the queued commands would never be executed.
             dropCommands();
         }
     }
 
     private void runCommands() {
-        scheduled.set(false);
+        isRunScheduled.set(false);
         for (Command command = commands.poll(); command != null; command = commands.poll()) {
             if (command instanceof Command.Bytes bytes) {
                 enqueue(bytes.messages());
@@ -100,28 +100,28 @@ final class LocalPublisher implements OutgoingStream {
     }
 
     /** Allows this publisher to append to the log up to the given offset. */
-    void allowUntil(long until) {
-        limitOffset = until;
+    void allowUntil(long offset) {
+        limitOffset = offset;
         writeUpToLimit();
     }
 
     private void writeUpToLimit() {
-        long before = written;
-        while (!ended && !unwritten.isEmpty() && written < limitOffset) {
+        long before = writtenBytes;
+        while (!ended && !unwritten.isEmpty() && writtenBytes < limitOffset) {
             ByteBuf next = unwritten.element();
-            long room = limitOffset - written;
+            long room = limitOffset - writtenBytes;
             ByteBuf part;
             if (next.readableBytes() <= room) {
                 part = unwritten.remove();
             } else {
                 part = next.readRetainedSlice((int) room);
             }
-            written += part.readableBytes();
+            writtenBytes += part.readableBytes();
             shell.append(stream, part);
         }
-        if (written > before) {
-            shell.publishedBytesAppended(stream, written - before);
-            listener.written(written);
+        if (writtenBytes > before) {
+            shell.publishedBytesAppended(stream, writtenBytes - before);
+            listener.written(writtenBytes);
         }
         if (closing && unwritten.isEmpty() && !ended) {
             ended = true;

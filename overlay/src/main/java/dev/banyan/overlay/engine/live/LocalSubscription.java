@@ -9,7 +9,7 @@ final class LocalSubscription implements IncomingStreams {
     private final LiveShell shell;
     private final long number;
     private final SubscriberListener listener;
-    private final AtomicLong granted = new AtomicLong();
+    private final AtomicLong totalGrantedBytes = new AtomicLong();
     private final AtomicBoolean grantScheduled = new AtomicBoolean();
 
     LocalSubscription(LiveShell shell, long number, SubscriberListener listener) {
@@ -24,7 +24,7 @@ final class LocalSubscription implements IncomingStreams {
 
     @Override
     public void grant(long bytes) {
-        granted.accumulateAndGet(bytes, Math::max);
+        totalGrantedBytes.accumulateAndGet(bytes, Math::max);
         if (grantScheduled.compareAndSet(false, true)) {
             shell.tryExecute(this::submitGrant);
         }
@@ -32,7 +32,7 @@ final class LocalSubscription implements IncomingStreams {
 
     private void submitGrant() {
         grantScheduled.set(false);
-        long bytes = granted.get();
+        long bytes = totalGrantedBytes.get();
         shell.feedAndRun((core, now) -> core.creditGranted(now, number, bytes));
     }
 

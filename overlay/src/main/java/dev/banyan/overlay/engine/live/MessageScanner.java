@@ -5,23 +5,23 @@ import dev.banyan.overlay.engine.live.core.StreamPosition;
 /** Finds the message boundaries in a stream's buffered bytes ({@link StreamLog}) as bytes are appended. */
 final class MessageScanner {
     private final StreamLog log;
-    private StreamPosition last;
+    private StreamPosition lastBoundary;
     private long nextEnd = StreamPosition.UNKNOWN;
     private boolean corrupt;
 
     /** Starts scanning at {@code boundary}, which must be the current end of the log. */
     MessageScanner(StreamLog log, StreamPosition boundary) {
         this.log = log;
-        this.last = boundary;
+        this.lastBoundary = boundary;
     }
 
     /** Returns the end of the last complete message in the log. */
-    StreamPosition last() {
-        return last;
+    StreamPosition lastBoundary() {
+        return lastBoundary;
     }
 
     /**
-     * Returns the end offset of the message after {@link #last()}; {@link StreamPosition#UNKNOWN} until its length has
+     * Returns the end offset of the message after {@link #lastBoundary()}; {@link StreamPosition#UNKNOWN} until its length has
      * arrived.
      */
     long nextEnd() {
@@ -35,8 +35,8 @@ final class MessageScanner {
 
     /** Scans the bytes that were appended since the last call. */
     void advance() {
-        long number = last.number();
-        long offset = last.offset();
+        long number = lastBoundary.number();
+        long offset = lastBoundary.offset();
         long next = nextEnd;
         while (!corrupt) {
             if (next == StreamPosition.UNKNOWN) {
@@ -57,8 +57,8 @@ final class MessageScanner {
             offset = next;
             next = StreamPosition.UNKNOWN;
         }
-        if (number != last.number()) {
-            last = new StreamPosition(number, offset);
+        if (number != lastBoundary.number()) {
+            lastBoundary = new StreamPosition(number, offset);
         }
         nextEnd = next;
     }

@@ -44,14 +44,14 @@ final class StreamLog {
     private static final class Segment {
         final long offset;
         final ByteBuf bytes;
-        final int begin;
+        final int bufferIndex;
         int length;
         private @Nullable ByteBuffer nioView;
 
-        Segment(long offset, ByteBuf bytes, int begin, int length) {
+        Segment(long offset, ByteBuf bytes, int bufferIndex, int length) {
             this.offset = offset;
             this.bytes = bytes;
-            this.begin = begin;
+            this.bufferIndex = bufferIndex;
             this.length = length;
         }
 
@@ -67,7 +67,7 @@ final class StreamLog {
         int intAt(long at) {
             ByteBuffer view = nioView;
             if (view == null) {
-                view = bytes.nioBuffer(begin, bytes.capacity() - begin);
+                view = bytes.nioBuffer(bufferIndex, bytes.capacity() - bufferIndex);
                 nioView = view;
             }
             return view.getInt((int) (at - offset));
@@ -78,15 +78,15 @@ final class StreamLog {
     /** The segments in order of offset. A ring buffer makes both removal at the front and binary search cheap. */
     private @Nullable Segment[] ring = new @Nullable Segment[SEGMENTS_MIN];
 
-    private int first;
+    private int firstRingIndex;
     private int count;
     private long end;
 
     /** The latest segment that is stored in a slab. That slab may have room for more bytes. */
-    private @Nullable Segment slab;
+    private @Nullable Segment lastSlabSegment;
 
     /** The segment that {@link #intAt} last read. The next read is usually in the same segment. */
-    private @Nullable Segment scanned;
+    private @Nullable Segment lastReadSegment;
 
     private int slabBytes = SLAB_BYTES_MIN;
 
@@ -142,7 +142,7 @@ final class StreamLog {
 
     private void copy(ByteBuf bytes) {
         while (bytes.isReadable()) {
-            Segment target = slab;
+            Segment target = lastSlabSegment;
             if (target == null || !target.bytes.isWritable()) {
                 int grownBytes = target == null ? slabBytes : 2 * slabBytes;
                 slabBytes = Math.min(SLAB_BYTES_MAX, Math.max(grownBytes, bytes.readableBytes()));
@@ -160,7 +160,7 @@ final class StreamLog {
 
     private Segment addSlabSegment(ByteBuf buffer) {
         Segment segment = new Segment(end, buffer, buffer.writerIndex(), 0);
-        slab = segment;
+        lastSlabSegment = segment;
         add(segment);
         return segment;
     }
@@ -172,26 +172,26 @@ final class StreamLog {
                 larger[i] = segment(i);
             }
             ring = larger;
-            first = 0;
+            firstRingIndex = 0;
         }
-        ring[(first + count) % ring.length] = segment;
+        ring[(firstRingIndex + count) % ring.length] = segment;
         count++;
     }
 
     private Segment segment(int index) {
-        return Objects.requireNonNull(ring[(first + index) % ring.length]);
+        return Objects.requireNonNull(ring[(firstRingIndex + index) % ring.length]);
     }
 
     /** Releases the segments that lie entirely below the offset. */
     void release(long below) {
         while (count > 0 && segment(0).end() <= below) {
             Segment gone = segment(0);
-            ring[first] = null;
-            first = (first + 1) % ring.length;
+            ring[firstRingIndex] = null;
+            firstRingIndex = (firstRingIndex + 1) % ring.length;
             count--;
             gone.bytes.release();
-            slab = gone == slab ? null : slab;
-            scanned = gone == scanned ? null : scanned;
+            lastSlabSegment = gone == lastSlabSegment ? null : lastSlabSegment;
+            lastReadSegment = gone == lastReadSegment ? null : lastReadSegment;
         }
     }
 
@@ -237,7 +237,7 @@ final class StreamLog {
             Segment segment = segment(i);
             int skip = (int) (at - segment.offset);
             int part = Math.min(left, segment.length - skip);
-            parts.add(segment.bytes.retainedSlice(segment.begin + skip, part));
+            parts.add(segment.bytes.retainedSlice(segment.bufferIndex + skip, part));
             at += part;
             left -= part;
         }
@@ -254,7 +254,7 @@ final class StreamLog {
             Segment segment = segment(i);
             int skip = (int) (from + copy.readableBytes() - segment.offset);
             int part = Math.min(bytes - copy.readableBytes(), segment.length - skip);
-            copy.writeBytes(segment.bytes, segment.begin + skip, part);
+            copy.writeBytes(segment.bytes, segment.bufferIndex + skip, part);
         }
         return copy;
     }
@@ -280,11 +280,11 @@ final class StreamLog {
 
     /** Returns the big-endian int at the offset. */
     int intAt(long offset) {
-        Segment segment = scanned;
+        Segment segment = lastReadSegment;
         if (segment == null || !segment.holds(offset, Integer.BYTES)) {
             requireHeld(offset, Integer.BYTES);
             segment = segment(segmentIndexOf(offset));
-            scanned = segment;
+            lastReadSegment = segment;
         }
         if (segment.holds(offset, Integer.BYTES)) {
             return segment.intAt(offset);

@@ -18,7 +18,7 @@ import java.util.List;
  * @param queryId the ID of the original query
  * @param tokens the hash of each challenge; see {@link #token}
  */
-record AskerProof(long queryId, String asker, List<Value> tokens, Value proof) {
+record AskerProof(long queryId, String asker, List<Value> tokens, Value signature) {
     static final String TOPIC = QueryService.RESERVED_PREFIX + "asker-proof";
 
     /** Small enough that a proof and its recipients fit into a message. */
@@ -34,15 +34,15 @@ record AskerProof(long queryId, String asker, List<Value> tokens, Value proof) {
 
     /** Signs a query and its tokens, for sending in the carrier with the given ID. */
     static AskerProof sign(QuerySignatures signatures, StateMessage.Asked query, long carrierId, List<Value> tokens) {
-        byte[] proof = signatures.sign(Kind.QUERY, statement(query, carrierId, tokens));
-        return new AskerProof(query.id(), signatures.self(), tokens, new Value(proof));
+        byte[] signature = signatures.sign(Kind.QUERY, signedBytes(query, carrierId, tokens));
+        return new AskerProof(query.id(), signatures.self(), tokens, new Value(signature));
     }
 
     Verdict verify(QuerySignatures signatures, StateMessage.Asked query, long carrierId) {
-        return signatures.verify(Kind.QUERY, asker, statement(query, carrierId, tokens), proof);
+        return signatures.verify(Kind.QUERY, asker, signedBytes(query, carrierId, tokens), signature);
     }
 
-    private static byte[] statement(StateMessage.Asked query, long carrierId, List<Value> tokens) {
+    private static byte[] signedBytes(StateMessage.Asked query, long carrierId, List<Value> tokens) {
         return new FieldWriter()
                 .bytes(QuerySignatures.digest(query))
                 .number(carrierId)
@@ -55,7 +55,7 @@ record AskerProof(long queryId, String asker, List<Value> tokens, Value proof) {
                 .number(queryId)
                 .text(asker)
                 .list(tokens, (out, token) -> out.bytes(token.bytes()))
-                .bytes(proof.bytes())
+                .bytes(signature.bytes())
                 .toBytes());
     }
 

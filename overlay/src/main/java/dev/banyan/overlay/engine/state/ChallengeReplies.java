@@ -18,7 +18,7 @@ import java.util.function.Function;
  * of the query would let one silent member delay all proofs. Thread-safe.
  */
 final class ChallengeReplies {
-    private static final long FIRST_PAUSE_MILLIS = 10;
+    private static final long FIRST_BATCH_DELAY_MILLIS = 10;
 
     private final QuerySignatures signatures;
     private final StateMessage.Asked query;
@@ -26,9 +26,9 @@ final class ChallengeReplies {
     private final Function<StateMessage.Asked, CompletableFuture<?>> send;
     private final long startNanos = System.nanoTime();
     private final List<CompletableFuture<?>> batches = new ArrayList<>();
-    private SortedMap<String, Value> tokens = new TreeMap<>();
+    private SortedMap<String, Value> pendingTokensByResponder = new TreeMap<>();
     private CompletableFuture<Boolean> batchDue = new CompletableFuture<>();
-    private long pauseMillis = FIRST_PAUSE_MILLIS;
+    private long batchDelayMillis = FIRST_BATCH_DELAY_MILLIS;
 
     /** @param send sends the second query that carries a proof, and completes when that query has ended */
     ChallengeReplies(
@@ -43,16 +43,17 @@ final class ChallengeReplies {
     }
 
     synchronized void add(String member, Value challenge) {
-        boolean isFirst = tokens.isEmpty();
-        tokens.put(member, AskerProof.token(member, challenge));
+        boolean isFirst = pendingTokensByResponder.isEmpty();
+        pendingTokensByResponder.put(member, AskerProof.token(member, challenge));
         if (isFirst) {
-            batchDue = new CompletableFuture<Boolean>().completeOnTimeout(true, pauseMillis, TimeUnit.MILLISECONDS);
-            pauseMillis = Math.min(
-                    2 * pauseMillis,
+            batchDue =
+                    new CompletableFuture<Boolean>().completeOnTimeout(true, batchDelayMillis, TimeUnit.MILLISECONDS);
+            batchDelayMillis = Math.min(
+                    2 * batchDelayMillis,
                     Math.max(
-                            FIRST_PAUSE_MILLIS,
+                            FIRST_BATCH_DELAY_MILLIS,
                             Math.min(query.atMostMillis(), PermittedAskers.CHALLENGE_LIFETIME.toMillis()) / 8));
-            batches.add(batchDue.thenComposeAsync(_ -> sendProofs(takeTokens()), executor));
+            batches.add(batchDue.thenComposeAsync(_ -> sendProofs(takePendingTokens()), executor));
         }
     }
 
@@ -62,23 +63,24 @@ final class ChallengeReplies {
         return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));
     }
 
-    private synchronized Map<String, Value> takeTokens() {
-        SortedMap<String, Value> taken = tokens;
-        tokens = new TreeMap<>();
+    private synchronized Map<String, Value> takePendingTokens() {
+        SortedMap<String, Value> taken = pendingTokensByResponder;
+        pendingTokensByResponder = new TreeMap<>();
         return taken;
     }
 
     private CompletableFuture<Void> sendProofs(Map<String, Value> batch) {
-        long leftMillis = query.atMostMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        long remainingMillis = query.atMostMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
         List<CompletableFuture<?>> sent = new ArrayList<>();
         List<String> members = List.copyOf(batch.keySet());
-        for (int from = 0; from < members.size() && leftMillis > 0; from += AskerProof.TOKENS_MAX) {
+        for (int from = 0; from < members.size() && remainingMillis > 0; from += AskerProof.TOKENS_MAX) {
             for (List<String> part : QueryService.splitRecipients(
                     members.subList(from, Math.min(members.size(), from + AskerProof.TOKENS_MAX)))) {
                 long id = QuerySignatures.nonce();
                 AskerProof proof = AskerProof.sign(
                         signatures, query, id, part.stream().map(batch::get).toList());
-                sent.add(send.apply(StateMessage.Asked.signed(id, AskerProof.TOPIC, proof.encode(), leftMillis, part)));
+                sent.add(send.apply(
+                        StateMessage.Asked.signed(id, AskerProof.TOPIC, proof.encode(), remainingMillis, part)));
             }
         }
         return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));

@@ -36,9 +36,9 @@ public final class EntrySeals {
 
     /** Signs entries of one owner with this node's key. */
     public Seal sign(List<Entry> entries) {
-        ByteBuffer all = ByteBuffer.allocate(DIGEST_BYTES * entries.size());
-        entries.forEach(entry -> all.put(digestOf(entry)));
-        Value digests = new Value(all.array());
+        ByteBuffer allDigests = ByteBuffer.allocate(DIGEST_BYTES * entries.size());
+        entries.forEach(entry -> allDigests.put(digestOf(entry)));
+        Value digests = new Value(allDigests.array());
         List<X509Certificate> chain = signatures.tls().signer().chain();
         Value certificates = new Value(new FieldWriter()
                 .list(chain, (out, one) -> out.bytes(Certificates.encode(one)))
@@ -106,9 +106,9 @@ public final class EntrySeals {
 
     private static boolean containsDigestOf(Seal seal, Entry entry) {
         byte[] digest = digestOf(entry);
-        byte[] all = seal.digests().bytes();
-        for (int at = 0; at + DIGEST_BYTES <= all.length; at += DIGEST_BYTES) {
-            if (Arrays.equals(all, at, at + DIGEST_BYTES, digest, 0, DIGEST_BYTES)) {
+        byte[] allDigests = seal.digests().bytes();
+        for (int at = 0; at + DIGEST_BYTES <= allDigests.length; at += DIGEST_BYTES) {
+            if (Arrays.equals(allDigests, at, at + DIGEST_BYTES, digest, 0, DIGEST_BYTES)) {
                 return true;
             }
         }

@@ -47,7 +47,7 @@ final class PermittedAskers {
     /** Holds a query, and returns the response that asks for its signature. */
     synchronized Outcome challenge(StateMessage.Asked query, NodeNames askers) throws RefusedException {
         if (!query.wantsSignatures()) {
-            throw refusal(query.topic(), "the responder accepts only signed queries");
+            throw recordRefusal(query.topic(), "the responder accepts only signed queries");
         }
         Value challenge = new Value(new FieldWriter()
                 .number(QuerySignatures.nonce())
@@ -64,26 +64,27 @@ final class PermittedAskers {
      * Verifies the {@link AskerProof} in a second query, and returns the held query. An invalid proof does not use up
      * the challenge.
      */
-    synchronized HeldQuery verifyAndRelease(StateMessage.Asked carrier) throws RefusedException {
+    synchronized HeldQuery verifyAndRelease(StateMessage.Asked proofQuery) throws RefusedException {
         AskerProof proof;
         try {
-            proof = AskerProof.decode(carrier.question());
+            proof = AskerProof.decode(proofQuery.question());
         } catch (IllegalArgumentException malformed) {
-            throw refusal(carrier.topic(), Verdict.FORGED.reason());
+            throw recordRefusal(proofQuery.topic(), Verdict.FORGED.reason());
         }
         dropExpired();
         HeldQuery waiting = held.get(proof.queryId());
         if (waiting == null || !proof.tokens().contains(waiting.token())) {
-            throw refusal(
-                    carrier.topic(), "its signature has expired, has been used, or is for another member; ask again");
+            throw recordRefusal(
+                    proofQuery.topic(),
+                    "its signature has expired, has been used, or is for another member; ask again");
         }
         String topic = waiting.query().topic();
-        Verdict verdict = proof.verify(signatures, waiting.query(), carrier.id());
+        Verdict verdict = proof.verify(signatures, waiting.query(), proofQuery.id());
         if (verdict != Verdict.VALID) {
-            throw refusal(topic, verdict.reason());
+            throw recordRefusal(topic, verdict.reason());
         }
         if (!waiting.askers().contains(proof.asker())) {
-            throw refusal(
+            throw recordRefusal(
                     topic,
                     proof.asker()
                             + " is not a permitted asker; list it in the responder's 'answer --from', or in Questions.answer");
@@ -97,7 +98,7 @@ final class PermittedAskers {
         held.values().removeIf(one -> nowNanos - one.sinceNanos() > CHALLENGE_LIFETIME.toNanos());
     }
 
-    private RefusedException refusal(String topic, String reason) {
+    private RefusedException recordRefusal(String topic, String reason) {
         signatures.node().recordRejections(Kind.QUERY, 1, "query " + QueryService.printable(topic), reason);
         return new RefusedException(reason);
     }

@@ -47,13 +47,13 @@ public final class QueryService {
          * @param members the names of the members that are expected to respond
          * @throws OverlayException if this node has left the group
          */
-        void ask(StateMessage.Asked question, Collection<String> members);
+        void ask(StateMessage.Asked query, Collection<String> members);
 
         /** Sends this node's response; empty if it has no responder. */
-        void answered(long id, Optional<Value> answer);
+        void sendResponse(long id, Optional<Value> answer);
 
         /** Reports to the asker that this node's responder has failed. */
-        void failed(long id, String reason);
+        void sendFailure(long id, String reason);
 
         /** Delivers the responses that proved authentic. {@code waveOver} marks the last ones of a wave. */
         default void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
@@ -127,7 +127,7 @@ public final class QueryService {
 
     private record OpenQuery(
             Consumer<StateMessage.Answer> listener,
-            CompletableFuture<Boolean> over,
+            CompletableFuture<Boolean> completion,
             Optional<ResponseVerifier> verifier) {}
 
     /** A responder that runs only for queries that one of {@code askers} has signed. */
@@ -199,10 +199,10 @@ public final class QueryService {
         return new Value(bytes);
     }
 
-    CompletableFuture<GatheredResponses> ask(String topic, Value question, Duration atMost, List<String> to) {
-        if (atMost.toMillis() < 1 || atMost.compareTo(TIMEOUT_MAX) > 0) {
+    CompletableFuture<GatheredResponses> ask(String topic, Value question, Duration timeout, List<String> to) {
+        if (timeout.toMillis() < 1 || timeout.compareTo(TIMEOUT_MAX) > 0) {
             throw new OverlayException(
-                    "the query timeout must be between 1 ms and 1 h, was " + Durations.format(atMost));
+                    "the query timeout must be between 1 ms and 1 h, was " + Durations.format(timeout));
         }
         List<String> names = group.resolveNames(to);
         Collection<String> expected = names.isEmpty() ? group.members() : names;
@@ -211,7 +211,7 @@ public final class QueryService {
         Map<String, StateMessage.Answer> responses = new ConcurrentHashMap<>();
         CompletableFuture<?>[] parts = splitRecipients(names).stream()
                 .map(part -> send(
-                        newQuery(topic, question, atMost, part),
+                        newQuery(topic, question, timeout, part),
                         part.isEmpty() ? expected : part,
                         answer -> responses.put(answer.member(), answer)))
                 .toArray(CompletableFuture<?>[]::new);
@@ -260,20 +260,20 @@ public final class QueryService {
      * @throws OverlayException if this node has left the group
      */
     public CompletionStage<?> poll(
-            String topic, Duration atMost, Optional<String> to, Consumer<StateMessage.Answer> listener) {
-        return poll(topic, _ -> new byte[0], atMost, to, listener);
+            String topic, Duration timeout, Optional<String> to, Consumer<StateMessage.Answer> listener) {
+        return poll(topic, _ -> new byte[0], timeout, to, listener);
     }
 
     /** As {@link #poll(String, Duration, Optional, Consumer)}, with content. The function {@code content} receives the size limit in bytes. */
     public CompletionStage<?> poll(
             String topic,
             IntFunction<byte[]> content,
-            Duration atMost,
+            Duration timeout,
             Optional<String> to,
             Consumer<StateMessage.Answer> listener) {
         List<String> names = to.stream().toList();
         return send(
-                newQuery(topic, new Value(content.apply(contentBytesMax)), atMost, names),
+                newQuery(topic, new Value(content.apply(contentBytesMax)), timeout, names),
                 names.isEmpty() ? group.members() : names,
                 listener);
     }
@@ -308,47 +308,49 @@ public final class QueryService {
         return responders.get(topic);
     }
 
-    private StateMessage.Asked newQuery(String topic, Value content, Duration atMost, List<String> to) {
+    private StateMessage.Asked newQuery(String topic, Value content, Duration timeout, List<String> to) {
         return signatures.node().canSign() && !unsignedTopics.contains(topic)
-                ? StateMessage.Asked.signed(QuerySignatures.nonce(), topic, content, atMost.toMillis(), to)
-                : new StateMessage.Asked(ThreadLocalRandom.current().nextLong(), topic, content, atMost.toMillis(), to);
+                ? StateMessage.Asked.signed(QuerySignatures.nonce(), topic, content, timeout.toMillis(), to)
+                : new StateMessage.Asked(
+                        ThreadLocalRandom.current().nextLong(), topic, content, timeout.toMillis(), to);
     }
 
     private CompletableFuture<?> send(
-            StateMessage.Asked question, Collection<String> expected, Consumer<StateMessage.Answer> listener) {
-        if (!question.wantsSignatures()) {
-            return sendAndCollect(question, expected, listener, Optional.empty());
+            StateMessage.Asked query, Collection<String> expected, Consumer<StateMessage.Answer> listener) {
+        if (!query.wantsSignatures()) {
+            return sendAndCollect(query, expected, listener, Optional.empty());
         }
-        ResponseVerifier verifier = new ResponseVerifier(signatures, question);
-        if (question.topic().startsWith(RESERVED_PREFIX)) {
+        ResponseVerifier verifier = new ResponseVerifier(signatures, query);
+        if (query.topic().startsWith(RESERVED_PREFIX)) {
             // Responders of reserved topics accept every asker, so they send no challenges.
-            return sendAndCollect(question, expected, listener, Optional.of(verifier));
+            return sendAndCollect(query, expected, listener, Optional.of(verifier));
         }
         ChallengeReplies replies = new ChallengeReplies(
-                signatures, question, group.callbackExecutor(), proof -> send(proof, proof.to(), listener));
+                signatures, query, group.callbackExecutor(), proof -> send(proof, proof.to(), listener));
         Consumer<StateMessage.Answer> unlessChallenged = answer -> verifier.challengeOf(answer.member())
                 .ifPresentOrElse(challenge -> replies.add(answer.member(), challenge), () -> listener.accept(answer));
-        return sendAndCollect(question, expected, unlessChallenged, Optional.of(verifier))
+        return sendAndCollect(query, expected, unlessChallenged, Optional.of(verifier))
                 .thenCompose(_ -> replies.finish());
     }
 
     private CompletableFuture<Boolean> sendAndCollect(
-            StateMessage.Asked question,
+            StateMessage.Asked query,
             Collection<String> expected,
             Consumer<StateMessage.Answer> listener,
             Optional<ResponseVerifier> verifier) {
-        OpenQuery waiting = new OpenQuery(listener, new CompletableFuture<>(), verifier);
-        openQueries.put(question.id(), waiting);
+        OpenQuery openQuery = new OpenQuery(listener, new CompletableFuture<>(), verifier);
+        openQueries.put(query.id(), openQuery);
         try {
-            group.ask(question, expected);
+            group.ask(query, expected);
         } catch (OverlayException e) {
-            openQueries.remove(question.id());
+            openQueries.remove(query.id());
             throw e;
         }
-        return waiting.over()
-                .completeOnTimeout(true, question.atMostMillis() + FALLBACK_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+        return openQuery
+                .completion()
+                .completeOnTimeout(true, query.atMostMillis() + FALLBACK_DELAY.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((_, _) -> {
-                    openQueries.remove(question.id());
+                    openQueries.remove(query.id());
                     verifier.ifPresent(ResponseVerifier::close);
                 });
     }
@@ -408,9 +410,9 @@ public final class QueryService {
                 PermittedAskers.HeldQuery held = permitted.verifyAndRelease(query);
                 Responder responder = responders.get(held.query().topic());
                 // The responder may have been replaced by one with other permitted askers.
-                boolean isSame = responder instanceof RestrictedResponder restricted
+                boolean hasSameAskers = responder instanceof RestrictedResponder restricted
                         && restricted.askers().equals(held.askers());
-                runResponder(query, held.query(), () -> isSame ? responder : null);
+                runResponder(query, held.query(), () -> hasSameAskers ? responder : null);
             } else {
                 Responder responder = responders.get(query.topic());
                 if (responder instanceof RestrictedResponder restricted) {
@@ -464,10 +466,11 @@ public final class QueryService {
     private void reply(StateMessage.Asked query, Outcome outcome) {
         long id = query.id();
         if (query.wantsSignatures() && signatures.node().canSign()) {
-            group.answered(id, Optional.of(signatures.encodeEnvelope(query, outcome, openQueries.containsKey(id))));
+            group.sendResponse(id, Optional.of(signatures.encodeEnvelope(query, outcome, openQueries.containsKey(id))));
         } else {
             outcome.failure()
-                    .ifPresentOrElse(reason -> group.failed(id, reason), () -> group.answered(id, outcome.value()));
+                    .ifPresentOrElse(
+                            reason -> group.sendFailure(id, reason), () -> group.sendResponse(id, outcome.value()));
         }
     }
 
@@ -490,13 +493,13 @@ public final class QueryService {
 
     /** Passes responses to the listener of one of this node's queries. If {@code last} is true, the query ends. */
     public void answers(long id, List<StateMessage.Answer> answers, boolean last) {
-        OpenQuery waiting = openQueries.get(id);
-        if (waiting == null) {
+        OpenQuery openQuery = openQueries.get(id);
+        if (openQuery == null) {
             return;
         }
-        answers.forEach(waiting.listener());
+        answers.forEach(openQuery.listener());
         if (last) {
-            waiting.over().complete(true);
+            openQuery.completion().complete(true);
         }
     }
 }

@@ -54,9 +54,9 @@ public record QuerySignatures(MessageSignatures node, String group, String self)
         return topic.equals(QueryService.DEPLOYMENT_REPORT_TOPIC) ? Kind.REPORT : Kind.RESPONSE;
     }
 
-    /** @param isOwn whether this node is the asker; the response then passes no relay and needs no signature */
-    Value encodeEnvelope(StateMessage.Asked query, Outcome outcome, boolean isOwn) {
-        byte[] proof = isOwn ? new byte[0] : sign(responseKind(query.topic()), statement(digest(query), outcome));
+    /** @param isAsker whether this node is the asker; the response then passes no relay and needs no signature */
+    Value encodeEnvelope(StateMessage.Asked query, Outcome outcome, boolean isAsker) {
+        byte[] proof = isAsker ? new byte[0] : sign(responseKind(query.topic()), statement(digest(query), outcome));
         return new Value(
                 outcome.write(new FieldWriter().text(ENVELOPE_TAG)).bytes(proof).toBytes());
     }

@@ -28,9 +28,9 @@ final class ResponseVerifier {
 
     private final QuerySignatures signatures;
     private final String topic;
-    private final Kind kind;
-    private final byte[] digest;
-    private final Set<String> recipients;
+    private final Kind responseKind;
+    private final byte[] queryDigest;
+    private final Set<String> namedRecipients;
     private final Set<String> acceptedMembers = new HashSet<>();
 
     /** The normalized names of the signers. Certificates ignore case, so a member could otherwise respond under many spellings. */
@@ -44,14 +44,14 @@ final class ResponseVerifier {
     ResponseVerifier(QuerySignatures signatures, StateMessage.Asked query) {
         this.signatures = signatures;
         this.topic = query.topic();
-        this.kind = QuerySignatures.responseKind(topic);
-        this.digest = QuerySignatures.digest(query);
-        this.recipients = Set.copyOf(query.to());
+        this.responseKind = QuerySignatures.responseKind(topic);
+        this.queryDigest = QuerySignatures.digest(query);
+        this.namedRecipients = Set.copyOf(query.to());
     }
 
-    /** On the executor, passes the authentic responses, possibly none, to {@code then}. Skipped if overloaded. */
+    /** On the executor, passes the authentic responses, possibly none, to {@code onVerified}. Skipped if overloaded. */
     synchronized void submit(
-            List<StateMessage.Answer> responses, Executor executor, Consumer<List<StateMessage.Answer>> then) {
+            List<StateMessage.Answer> responses, Executor executor, Consumer<List<StateMessage.Answer>> onVerified) {
         long bytes =
                 responses.stream().mapToLong(StateMessage.Answer::wireBytes).sum();
         if (queuedBytes.get() + bytes > QUEUED_BYTES_MAX) {
@@ -59,7 +59,7 @@ final class ResponseVerifier {
         }
         queuedBytes.addAndGet(bytes);
         lastVerification = lastVerification
-                .thenRunAsync(() -> then.accept(verify(responses)), executor)
+                .thenRunAsync(() -> onVerified.accept(verify(responses)), executor)
                 .handle((_, failure) -> {
                     if (failure != null) {
                         LOG.warn("cannot verify the responses to query {}", topic, failure);
@@ -83,40 +83,41 @@ final class ResponseVerifier {
         List<StateMessage.Answer> authentic = new ArrayList<>();
         for (StateMessage.Answer response : responses) {
             if (!isClosed && !acceptedMembers.contains(response.member())) {
-                check(response).ifPresent(one -> {
-                    acceptedMembers.add(one.member());
-                    authentic.add(one);
+                verifyAndRecord(response).ifPresent(verified -> {
+                    acceptedMembers.add(verified.member());
+                    authentic.add(verified);
                 });
             }
         }
         return authentic;
     }
 
-    private Optional<StateMessage.Answer> check(StateMessage.Answer response) {
+    private Optional<StateMessage.Answer> verifyAndRecord(StateMessage.Answer response) {
         String member = response.member();
-        if (!recipients.isEmpty() && !recipients.contains(member)) {
-            return reject(member, "the query was not addressed to that member");
+        if (!namedRecipients.isEmpty() && !namedRecipients.contains(member)) {
+            return recordRejection(member, "the query was not addressed to that member");
         }
-        Optional<Value> sealed = response.value().filter(QuerySignatures::isEnvelope);
-        if (sealed.isEmpty()) {
-            return reject(member, "it is not signed; a relay may have forged it");
+        Optional<Value> encodedEnvelope = response.value().filter(QuerySignatures::isEnvelope);
+        if (encodedEnvelope.isEmpty()) {
+            return recordRejection(member, "it is not signed; a relay may have forged it");
         }
         QuerySignatures.Envelope envelope;
         try {
-            envelope = QuerySignatures.decodeEnvelope(sealed.get());
+            envelope = QuerySignatures.decodeEnvelope(encodedEnvelope.get());
         } catch (IllegalArgumentException malformed) {
-            return reject(member, Verdict.FORGED.reason());
+            return recordRejection(member, Verdict.FORGED.reason());
         }
         Outcome outcome = envelope.outcome();
         // This node's own response needs no check: the router drops any in its name that arrives over a link.
         Verdict verdict = member.equals(signatures.self())
                 ? Verdict.VALID
-                : signatures.verify(kind, member, QuerySignatures.statement(digest, outcome), envelope.proof());
+                : signatures.verify(
+                        responseKind, member, QuerySignatures.statement(queryDigest, outcome), envelope.proof());
         if (verdict != Verdict.VALID) {
-            return reject(member, verdict.reason());
+            return recordRejection(member, verdict.reason());
         }
         if (!signers.add(CertificateNames.normalized(member))) {
-            return reject(member, "that node has already responded under another spelling of its name");
+            return recordRejection(member, "that node has already responded under another spelling of its name");
         }
         if (outcome.type() == Outcome.Type.CHALLENGE) {
             challenges.put(member, outcome.content());
@@ -124,11 +125,14 @@ final class ResponseVerifier {
         return Optional.of(outcome.toAnswerFrom(member));
     }
 
-    private Optional<StateMessage.Answer> reject(String member, String reason) {
+    private Optional<StateMessage.Answer> recordRejection(String member, String reason) {
         signatures
                 .node()
                 .recordRejections(
-                        kind, 1, "a response of " + QueryService.printable(member) + " to query " + topic, reason);
+                        responseKind,
+                        1,
+                        "a response of " + QueryService.printable(member) + " to query " + topic,
+                        reason);
         return Optional.empty();
     }
 }

@@ -87,7 +87,7 @@ final class SharedTable<T> implements StateTable<T> {
                             tables.unwatch(watch);
                             return CompletableFuture.completedFuture(Done.getInstance());
                         })
-                .mapConcat(this::change);
+                .mapConcat(this::currentChangeOf);
     }
 
     @Override
@@ -99,7 +99,7 @@ final class SharedTable<T> implements StateTable<T> {
     private final class ChangeFeed implements Feed<StateChange<T>> {
         private final TableWatch watch = tables.watch(name);
         private final Runnable wake;
-        private @Nullable CompletableFuture<Optional<String>> next;
+        private @Nullable CompletableFuture<Optional<String>> nextChangedMember;
         private boolean exhausted;
 
         ChangeFeed(Runnable wake) {
@@ -110,18 +110,18 @@ final class SharedTable<T> implements StateTable<T> {
         @SuppressWarnings("FutureReturnValueIgnored") // a watch does not fail
         public @Nullable StateChange<T> poll() {
             while (!exhausted) {
-                if (next == null) {
-                    next = watch.next();
-                    next.thenRun(wake);
+                if (nextChangedMember == null) {
+                    nextChangedMember = watch.next();
+                    nextChangedMember.thenRun(wake);
                 }
-                if (!next.isDone()) {
+                if (!nextChangedMember.isDone()) {
                     return null;
                 }
-                Optional<String> member = next.join();
-                next = null;
+                Optional<String> member = nextChangedMember.join();
+                nextChangedMember = null;
                 exhausted = member.isEmpty();
                 List<StateChange<T>> change =
-                        member.map(SharedTable.this::change).orElse(List.of());
+                        member.map(SharedTable.this::currentChangeOf).orElse(List.of());
                 if (!change.isEmpty()) {
                     return change.getFirst();
                 }
@@ -140,7 +140,7 @@ final class SharedTable<T> implements StateTable<T> {
         }
     }
 
-    private List<StateChange<T>> change(String member) {
+    private List<StateChange<T>> currentChangeOf(String member) {
         Tables.Row row = tables.get(name, member);
         if (row == null) {
             return List.of(new StateChange<>(member, Optional.empty()));

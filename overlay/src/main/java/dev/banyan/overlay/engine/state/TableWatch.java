@@ -22,13 +22,13 @@ final class TableWatch {
 
     /** Returns the next changed member, or empty once the watch has ended. The previous call must have completed. */
     synchronized CompletableFuture<Optional<String>> next() {
-        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        CompletableFuture<Optional<String>> result = new CompletableFuture<>();
         if (changedMembers.isEmpty() && !ended) {
-            waitingReader = answer;
+            waitingReader = result;
         } else {
-            answer.complete(takeFirstChanged());
+            result.complete(takeFirstChanged());
         }
-        return answer;
+        return result;
     }
 
     private Optional<String> takeFirstChanged() {

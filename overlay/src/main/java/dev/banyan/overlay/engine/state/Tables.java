@@ -173,11 +173,11 @@ public final class Tables {
                 feature.start();
             }
         } else {
-            forgotten(entry);
+            removeRow(entry);
         }
     }
 
-    public void forgotten(Entry entry) {
+    public void removeRow(Entry entry) {
         NavigableMap<String, Row> table = tables.get(entry.table());
         if (table != null && table.remove(entry.owner()) != null) {
             if (table.isEmpty()) {
@@ -221,7 +221,7 @@ public final class Tables {
 
     /** Empties the tables and writes this node's values again, after it has rejoined the group. */
     public void rejoined() {
-        tables.values().forEach(table -> table.values().forEach(row -> forgotten(row.entry())));
+        tables.values().forEach(table -> table.values().forEach(row -> removeRow(row.entry())));
         synchronized (ownValues) {
             ownValues.forEach((table, value) -> writer.put(table, Optional.of(value)));
         }

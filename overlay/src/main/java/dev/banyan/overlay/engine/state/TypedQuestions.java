@@ -23,14 +23,14 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
     private static final Logger LOG = LoggerFactory.getLogger(TypedQuestions.class);
 
     private final String topic;
-    private final ValueCodec<Q> questions;
-    private final ValueCodec<A> answers;
+    private final ValueCodec<Q> questionCodec;
+    private final ValueCodec<A> answerCodec;
     private final QueryService service;
 
-    TypedQuestions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers, QueryService service) {
+    TypedQuestions(String topic, TopicCodec<Q> questionCodec, TopicCodec<A> answerCodec, QueryService service) {
         this.topic = topic;
-        this.questions = new ValueCodec<>(questions);
-        this.answers = new ValueCodec<>(answers);
+        this.questionCodec = new ValueCodec<>(questionCodec);
+        this.answerCodec = new ValueCodec<>(answerCodec);
         this.service = service;
     }
 
@@ -41,8 +41,8 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     @Override
     public CompletionStage<QueryResult<A>> query(Q question, Duration atMost, List<String> members) {
-        Value asked = service.requireWithinSizeLimit(questions.encode(question, label()), "query");
-        return service.ask(topic, asked, atMost, members).thenApply(this::toResult);
+        Value encodedQuestion = service.requireWithinSizeLimit(questionCodec.encode(question, label()), "query");
+        return service.ask(topic, encodedQuestion, atMost, members).thenApply(this::toResult);
     }
 
     private QueryResult<A> toResult(QueryService.GatheredResponses gathered) {
@@ -56,7 +56,8 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
                 withoutValue.add(member);
             } else {
                 try {
-                    byMember.put(member, answers.decode(value.get(), "the response of " + member + " to " + label()));
+                    byMember.put(
+                            member, answerCodec.decode(value.get(), "the response of " + member + " to " + label()));
                 } catch (OverlayException e) {
                     LOG.warn("{}", e.getMessage());
                     failures.put(member, String.valueOf(e.getMessage()));
@@ -93,11 +94,11 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     private QueryService.Responder blockingResponder(Function<Q, A> function) {
         return question -> CompletableFuture.supplyAsync(
-                () -> encode(function.apply(questions.decode(question, label()))), service.responderExecutor());
+                () -> encode(function.apply(questionCodec.decode(question, label()))), service.responderExecutor());
     }
 
     private QueryService.Responder asynchronousResponder(Function<Q, CompletionStage<A>> function) {
-        return question -> function.apply(questions.decode(question, label()))
+        return question -> function.apply(questionCodec.decode(question, label()))
                 .thenApply(this::encode)
                 .toCompletableFuture();
     }
@@ -109,6 +110,6 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     private Optional<Value> encode(A answer) {
         return Optional.of(
-                service.requireWithinSizeLimit(answers.encode(answer, "the response to " + label()), "response"));
+                service.requireWithinSizeLimit(answerCodec.encode(answer, "the response to " + label()), "response"));
     }
 }

@@ -15,24 +15,25 @@ final class ValueCodec<T> {
     }
 
     /** Returns the encoded value in a new array. */
-    byte[] encode(T value, String subject) {
+    byte[] encode(T value, String valueDescription) {
         try {
             ByteBuffer encoded = codec.encode(value);
             byte[] bytes = new byte[encoded.remaining()];
             encoded.get(bytes);
             return bytes;
         } catch (IOException | RuntimeException e) {
-            throw new OverlayException(subject + " cannot be encoded: " + e.getMessage(), e);
+            throw new OverlayException(valueDescription + " cannot be encoded: " + e.getMessage(), e);
         }
     }
 
-    T decode(Value value, String subject) {
+    T decode(Value value, String valueDescription) {
         try {
             // Copy the bytes, because a codec may keep or modify them.
             return codec.decode(ByteBuffer.wrap(value.bytes().clone()));
         } catch (IOException | RuntimeException e) {
             throw new OverlayException(
-                    subject + " cannot be decoded: " + e.getMessage() + "; check that all members use the same codec",
+                    valueDescription + " cannot be decoded: " + e.getMessage()
+                            + "; check that all members use the same codec",
                     e);
         }
     }

@@ -33,14 +33,14 @@ public final class BlockChecksums {
 
     /** Returns the checksums of the next block and of following blocks that are readable without waiting; empty at the end. */
     Optional<byte[]> nextBatch(ContentReader reader) throws IOException {
-        ByteBuffer part = ByteBuffer.allocate(BLOCKS_PER_BATCH * Integer.BYTES);
+        ByteBuffer batch = ByteBuffer.allocate(BLOCKS_PER_BATCH * Integer.BYTES);
         do {
             int length = reader.readNBytes(block, 0, block.length);
             if (length == 0) {
                 return Optional.empty();
             }
-            part.putInt(of(block, 0, length));
-        } while (part.hasRemaining() && reader.canReadWithoutWaiting(BLOCK_BYTES));
-        return Optional.of(Arrays.copyOf(part.array(), part.position()));
+            batch.putInt(of(block, 0, length));
+        } while (batch.hasRemaining() && reader.canReadWithoutWaiting(BLOCK_BYTES));
+        return Optional.of(Arrays.copyOf(batch.array(), batch.position()));
     }
 }

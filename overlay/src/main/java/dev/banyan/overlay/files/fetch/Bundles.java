@@ -42,7 +42,7 @@ public final class Bundles {
     private static final int CACHE_DIVISOR = 16;
 
     private static final int UNREAD_PARTS_MAX = 1024;
-    private static final Duration TICK = Duration.ofMillis(250);
+    private static final Duration TICK_INTERVAL = Duration.ofMillis(250);
 
     /** How long a received bundle is kept for the members to which this node relays it. */
     private static final Duration RELAY_RETENTION = Duration.ofSeconds(30);
@@ -72,11 +72,11 @@ public final class Bundles {
 
     /** Starts a job for the blobs that this node lacks, if that is worthwhile. Accepts up to {@link Bundle#PARTS_MAX} blobs. Reads the disk. */
     public synchronized void startJobFor(List<Bundle.Part> blobs) {
-        if (resources.store().isEmpty() || wiring.nowNanos() - backOffUntilNanos < 0) {
+        if (resources.contentCache().isEmpty() || wiring.nowNanos() - backOffUntilNanos < 0) {
             return;
         }
         List<Bundle.Part> parts = blobs.stream()
-                .filter(part -> !jobsByPartKey.containsKey(part.key()) && !holds(part))
+                .filter(part -> !jobsByPartKey.containsKey(part.key()) && !isCached(part))
                 .toList();
         long bytes = parts.stream().mapToLong(Bundle.Part::bytes).sum();
         if (parts.size() >= PARTS_MIN && store().space().fitsLimit(CACHE_DIVISOR * bytes)) {
@@ -159,8 +159,8 @@ public final class Bundles {
     /** Tells the root, asynchronously, whether this node has cached all, some or none of a bundle's parts. On the event loop. */
     void lookUp(String key, Bundle bundle) {
         Runnable search = () -> {
-            boolean hasAny =
-                    resources.store().isPresent() && bundle.parts().stream().anyMatch(this::holds);
+            boolean hasAny = resources.contentCache().isPresent()
+                    && bundle.parts().stream().anyMatch(this::isCached);
             boolean hasAll = hasAny && BundleContent.isCached(store(), bundle);
             wiring.tellCoordinatorLater((coordinator, now) -> hasAny
                     ? coordinator.cacheSearched(
@@ -173,7 +173,7 @@ public final class Bundles {
     }
 
     /** Applies the root's decision: download the bundle's parts, serve the cached bundle, or end the job. On the event loop. */
-    void granted(CoordinatorEffect.FetchOrigin grant) {
+    void onLeaseDecision(CoordinatorEffect.FetchOrigin grant) {
         Job job = jobsByBundleKey.get(grant.key());
         if (job != null && grant.mayDownloadParts().orElse(false)) {
             job.change(state -> state.onLeaseGranted(grant.grant(), wiring.nowNanos()));
@@ -202,18 +202,18 @@ public final class Bundles {
         jobsByPartKey.values().forEach(job -> job.change(BundleJob::end));
     }
 
-    private boolean holds(Bundle.Part part) {
+    private boolean isCached(Bundle.Part part) {
         return new CacheEntries(fetches.requests()).holds(part.key());
     }
 
     private ContentCache store() {
-        return fetches.requests().store();
+        return fetches.requests().requireCache();
     }
 
     /** Stores a blob. Returns whether the node has the blob now, or an ordinary transfer is delivering it. */
     private boolean cachePart(Bundle.Part part, byte[] content, From source) {
         String key = part.key();
-        if (holds(part)) {
+        if (isCached(part)) {
             return true;
         }
         try {
@@ -300,7 +300,7 @@ public final class Bundles {
             // Forget any earlier transfer of this bundle; otherwise it would not start again on this node.
             fetches.withdraw(key);
             wiring.tellCoordinator((coordinator, now) -> coordinator.want(now, key, true));
-            wiring.group().runOnLoop(TICK, this::tick);
+            wiring.group().runOnLoop(TICK_INTERVAL, this::tick);
         }
 
         private void tick() {
@@ -312,7 +312,7 @@ public final class Bundles {
                 return current.isOver();
             });
             if (!isOver) {
-                wiring.group().runOnLoop(TICK, this::tick);
+                wiring.group().runOnLoop(TICK_INTERVAL, this::tick);
             }
         }
 

@@ -14,15 +14,15 @@ public record CacheEntries(FetchRequests requests) {
      * cache.
      */
     public boolean holds(String key) {
-        return requests.isInUse(key) || requests.store().has(key) || requests.hasStoredBlob(key);
+        return requests.isInUse(key) || requests.requireCache().has(key) || requests.hasStoredBlob(key);
     }
 
     /** Returns the first bytes of a complete entry; empty if there is none. */
     public Optional<byte[]> firstBytes(String key, int bytesMax) throws IOException {
-        if (!requests.store().has(key)) {
+        if (!requests.requireCache().has(key)) {
             return Optional.empty();
         }
-        try (CachedFile file = requests.store().open(key, () -> {})) {
+        try (CachedFile file = requests.requireCache().open(key, () -> {})) {
             byte[] start = new byte[(int) Math.min(bytesMax, file.sizeBytes())];
             file.read(0, start.length, Unpooled.wrappedBuffer(start).clear());
             return Optional.of(start);
@@ -40,18 +40,18 @@ public record CacheEntries(FetchRequests requests) {
             if (noRoom.isPresent()) {
                 throw new IOException(noRoom.get());
             }
-            requests.store().put(key, content);
+            requests.requireCache().put(key, content);
         } catch (IOException e) {
             requests.evict(key);
             throw e;
         } finally {
-            requests.store().space().release(key);
+            requests.requireCache().space().release(key);
         }
     }
 
     /** Evicts the least recently used complete entries with this key prefix, until {@code countMax} remain. */
     public void trim(String prefix, int countMax) {
-        List<String> keys = requests.store().items().stream()
+        List<String> keys = requests.requireCache().items().stream()
                 .filter(item -> item.whole() && item.key().startsWith(prefix))
                 .map(ContentCache.Item::key)
                 .toList();

@@ -20,10 +20,10 @@ import org.slf4j.LoggerFactory;
 /** Requests content of unknown length from the caches of other members, or runs an {@link UnsizedDownload}. On the group's event loop. */
 final class CacheQueries {
     private static final Logger LOG = LoggerFactory.getLogger(CacheQueries.class);
-    private static final int OPEN_MAX = 256;
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int OPEN_QUERIES_MAX = 256;
+    private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
+    private static final Duration LEASE_RENEWAL_INTERVAL = Duration.ofMillis(200);
 
     /** An operator has cancelled the download, so its clients must not fall back to the origin. */
     static final class CancelledException extends IOException {
@@ -38,7 +38,7 @@ final class CacheQueries {
     private final Map<String, CompletableFuture<Optional<SharedCopy>>> openQueries = new HashMap<>();
 
     /** By key, the downloads that open queries will start if this node gets the lease. */
-    private final Map<String, UnsizedDownload> downloads = new HashMap<>();
+    private final Map<String, UnsizedDownload> pendingDownloads = new HashMap<>();
 
     /** The keys of the open queries whose downloads have started. */
     private final Map<TransferId, String> keysByRunningDownload = new HashMap<>();
@@ -53,27 +53,27 @@ final class CacheQueries {
      * @param download runs if this node gets the lease; if null, {@code answer} fails if no member offers the content in time
      */
     void ask(String key, @Nullable UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
-        CompletableFuture<Optional<SharedCopy>> first = openQueries.get(key);
-        if (first != null) {
-            forwardResult(first, answer);
+        CompletableFuture<Optional<SharedCopy>> existing = openQueries.get(key);
+        if (existing != null) {
+            forwardResult(existing, answer);
             return;
         }
-        if (wiring.group().isOver() || openQueries.size() >= OPEN_MAX) {
+        if (wiring.group().isOver() || openQueries.size() >= OPEN_QUERIES_MAX) {
             answer.completeExceptionally(new OverlayException("cannot query the group for " + key + ": "
-                    + (openQueries.size() >= OPEN_MAX
-                            ? OPEN_MAX + " queries are pending; try again later"
+                    + (openQueries.size() >= OPEN_QUERIES_MAX
+                            ? OPEN_QUERIES_MAX + " queries are pending; try again later"
                             : GroupContext.LEFT)));
             return;
         }
         openQueries.put(key, answer);
         if (download == null) {
             // If no member has the content, the root only grants this node a lease, which it cannot use, so time out.
-            wiring.group().runOnLoop(TIMEOUT, () -> giveUp(key, answer));
+            wiring.group().runOnLoop(OFFER_TIMEOUT, () -> failAsNotCached(key, answer));
         } else {
-            downloads.put(key, download);
+            pendingDownloads.put(key, download);
             // Queries complete on the event loop, so this callback may access the map.
             var _ = answer.whenComplete((_, _) -> {
-                downloads.remove(key, download);
+                pendingDownloads.remove(key, download);
                 download.cancel();
             });
         }
@@ -86,8 +86,8 @@ final class CacheQueries {
      * @param offer announces the cached content; runs on the download's thread
      * @return false if there is no download to start
      */
-    boolean download(String key, Executor threads, Runnable offer) {
-        UnsizedDownload download = downloads.remove(key);
+    boolean startDownload(String key, Executor threads, Runnable offer) {
+        UnsizedDownload download = pendingDownloads.remove(key);
         CompletableFuture<Optional<SharedCopy>> answer = openQueries.get(key);
         if (download == null || answer == null) {
             return false;
@@ -111,12 +111,12 @@ final class CacheQueries {
                     });
                 } catch (IOException | RuntimeException e) {
                     LOG.debug("the download of {} has ended", key, e);
-                    wiring.group().runOnLoop(() -> giveUp(key, answer));
+                    wiring.group().runOnLoop(() -> failAsNotCached(key, answer));
                 }
             });
-            renewLease(key, download, answer);
+            scheduleLeaseRenewal(key, download, answer);
         } catch (RejectedExecutionException e) {
-            wiring.group().runOnLoop(() -> giveUp(key, answer));
+            wiring.group().runOnLoop(() -> failAsNotCached(key, answer));
         }
         return true;
     }
@@ -128,13 +128,14 @@ final class CacheQueries {
                         key -> fail(key, Objects.requireNonNull(openQueries.get(key)), new CancelledException(reason)));
     }
 
-    private void renewLease(String key, UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
-        wiring.group().runOnLoop(HEARTBEAT_INTERVAL, () -> {
+    private void scheduleLeaseRenewal(
+            String key, UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
+        wiring.group().runOnLoop(LEASE_RENEWAL_INTERVAL, () -> {
             if (!answer.isDone()) {
                 if (download.isAlive()) {
                     wiring.tellCoordinator((coordinator, now) -> coordinator.downloadProgressed(now, key));
                 }
-                renewLease(key, download, answer);
+                scheduleLeaseRenewal(key, download, answer);
             }
         });
     }
@@ -143,7 +144,7 @@ final class CacheQueries {
     void cannotStore(String key) {
         Optional.ofNullable(openQueries.get(key))
                 .ifPresent(answer -> wiring.group().runOnLoop(() -> {
-                    giveUp(key, answer);
+                    failAsNotCached(key, answer);
                     // Leave the transfer, or the next query would not learn of it and would start a competing download.
                     wiring.tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, key));
                 }));
@@ -160,7 +161,7 @@ final class CacheQueries {
         });
     }
 
-    private void giveUp(String key, CompletableFuture<Optional<SharedCopy>> answer) {
+    private void failAsNotCached(String key, CompletableFuture<Optional<SharedCopy>> answer) {
         fail(key, answer, new OverlayException("no member has " + key + " in its cache"));
     }
 

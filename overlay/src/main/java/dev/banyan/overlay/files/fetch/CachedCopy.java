@@ -20,41 +20,41 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verifiedBytes the number of leading bytes that are readable now
  * @param source supplies the value of {@link #from}
- * @param lost runs when the content turns out to be damaged or missing
+ * @param onLost runs when the content turns out to be damaged or missing
  */
-record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplier<From> source, Runnable lost)
+record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplier<From> source, Runnable onLost)
         implements SharedCopy {
     @FunctionalInterface
     interface Opener {
         CachedFile open() throws StoreException;
     }
 
-    CachedCopy(ContentCache store, String key, long bytes, Runnable lost) {
-        this(() -> store.open(key, () -> {}), bytes, () -> bytes, () -> From.STORE, lost);
+    CachedCopy(ContentCache cache, String key, long bytes, Runnable onLost) {
+        this(() -> cache.open(key, () -> {}), bytes, () -> bytes, () -> From.STORE, onLost);
     }
 
     /** {@code takeSource} consumes its value, so only the first {@link #from} calls it; read-ahead does not. */
     CachedCopy withSource(Supplier<From> takeSource) {
-        return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), lost);
+        return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), onLost);
     }
 
     /** Returns a copy that reads the blob; empty if opening the blob shows that it is damaged or missing. Blocking. */
-    static Optional<CachedCopy> of(StoredBlob blob, Runnable lost) {
-        try (CachedFile file = blob.open(lost)) {
+    static Optional<CachedCopy> of(StoredBlob blob, Runnable onLost) {
+        try (CachedFile file = blob.open(onLost)) {
             return Optional.of(new CachedCopy(
-                    () -> blob.open(() -> {}), file.sizeBytes(), blob::hashedBytes, () -> From.STORE, lost));
+                    () -> blob.open(() -> {}), file.sizeBytes(), blob::hashedBytes, () -> From.STORE, onLost));
         } catch (StoreException e) {
             return Optional.empty();
         }
     }
 
     /** Returns the cached content, if it has the length that its digest file states. Updates its time of last use. Blocking. */
-    static Optional<CachedCopy> find(ContentCache store, String key, Runnable lost) {
-        if (store.find(key).isEmpty()) {
+    static Optional<CachedCopy> find(ContentCache cache, String key, Runnable onLost) {
+        if (cache.find(key).isEmpty()) {
             return Optional.empty();
         }
-        try (CachedFile file = store.open(key, lost)) {
-            return Optional.of(new CachedCopy(store, key, file.sizeBytes(), lost));
+        try (CachedFile file = cache.open(key, onLost)) {
+            return Optional.of(new CachedCopy(cache, key, file.sizeBytes(), onLost));
         } catch (StoreException e) {
             // The cache has evicted the entry, and logged why.
             return Optional.empty();
@@ -79,30 +79,30 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
 
             @Override
             public VerifiedFile await(long end) throws IOException {
-                CachedFile open = file;
-                if (open == null) {
+                CachedFile opened = file;
+                if (opened == null) {
                     try {
-                        open = opener.open();
+                        opened = opener.open();
                     } catch (StoreException e) {
                         throw reportLost(e);
                     }
-                    file = open;
+                    file = opened;
                 }
                 if (closed) {
-                    open.close();
+                    opened.close();
                     throw new ClosedChannelException();
                 }
-                if (open.sizeBytes() != bytes) {
+                if (opened.sizeBytes() != bytes) {
                     throw reportLost(
                             new StoreException(StoreException.Kind.SOURCE_CHANGED, "the cached copy was replaced"));
                 }
-                return open.verifiedFile();
+                return opened.verifiedFile();
             }
 
             @Override
             public void failed(VerifiedFile verified, StoreException failure) throws Failure {
-                CachedFile open = file;
-                if (open == null || !open.evictAfterFailure(failure)) {
+                CachedFile opened = file;
+                if (opened == null || !opened.evictAfterFailure(failure)) {
                     throw new Failure(String.valueOf(failure.getMessage()), Fallback.NONE, failure);
                 }
                 throw reportLost(failure);
@@ -111,16 +111,16 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
             @Override
             public void close() {
                 closed = true;
-                CachedFile open = file;
-                if (open != null) {
-                    open.close();
+                CachedFile opened = file;
+                if (opened != null) {
+                    opened.close();
                 }
             }
         };
     }
 
     private Failure reportLost(StoreException cause) {
-        lost.run();
+        onLost.run();
         return new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
     }
 }

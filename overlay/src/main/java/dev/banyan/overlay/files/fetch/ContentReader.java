@@ -20,7 +20,7 @@ final class ContentReader extends BlockInputStream {
     /** The block size, which all readers of the result share; 0 until the first read. */
     private int blockBytes;
     /** The file or response that is known to match every block delivered before {@link #position}; see {@link DeliveredBlocks}. */
-    private @Nullable Object comparedCopy;
+    private @Nullable Object verifiedCopy;
 
     /** Buffers the current block for reads of less than a whole block. */
     private byte[] buffer = new byte[0];
@@ -88,31 +88,31 @@ final class ContentReader extends BlockInputStream {
 
     private void readBlock(long start, byte[] into, int offset) throws IOException {
         int index = (int) (start / blockBytes);
-        if (comparedCopy == null && source instanceof OriginBlocks) {
+        if (verifiedCopy == null && source instanceof OriginBlocks) {
             // An origin's response cannot be rewound, so compare the earlier blocks before reading this one.
-            compareDelivered(index);
+            verifyDeliveredBlocks(index);
         }
         BlockSource.BlockIdentity block = source.read(start, blockLengthAt(start), into, offset);
-        while (block != null && !block.copy().equals(comparedCopy)) {
+        while (block != null && !block.copy().equals(verifiedCopy)) {
             Object copy = block.copy();
-            if (result.deliveredBlocks().areAllFrom(copy) || !compareDelivered(index)) {
-                comparedCopy = copy;
+            if (result.deliveredBlocks().areAllFrom(copy) || !verifyDeliveredBlocks(index)) {
+                verifiedCopy = copy;
             } else {
                 block = source.read(start, blockLengthAt(start), into, offset);
             }
         }
         if (block != null) {
-            requireSameAsDelivered(index, block);
+            recordOrVerifyBlock(index, block);
         }
     }
 
     /**
-     * Rereads the delivered blocks before {@code endIndex} from the current source, and throws if one differs. Sets {@link #comparedCopy}
+     * Rereads the delivered blocks before {@code endIndex} from the current source, and throws if one differs. Sets {@link #verifiedCopy}
      * to the file or response from which they were all read, or to null if there were several.
      *
      * @return whether any block was compared
      */
-    private boolean compareDelivered(int endIndex) throws IOException {
+    private boolean verifyDeliveredBlocks(int endIndex) throws IOException {
         byte[] scratch = new byte[0];
         Object copy = null;
         boolean isOneCopy = true;
@@ -121,17 +121,17 @@ final class ContentReader extends BlockInputStream {
                 scratch = scratch.length == 0 ? new byte[blockBytes] : scratch;
                 BlockSource.BlockIdentity block = source.read((long) index * blockBytes, blockBytes, scratch, 0);
                 if (block != null) {
-                    requireSameAsDelivered(index, block);
+                    recordOrVerifyBlock(index, block);
                     isOneCopy &= copy == null || copy.equals(block.copy());
                     copy = block.copy();
                 }
             }
         }
-        comparedCopy = isOneCopy ? copy : null;
+        verifiedCopy = isOneCopy ? copy : null;
         return copy != null;
     }
 
-    private void requireSameAsDelivered(int index, BlockSource.BlockIdentity block) throws OriginException {
+    private void recordOrVerifyBlock(int index, BlockSource.BlockIdentity block) throws OriginException {
         if (!result.deliveredBlocks().addIfConsistent(index, block)) {
             throw new OriginException(
                     OriginException.Kind.CHANGED, result.name() + " changed during the download; download it again");
@@ -164,7 +164,7 @@ final class ContentReader extends BlockInputStream {
                 result.wiring().pause().sleep(wait.orElseThrow(() -> e));
             }
             source = result.source();
-            comparedCopy = null;
+            verifiedCopy = null;
             if (closed) {
                 source.close();
                 throw new ClosedChannelException();

@@ -13,7 +13,7 @@ final class DeliveredBlocks {
     private final List<byte @Nullable []> digests = new ArrayList<>();
     private int blockBytes;
     /** The file or response that all blocks came from; null if there were several. */
-    private @Nullable Object onlyCopy;
+    private @Nullable Object onlySourceCopy;
 
     /** Returns the block size that all readers must use. The first call sets it to {@code preferred}. */
     synchronized int blockBytes(int preferred) {
@@ -23,7 +23,7 @@ final class DeliveredBlocks {
 
     /** Records a block. Returns false if a different block has been delivered at this index. */
     synchronized boolean addIfConsistent(int index, BlockSource.BlockIdentity block) {
-        onlyCopy = digests.isEmpty() || block.copy().equals(onlyCopy) ? block.copy() : null;
+        onlySourceCopy = digests.isEmpty() || block.copy().equals(onlySourceCopy) ? block.copy() : null;
         while (digests.size() <= index) {
             digests.add(null);
         }
@@ -36,7 +36,7 @@ final class DeliveredBlocks {
 
     /** Whether all blocks so far came from {@code copy}, a file or response. */
     synchronized boolean areAllFrom(Object copy) {
-        return digests.isEmpty() || copy.equals(onlyCopy);
+        return digests.isEmpty() || copy.equals(onlySourceCopy);
     }
 
     synchronized boolean has(int index) {

@@ -25,7 +25,7 @@ final class Download {
 
     private final TransferHeader header;
     private final FetchResources resources;
-    private final OriginDownload download;
+    private final OriginDownload originDownload;
     private final LongConsumer onHeartbeat;
     private final BiConsumer<DownloadFailure, IOException> onFailure;
 
@@ -39,13 +39,13 @@ final class Download {
      */
     Download(
             TransferHeader header,
-            OriginDownload download,
+            OriginDownload originDownload,
             FetchResources resources,
             LongConsumer onHeartbeat,
             BiConsumer<DownloadFailure, IOException> onFailure) {
         this.header = header;
         this.resources = resources;
-        this.download = download;
+        this.originDownload = originDownload;
         this.onHeartbeat = onHeartbeat;
         this.onFailure = onFailure;
     }
@@ -55,58 +55,58 @@ final class Download {
     }
 
     /** Starts the download and the heartbeats. Does not block. */
-    void begin(DownloadWriter copy) {
+    void begin(DownloadWriter writer) {
         try {
-            resources.downloadPool().execute(() -> run(copy));
-            heartbeat();
+            resources.downloadPool().execute(() -> run(writer));
+            heartbeatAndReschedule();
         } catch (RejectedExecutionException e) {
-            fail(copy, DownloadFailure.CACHE, new IOException(e.getMessage(), e));
+            fail(writer, DownloadFailure.CACHE, new IOException(e.getMessage(), e));
         }
     }
 
     /** Stops the download without reporting a failure. Never blocks. */
     void abandon() {
         abandoned = true;
-        download.cancel();
+        originDownload.cancel();
     }
 
-    private void run(DownloadWriter copy) {
+    private void run(DownloadWriter writer) {
         DownloadFailure mismatchFailure = DownloadFailure.WRONG_AFTER_RESUMING;
         try {
-            long offset = copy.resume();
+            long offset = writer.resume();
             mismatchFailure = offset == 0 ? DownloadFailure.WRONG_CONTENT : mismatchFailure;
-            download.run(offset, copy::append);
+            originDownload.run(offset, writer::append);
         } catch (OriginException e) {
-            fail(copy, e.isOutage() ? DownloadFailure.OUTAGE : DownloadFailure.REJECTED, e);
+            fail(writer, e.isOutage() ? DownloadFailure.OUTAGE : DownloadFailure.REJECTED, e);
         } catch (StoreException e) {
-            fail(copy, copy.hasDigestMismatch() ? mismatchFailure : DownloadFailure.CACHE, e);
+            fail(writer, writer.hasDigestMismatch() ? mismatchFailure : DownloadFailure.CACHE, e);
         } catch (IOException e) {
-            fail(copy, DownloadFailure.OUTAGE, e);
+            fail(writer, DownloadFailure.OUTAGE, e);
         } catch (RuntimeException e) {
             LOG.error("the download of {} failed with an internal error", header.fileName(), e);
-            fail(copy, DownloadFailure.CACHE, new IOException("internal error: " + e, e));
+            fail(writer, DownloadFailure.CACHE, new IOException("internal error: " + e, e));
         } finally {
             finished = true;
         }
     }
 
-    private void fail(DownloadWriter copy, DownloadFailure failure, IOException cause) {
+    private void fail(DownloadWriter writer, DownloadFailure failure, IOException cause) {
         if (!abandoned) {
             // Report the failure first, because failing the writer ends the transfer.
             onFailure.accept(failure, cause);
-            copy.fail(String.valueOf(cause.getMessage()));
+            writer.fail(String.valueOf(cause.getMessage()));
         }
     }
 
-    private void heartbeat() {
+    private void heartbeatAndReschedule() {
         if (finished || abandoned) {
             return;
         }
-        if (download.isAlive(SILENCE_MAX)) {
-            onHeartbeat.accept(download.position());
+        if (originDownload.isAlive(SILENCE_MAX)) {
+            onHeartbeat.accept(originDownload.position());
         }
         // A heartbeat never blocks, so it runs on the timer's thread.
         CompletableFuture.delayedExecutor(HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(this::heartbeat);
+                .execute(this::heartbeatAndReschedule);
     }
 }

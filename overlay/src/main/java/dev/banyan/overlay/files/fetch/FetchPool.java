@@ -34,8 +34,8 @@ final class FetchPool implements Executor {
 
     private final ThreadPoolExecutor threads;
 
-    /** @param work what the rejection message calls the tasks, such as "downloads" */
-    FetchPool(String threadName, int threadsMax, String work) {
+    /** @param tasksDescription what the rejection message calls the tasks, such as "downloads" */
+    FetchPool(String threadName, int threadsMax, String tasksDescription) {
         this.threads = new ThreadPoolExecutor(
                 0,
                 threadsMax,
@@ -46,8 +46,8 @@ final class FetchPool implements Executor {
                 (_, pool) -> {
                     throw pool.isShutdown()
                             ? new RejectedExecutionException(GroupContext.STOPPED)
-                            : new FullException("this node is at its limit of " + threadsMax + " concurrent " + work
-                                    + "; try again later");
+                            : new FullException("this node is at its limit of " + threadsMax + " concurrent "
+                                    + tasksDescription + "; try again later");
                 });
     }
 
@@ -76,13 +76,13 @@ final class FetchPool implements Executor {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // completeAsync returns its receiver.
-    private static <T> void attempt(CompletableFuture<T> result, Supplier<T> step, Executor pool, int retries) {
+    private static <T> void attempt(CompletableFuture<T> result, Supplier<T> step, Executor pool, int retriesLeft) {
         try {
             result.completeAsync(step, pool);
         } catch (RejectedExecutionException e) {
-            if (e instanceof FullException && retries > 0) {
+            if (e instanceof FullException && retriesLeft > 0) {
                 CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(() -> attempt(result, step, pool, retries - 1));
+                        .execute(() -> attempt(result, step, pool, retriesLeft - 1));
             } else {
                 result.completeExceptionally(e);
             }

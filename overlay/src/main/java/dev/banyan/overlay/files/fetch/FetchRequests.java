@@ -85,7 +85,7 @@ public final class FetchRequests {
      */
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
         if (options.onlyFromGroup() && options.digest().isPresent()) {
-            return cached(options.digest().get());
+            return fetchCached(options.digest().get());
         }
         return submit(() -> {
             OriginClient.ContentAndBody checked = resources.origin().check(OriginClient.request(uri, options));
@@ -93,7 +93,7 @@ public final class FetchRequests {
             if (unsized.isPresent() && output.isPresent() && !options.onlyFromGroup()) {
                 return fetchUnsized(unsized.get(), checked.discardBody());
             }
-            return result(checked, options, output);
+            return createResult(checked, options, output);
         });
     }
 
@@ -105,7 +105,7 @@ public final class FetchRequests {
                 checked.discardBody();
                 throw new NotSharedException("it does not have the expected " + bytes + " bytes");
             }
-            return result(checked, options, Optional.empty());
+            return createResult(checked, options, Optional.empty());
         });
     }
 
@@ -118,18 +118,22 @@ public final class FetchRequests {
         if (unsized.isPresent()) {
             return submit(() -> fetchUnsized(unsized.get(), content));
         }
-        return submit(() -> result(
+        return submit(() -> createResult(
                 new OriginClient.ContentAndBody(content, Optional.empty()), FetchOptions.defaults(), Optional.empty()));
     }
 
-    private FetchResult result(OriginClient.ContentAndBody checked, FetchOptions options, Optional<Path> output)
+    private FetchResult createResult(OriginClient.ContentAndBody checked, FetchOptions options, Optional<Path> output)
             throws IOException {
         resources.awaitMigration();
         return FetchResult.of(
-                resources.wiring(), checked, !options.onlyFromGroup(), sharing(checked.content(), options, output));
+                resources.wiring(),
+                checked,
+                !options.onlyFromGroup(),
+                sharedCopyProvider(checked.content(), options, output));
     }
 
-    private FetchResult.SharedCopyProvider sharing(OriginContent content, FetchOptions options, Optional<Path> output) {
+    private FetchResult.SharedCopyProvider sharedCopyProvider(
+            OriginContent content, FetchOptions options, Optional<Path> output) {
         return new FetchResult.SharedCopyProvider() {
             @Override
             public SharedCopy join() throws SharedCopy.Failure {
@@ -139,7 +143,8 @@ public final class FetchRequests {
             @Override
             public Optional<Segments> segments() throws IOException {
                 int bytes = resources.settings().segmentBytes();
-                if (content.bytes() <= bytes || !store().space().fitsLimit((Segments.WINDOW + 1L) * bytes)) {
+                if (content.bytes() <= bytes
+                        || !requireCache().space().fitsLimit((Segments.READ_WINDOW_SEGMENTS + 1L) * bytes)) {
                     return Optional.empty();
                 }
                 Segments segments = new Segments(
@@ -150,9 +155,9 @@ public final class FetchRequests {
                         () -> output.flatMap(outputs::open));
                 FetchRequest first = new FetchRequest(
                         segments.firstKey(), bytes, content.request().toString(), FetchRequest.Mode.DOWNLOAD);
-                Optional<String> rejected = callOnEventLoop(answer -> answer.complete(fetches.bypassReason(first)));
-                if (rejected.isPresent()) {
-                    throw new NotSharedException(rejected.get());
+                Optional<String> bypassReason = callOnEventLoop(answer -> answer.complete(fetches.bypassReason(first)));
+                if (bypassReason.isPresent()) {
+                    throw new NotSharedException(bypassReason.get());
                 }
                 return Optional.of(segments);
             }
@@ -163,7 +168,7 @@ public final class FetchRequests {
     private FetchedContent fetchUnsized(String key, OriginContent content) throws IOException {
         String problem = content.representation().restriction().orElseThrow() + ", and the group could not cache it";
         UnsizedDownload download = new UnsizedDownload(key, content, resources, this);
-        if (UnsizedDownload.hasExpiredFailure(store(), key)) {
+        if (UnsizedDownload.hasExpiredFailure(requireCache(), key)) {
             evict(key);
         }
         try {
@@ -172,7 +177,7 @@ public final class FetchRequests {
             // An empty entry records a failed download. Evict it after a while, so that the download is retried.
             if (copy.bytes() == 0) {
                 Runnable expire = () -> {
-                    if (UnsizedDownload.hasFailed(store(), key)) {
+                    if (UnsizedDownload.hasFailed(requireCache(), key)) {
                         evict(key);
                     }
                 };
@@ -199,12 +204,12 @@ public final class FetchRequests {
     }
 
     /** Fetches content from this node's or another member's cache, without contacting its origin. Fails if no member has it. */
-    public CompletionStage<FetchedContent> cached(String key) {
-        FetchResult.SharedCopyProvider sharing = () -> findCachedOrElse(key, lookup -> {
+    public CompletionStage<FetchedContent> fetchCached(String key) {
+        FetchResult.SharedCopyProvider sharedCopyProvider = () -> findCachedOrElse(key, lookup -> {
             Optional<SharedCopy> stored = findStoredBlob(key, false);
             return stored.isPresent() ? stored : callOnEventLoop(answer -> fetches.queryGroup(lookup, null, answer));
         });
-        return submit(() -> FetchResult.ofGroup(resources.wiring(), OriginFetch.requireKey(key), sharing));
+        return submit(() -> FetchResult.ofGroup(resources.wiring(), OriginFetch.requireKey(key), sharedCopyProvider));
     }
 
     /** Completes when the cache has an intact copy of the content. A missing or damaged one is replaced from the group, never from the origin. */
@@ -223,7 +228,7 @@ public final class FetchRequests {
 
     /** Opens an entry after reading all of it, and evicts it if it is damaged. Blocks. */
     CachedFile openVerified(String key) throws StoreException {
-        CachedFile file = store().open(key, () -> fetches.evicted(key));
+        CachedFile file = requireCache().open(key, () -> fetches.evicted(key));
         try {
             file.verify();
             return file;
@@ -235,7 +240,7 @@ public final class FetchRequests {
 
     /** Returns the keys of the cached earlier versions of a download, newest first. Blocks. */
     public List<String> earlierVersionsOf(TransferHeader download) {
-        return resources.store().isEmpty() ? List.of() : fetches.earlierVersionsOf(download);
+        return resources.contentCache().isEmpty() ? List.of() : fetches.earlierVersionsOf(download);
     }
 
     /**
@@ -244,7 +249,7 @@ public final class FetchRequests {
      * @throws OverlayException if the node has no cache
      */
     <T> CompletionStage<T> submit(Task<T> task) {
-        store();
+        requireCache();
         try {
             return CompletableFuture.supplyAsync(
                     () -> {
@@ -262,9 +267,9 @@ public final class FetchRequests {
         }
     }
 
-    ContentCache store() {
+    ContentCache requireCache() {
         return resources
-                .store()
+                .contentCache()
                 .orElseThrow(() -> new OverlayException(
                         "this node has no cache; set banyan.origin.directory or banyan.state-directory"));
     }
@@ -283,7 +288,7 @@ public final class FetchRequests {
             importStoredLayer(content, key);
         }
         HttpUrl url = content.request().url();
-        store().history().recordRequest(url.server(), url.path(), key, content.bytes());
+        requireCache().history().recordRequest(url.server(), url.path(), key, content.bytes());
         FetchRequest.Mode mode = preload == null ? FetchRequest.Mode.DOWNLOAD : FetchRequest.Mode.PRELOAD;
         FetchRequest request = new FetchRequest(
                 key,
@@ -296,12 +301,13 @@ public final class FetchRequests {
             if (stored.isPresent()) {
                 return stored;
             }
-            Optional<String> noRoom =
+            Optional<String> noRoomReason =
                     content.bytes() > (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX
                             ? Optional.of("it exceeds the maximum size of a transfer")
                             : reserve(key, content.request().name(), content.bytes());
-            if (noRoom.isPresent()) {
-                throw new SharedCopy.Failure(noRoom.get(), Fallback.BYPASS, new NotSharedException(noRoom.get()));
+            if (noRoomReason.isPresent()) {
+                throw new SharedCopy.Failure(
+                        noRoomReason.get(), Fallback.BYPASS, new NotSharedException(noRoomReason.get()));
             }
             return callOnEventLoop(answer -> {
                 try {
@@ -329,28 +335,28 @@ public final class FetchRequests {
         if (isInUse(key)) {
             return;
         }
-        for (Path layer : store().findOutsideCache(key, content.bytes())) {
-            if (store().importFile(key, content.request().name(), layer)) {
+        for (Path layer : requireCache().findOutsideCache(key, content.bytes())) {
+            if (requireCache().importFile(key, content.request().name(), layer)) {
                 return;
             }
         }
     }
 
     private void migrateEntryWithOldKey(OriginContent content, String key) {
-        Optional<String> former = content.representation()
+        Optional<String> oldKey = content.representation()
                 .formerKey()
                 .filter(known -> content.segment().isEmpty() && !isInUse(known) && !isInUse(key));
         String name = content.request().name();
-        if (former.isPresent() && content.representation().digest().isPresent()) {
+        if (oldKey.isPresent() && content.representation().digest().isPresent()) {
             // A validator proves less than a digest, so the old entry is verified against the digest instead of being
             // renamed.
-            if (store().has(former.get())
-                    && !store().has(key)
-                    && store().importFile(key, name, store().path(former.get()))) {
-                evict(former.get());
+            if (requireCache().has(oldKey.get())
+                    && !requireCache().has(key)
+                    && requireCache().importFile(key, name, requireCache().path(oldKey.get()))) {
+                evict(oldKey.get());
             }
-        } else if (former.isPresent() && store().rename(former.get(), key, name)) {
-            fetches.evicted(former.get());
+        } else if (oldKey.isPresent() && requireCache().rename(oldKey.get(), key, name)) {
+            fetches.evicted(oldKey.get());
         }
     }
 
@@ -367,7 +373,7 @@ public final class FetchRequests {
         }
         for (int attempt = 0; attempt < LOOKUPS_MAX; attempt++) {
             try (CacheLookups.Lookup lookup = lookups.begin(key)) {
-                Optional<CachedCopy> cached = CachedCopy.find(store(), key, () -> fetches.evicted(key));
+                Optional<CachedCopy> cached = CachedCopy.find(requireCache(), key, () -> fetches.evicted(key));
                 if (cached.isPresent()) {
                     return cached.get().withSource(() -> bundles().takeReportedSource(key));
                 }
@@ -392,7 +398,7 @@ public final class FetchRequests {
 
     /** Removes a complete entry, and withdraws it from the group. Blocks. */
     void evict(String key) {
-        if (!isInUse(key) && store().removeEntry(key)) {
+        if (!isInUse(key) && requireCache().removeEntry(key)) {
             fetches.evicted(key);
         }
     }
@@ -403,16 +409,16 @@ public final class FetchRequests {
 
     /** Returns whether a transfer is writing the entry, or its readers have not finished. */
     boolean isInUse(String key) {
-        return fetches.isInUse(store().path(key));
+        return fetches.isInUse(requireCache().path(key));
     }
 
     /** Reserves room in the cache and records the entry's name. Returns the reason if there is no room. Blocks. */
     Optional<String> reserve(String key, String name, long bytes) {
-        Optional<String> noRoom = store().space().reserve(key, name, bytes);
-        if (noRoom.isEmpty()) {
-            store().label(key, name);
+        Optional<String> noRoomReason = requireCache().space().reserve(key, name, bytes);
+        if (noRoomReason.isEmpty()) {
+            requireCache().writeLabel(key, name);
         }
-        return noRoom;
+        return noRoomReason;
     }
 
     private <T> T callOnEventLoop(Consumer<CompletableFuture<T>> query) throws SharedCopy.Failure {

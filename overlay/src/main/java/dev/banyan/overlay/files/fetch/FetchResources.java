@@ -32,10 +32,10 @@ public final class FetchResources implements AutoCloseable {
     private final FetchPool clientPool;
     private final FetchPool downloadPool;
     private final ServedBytes served = new ServedBytes();
-    private final Optional<ContentCache> store;
+    private final Optional<ContentCache> contentCache;
     private final DiskBudget budget;
     private final StoredBlobs blobs;
-    private final CompletableFuture<Void> migration;
+    private final CompletableFuture<Void> cacheKeyMigration;
     private final FetchWiring wiring;
     private final Lazy<OriginClient> origin = new Lazy<>(this::createOrigin);
     private volatile TlsFiles.Source registryTls = _ -> TlsFiles.NONE;
@@ -44,13 +44,15 @@ public final class FetchResources implements AutoCloseable {
     /** @param name the node's name, used in thread names */
     public FetchResources(OriginSettings settings, String name, DiskBudget budget) {
         this.settings = settings;
-        this.store = settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax(), budget));
+        this.contentCache =
+                settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax(), budget));
         this.budget = budget;
         this.blobs = new StoredBlobs(budget.index());
         this.clientPool = new FetchPool("banyan-" + name + "-fetch", CLIENT_THREADS_MAX, "download clients");
         this.downloadPool = new FetchPool("banyan-" + name + "-download", DOWNLOAD_THREADS_MAX, "downloads");
         this.wiring = new FetchWiring(this::origin, clientPool, served, System::nanoTime, Retries::pause);
-        this.migration = store.filter(cache -> cache.directory().toFile().isDirectory())
+        this.cacheKeyMigration = contentCache
+                .filter(cache -> cache.directory().toFile().isDirectory())
                 .map(cache -> CompletableFuture.runAsync(
                         () -> CacheMigration.upgradeKeys(cache, settings.http().sharing()), downloadPool))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
@@ -132,12 +134,12 @@ public final class FetchResources implements AutoCloseable {
     }
 
     /** The cache; empty if no directory is set. */
-    public Optional<ContentCache> store() {
-        return store;
+    public Optional<ContentCache> contentCache() {
+        return contentCache;
     }
 
     void awaitMigration() {
-        migration.join();
+        cacheKeyMigration.join();
     }
 
     FetchWiring wiring() {
@@ -146,9 +148,9 @@ public final class FetchResources implements AutoCloseable {
 
     /** Opens a copy for the node's own use, without counting its bytes as served. */
     InputStream openUncounted(String key, SharedCopy copy) throws IOException {
-        FetchWiring own =
+        FetchWiring uncountedWiring =
                 new FetchWiring(this::origin, clientPool, new ServedBytes(), System::nanoTime, Retries::pause);
-        return FetchResult.ofGroup(own, key, () -> copy).stream(0);
+        return FetchResult.ofGroup(uncountedWiring, key, () -> copy).stream(0);
     }
 
     @Override

@@ -66,7 +66,7 @@ public final class FetchResult implements FetchedContent {
     private final FetchWiring wiring;
     private final String name;
     private final long bytes;
-    private final SharedCopyProvider sharing;
+    private final SharedCopyProvider copyProvider;
     /** Whether the cache key has a validator that the origin confirmed for this request, which proves that all sources are equal. */
     private final boolean hasValidator;
 
@@ -77,7 +77,7 @@ public final class FetchResult implements FetchedContent {
     /** If not null, readers use these segments instead of the origin while there is no {@link #copy}. */
     private volatile @Nullable Segments segments;
     /** Overrides the result of {@link #from()}. If null, that result is the source of {@link #copy}, or the origin if there is no copy. */
-    private volatile @Nullable From from;
+    private volatile @Nullable From fromOverride;
     /** The content as the origin offered it; null if the origin must not be contacted. */
     private volatile @Nullable OriginContent content;
 
@@ -96,14 +96,14 @@ public final class FetchResult implements FetchedContent {
             long bytes,
             String identity,
             @Nullable OriginContent content,
-            SharedCopyProvider sharing) {
+            SharedCopyProvider copyProvider) {
         this.wiring = wiring;
         this.name = name;
         this.bytes = bytes;
         this.version = Sha256.hex(identity);
         this.hasValidator = content != null && !identity.startsWith(Digests.KEY_PREFIX);
         this.content = content;
-        this.sharing = sharing;
+        this.copyProvider = copyProvider;
     }
 
     /**
@@ -113,7 +113,10 @@ public final class FetchResult implements FetchedContent {
      * @throws IOException if the content is unavailable; a {@link NotSharedException} if the client can download it directly
      */
     static FetchResult of(
-            FetchWiring wiring, OriginClient.ContentAndBody checked, boolean mayDownload, SharedCopyProvider sharing)
+            FetchWiring wiring,
+            OriginClient.ContentAndBody checked,
+            boolean mayDownload,
+            SharedCopyProvider copyProvider)
             throws IOException {
         OriginContent content = checked.content();
         Representation found = content.representation();
@@ -132,7 +135,7 @@ public final class FetchResult implements FetchedContent {
                 content.bytes(),
                 identityOf(found),
                 mayDownload ? content : null,
-                sharing);
+                copyProvider);
         if (restriction.isPresent()) {
             result.bypass(restriction.get());
             checked.body().ifPresent(result::holdForFirstReader);
@@ -143,9 +146,10 @@ public final class FetchResult implements FetchedContent {
     }
 
     /** Creates a result that reads only from the cache or the group, never from the origin. Blocking. */
-    static FetchResult ofGroup(FetchWiring wiring, String key, SharedCopyProvider sharing) throws SharedCopy.Failure {
-        SharedCopy copy = sharing.join();
-        FetchResult result = new FetchResult(wiring, key, copy.bytes(), key, null, sharing);
+    static FetchResult ofGroup(FetchWiring wiring, String key, SharedCopyProvider copyProvider)
+            throws SharedCopy.Failure {
+        SharedCopy copy = copyProvider.join();
+        FetchResult result = new FetchResult(wiring, key, copy.bytes(), key, null, copyProvider);
         result.copy = copy;
         return result;
     }
@@ -168,14 +172,14 @@ public final class FetchResult implements FetchedContent {
 
     private void join() throws SharedCopy.Failure {
         try {
-            SharedCopy joined = sharing.join();
+            SharedCopy joined = copyProvider.join();
             if (joined.bytes() != bytes) {
                 throw new SharedCopy.Failure(
                         "the cached copy has " + joined.bytes() + " bytes instead of " + bytes, Fallback.BYPASS, null);
             }
             copy = joined;
         } catch (SharedCopy.Failure e) {
-            bypassAfter(e);
+            fallBackOrThrow(e);
         }
     }
 
@@ -193,18 +197,18 @@ public final class FetchResult implements FetchedContent {
             rejoins++;
             join();
         } else {
-            bypassAfter(failure);
+            fallBackOrThrow(failure);
         }
     }
 
-    private void bypassAfter(SharedCopy.Failure failure) throws SharedCopy.Failure {
+    private void fallBackOrThrow(SharedCopy.Failure failure) throws SharedCopy.Failure {
         if (failure.fallback() == Fallback.NONE || failure.fallback() == Fallback.RETRY_ONCE || content == null) {
             throw failure;
         }
         String reason = String.valueOf(failure.getMessage());
         if (failure.getCause() instanceof NotSharedException) {
             try {
-                segments = sharing.segments().orElse(null);
+                segments = copyProvider.segments().orElse(null);
             } catch (IOException e) {
                 reason += ", and it cannot be shared in segments: " + e.getMessage();
             }
@@ -212,7 +216,7 @@ public final class FetchResult implements FetchedContent {
         if (segments == null) {
             bypass(reason);
         } else {
-            from = From.UNDECIDED;
+            fromOverride = From.UNDECIDED;
             copy = null;
         }
     }
@@ -223,7 +227,7 @@ public final class FetchResult implements FetchedContent {
     }
 
     void setFrom(From source) {
-        from = source;
+        fromOverride = source;
     }
 
     /** Makes later results of {@link #source} read from the origin. */
@@ -237,7 +241,7 @@ public final class FetchResult implements FetchedContent {
     void reportBypass(String reason) {
         LOG.info("{} is downloaded for one client, bypassing the cache: {}", name, reason);
         bypassReason = Optional.of(reason);
-        from = null;
+        fromOverride = null;
     }
 
     /** Opens the current source for one reader. */
@@ -293,18 +297,18 @@ public final class FetchResult implements FetchedContent {
     }
 
     /** Accepts a response that no validator ties to earlier ones; {@link DeliveredBlocks} compares the bytes. */
-    private synchronized InputStream acceptUnvalidated(OriginClient.ContentAndBody now) throws IOException {
-        InputStream body = now.body().orElseThrow();
+    private synchronized InputStream acceptUnvalidated(OriginClient.ContentAndBody response) throws IOException {
+        InputStream body = response.body().orElseThrow();
         boolean wasIdentified = originContent().representation().identity().isPresent();
-        if (now.content().bytes() != bytes || (isVersionFrozen && wasIdentified)) {
+        if (response.content().bytes() != bytes || (isVersionFrozen && wasIdentified)) {
             OriginClient.close(body);
             throw isVersionFrozen
-                    ? OriginException.changed(now.content().request().url())
+                    ? OriginException.changed(response.content().request().url())
                     : new NotSharedException("the origin reports different lengths for it");
         }
         if (wasIdentified) {
-            content = now.content();
-            version = Sha256.hex(identityOf(now.content().representation()));
+            content = response.content();
+            version = Sha256.hex(identityOf(response.content().representation()));
         }
         isVersionFrozen = true;
         return body;
@@ -341,7 +345,7 @@ public final class FetchResult implements FetchedContent {
     @Override
     public From from() {
         SharedCopy shared = copy;
-        return Objects.requireNonNullElse(from, shared == null ? From.ORIGIN : shared.from());
+        return Objects.requireNonNullElse(fromOverride, shared == null ? From.ORIGIN : shared.from());
     }
 
     @Override
@@ -369,7 +373,7 @@ public final class FetchResult implements FetchedContent {
 
     @Override
     public Source<ByteString, NotUsed> content(long position) {
-        return parts(position, reader -> reader.readBatch(ELEMENT_BYTES_MAX));
+        return elementSource(position, reader -> reader.readBatch(ELEMENT_BYTES_MAX));
     }
 
     /** Returns whether the content is read in segments, in which case the cache does not keep it whole for a repeated request. */
@@ -395,14 +399,14 @@ public final class FetchResult implements FetchedContent {
 
     /** Like {@link #content(long)}, but emits {@link BlockChecksums}. Materialize it once. */
     public Source<ByteString, NotUsed> checksums(long position) {
-        return parts(position, new BlockChecksums()::nextBatch);
+        return elementSource(position, new BlockChecksums()::nextBatch);
     }
 
-    private Source<ByteString, NotUsed> parts(long position, ElementReader parts) {
+    private Source<ByteString, NotUsed> elementSource(long position, ElementReader elementReader) {
         requirePosition(position);
         return Source.unfoldResourceAsync(
                 () -> CompletableFuture.completedFuture(new ContentReader(this, position)),
-                reader -> FetchPool.supplyWhenFree(() -> nextElement(parts, reader), wiring.blocking()),
+                reader -> FetchPool.supplyWhenFree(() -> nextElement(elementReader, reader), wiring.blocking()),
                 reader -> CompletableFuture.supplyAsync(
                         () -> {
                             reader.close();
@@ -420,9 +424,9 @@ public final class FetchResult implements FetchedContent {
         }
     }
 
-    private static Optional<ByteString> nextElement(ElementReader parts, ContentReader reader) {
+    private static Optional<ByteString> nextElement(ElementReader elementReader, ContentReader reader) {
         try {
-            return parts.next(reader).map(ByteString::fromArrayUnsafe);
+            return elementReader.next(reader).map(ByteString::fromArrayUnsafe);
         } catch (IOException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }

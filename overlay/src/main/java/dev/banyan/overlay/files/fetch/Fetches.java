@@ -88,7 +88,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         this.bundles = new Bundles(this, wiring, resources);
         this.requests = new FetchRequests(this, wiring, resources, lookups, outputs);
         this.preloads = new Preloads(this, wiring, announcer, resources);
-        resources.store().ifPresent(cache -> cache.space().add(this));
+        resources.contentCache().ifPresent(cache -> cache.space().add(this));
     }
 
     /** Any thread. */
@@ -122,7 +122,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
      * Joins the transfer of content that was not in the cache. The caller has reserved room for it.
      *
      * @param isAuthorized whether the client has proved its right to read the content
-     * @param limit each member's upload limit for the transfer, in bits per second
+     * @param limitBitsPerSecond each member's upload limit for the transfer, in bits per second
      * @return empty if the content has entered the cache meanwhile
      */
     Optional<SharedCopy> join(
@@ -130,7 +130,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             FetchRequest request,
             boolean isAuthorized,
             OriginContent content,
-            long limit,
+            long limitBitsPerSecond,
             PendingFetch.@Nullable Preload preload)
             throws SharedCopy.Failure {
         String key = request.key();
@@ -151,10 +151,10 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                     null);
         }
         PendingFetch pending = Objects.requireNonNullElseGet(
-                findPending(key), () -> add(key, content.request().name(), request.bytes()));
-        if (pending.content == null && request.mode() != FetchRequest.Mode.GROUP_ONLY) {
-            pending.content = content;
-            pending.limit = limit;
+                findPending(key), () -> addPending(key, content.request().name(), request.bytes()));
+        if (pending.originRequest == null && request.mode() != FetchRequest.Mode.GROUP_ONLY) {
+            pending.originRequest = content;
+            pending.limit = limitBitsPerSecond;
         }
         pending.preload = pending.preload == null ? preload : pending.preload;
         if (isAuthorized && !pending.copy.isComplete()) {
@@ -194,12 +194,12 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     /** Called when complete content has left the cache. Any thread. */
     @Override
     public void evicted(String key) {
-        later(() -> core.onEvicted(key));
+        applyLater(() -> core.onEvicted(key));
     }
 
     /** Rejects requests for a file's first segment for a while, after the file failed its digest check. Any thread. */
     void receivedWrongSegments(String firstKey) {
-        later(() -> core.onWrongSegments(wiring.nowNanos(), firstKey));
+        applyLater(() -> core.onWrongSegments(wiring.nowNanos(), firstKey));
     }
 
     /** Returns why the request must bypass the group, if it must. */
@@ -211,7 +211,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     /** Withdraws a segment that can no longer be served from a client's output file, unless the segment is cached. Any thread. */
     private void outputSegmentDropped(String key) {
-        later(() -> core.isCached(key) ? List.of() : core.onEvicted(key));
+        applyLater(() -> core.isCached(key) ? List.of() : core.onEvicted(key));
     }
 
     /** Ends a download of this node at an operator's request. Any thread. */
@@ -228,7 +228,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         queries.close(reason);
         bundles.close();
         outputs.close();
-        resources.store().ifPresent(cache -> cache.space().remove(this));
+        resources.contentCache().ifPresent(cache -> cache.space().remove(this));
     }
 
     // ---- the group
@@ -240,8 +240,8 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             bundles.lookUp(key, bundle.get());
             return;
         }
-        if (resources.store().isEmpty()) {
-            later(() -> core.onCacheLookup(key, false));
+        if (resources.contentCache().isEmpty()) {
+            applyLater(() -> core.onCacheLookup(key, false));
             return;
         }
         CacheLookups.Lookup lookup = lookups.begin(key);
@@ -249,14 +249,14 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             boolean found = (store().has(key) && !UnsizedDownload.hasFailed(store(), key))
                     || outputs.find(key).isPresent()
                     || resources.blobs().find(key, isAuthorized).isPresent();
-            group.runOnLoop(() -> lookedUp(lookup, isAuthorized, found));
+            group.runOnLoop(() -> onLookupFinished(lookup, isAuthorized, found));
         };
         if (!resources.downloadPool().offer(search)) {
-            group.runOnLoop(() -> lookedUp(lookup, isAuthorized, false));
+            group.runOnLoop(() -> onLookupFinished(lookup, isAuthorized, false));
         }
     }
 
-    private void lookedUp(CacheLookups.Lookup lookup, boolean isAuthorized, boolean found) {
+    private void onLookupFinished(CacheLookups.Lookup lookup, boolean isAuthorized, boolean found) {
         lookup.close();
         if (!found && lookup.isStale()) {
             lookUp(lookup.key(), isAuthorized);
@@ -270,10 +270,10 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         if (grant.probeBytes() > 0) {
             if (core.mayDownload(grant.key())) {
                 OriginProbe.start(
-                        grant, Objects.requireNonNull(requirePending(grant.key()).content), resources, wiring);
+                        grant, Objects.requireNonNull(requirePending(grant.key()).originRequest), resources, wiring);
             }
         } else if (Bundle.isBundleKey(grant.key())) {
-            bundles.granted(grant);
+            bundles.onLeaseDecision(grant);
         } else {
             apply(core.onLeaseGranted(grant.key(), grant.grant()));
         }
@@ -295,15 +295,16 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     @Override
-    public TransferRunner createRunner(TransferRunner.Wiring runner, TransferCore transfer) {
+    public TransferRunner createRunner(TransferRunner.Wiring runnerWiring, TransferCore transfer) {
         TransferHeader header = transfer.header();
         SourceContent cached = announcedContent.remove(header.id());
         if (cached != null) {
-            return TransferRunner.send(runner, transfer, cached);
+            return TransferRunner.send(runnerWiring, transfer, cached);
         }
         FetchCore.Role role = core.roleIn(header);
         if (role == FetchCore.Role.PASS_ON && header.source().equals(wiring.self())) {
-            return TransferRunner.relayFromMemory(runner, transfer, "the download was withdrawn before it started");
+            return TransferRunner.relayFromMemory(
+                    runnerWiring, transfer, "the download was withdrawn before it started");
         }
         if (role == FetchCore.Role.PASS_ON) {
             String reason = whyNotStored(header).orElse("this node does not cache it");
@@ -312,22 +313,24 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                     header.fileName(),
                     header.source().name(),
                     reason);
-            return TransferRunner.relayFromMemory(runner, transfer, reason);
+            return TransferRunner.relayFromMemory(runnerWiring, transfer, reason);
         }
         PendingFetch pending = requirePending(FetchCore.keyOf(header));
-        CompletableFuture<Void> closed = wiring.factory().predecessorsClosed(header);
+        CompletableFuture<Void> predecessorsClosed = wiring.factory().predecessorsClosed(header);
         if (role == FetchCore.Role.DOWNLOAD) {
             Download download = Objects.requireNonNull(pending.download);
-            return TransferRunner.fetch(runner, transfer, store().directory(), closed, download::begin);
+            return TransferRunner.fetch(
+                    runnerWiring, transfer, store().directory(), predecessorsClosed, download::begin);
         }
         pending.copy.setFrom(From.GROUP);
         // Without room the transfer starts anyway, and fails if the disk is really full.
-        CompletableFuture<Void> ready = CompletableFuture.allOf(closed, pending.roomReserved.exceptionally(_ -> null));
-        return TransferRunner.receive(runner, transfer, store().directory(), Optional.empty(), ready);
+        CompletableFuture<Void> ready =
+                CompletableFuture.allOf(predecessorsClosed, pending.roomReserved.exceptionally(_ -> null));
+        return TransferRunner.receive(runnerWiring, transfer, store().directory(), Optional.empty(), ready);
     }
 
     private Optional<String> whyNotStored(TransferHeader header) {
-        if (resources.store().isEmpty()) {
+        if (resources.contentCache().isEmpty()) {
             return Optional.of("banyan.origin.directory is not set");
         }
         String key = FetchCore.keyOf(header);
@@ -364,11 +367,15 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     /** Creates the header of a new transfer from this node. Any thread. */
-    TransferHeader header(String name, long bytes, RecipientSet recipients, OriginFetch fetch) {
+    TransferHeader newHeader(String name, long bytes, RecipientSet recipients, OriginFetch fetch) {
         // Several segments are transferred at once, so they can have larger chunks and still keep the links busy.
-        int overlap = CacheKeys.isSegment(fetch.key()) ? Segments.WINDOW : 1;
+        int concurrentCount = CacheKeys.isSegment(fetch.key()) ? Segments.READ_WINDOW_SEGMENTS : 1;
         return wiring.downloadHeader(
-                name, bytes, Bundle.isBundleKey(fetch.key()) ? BUNDLE_CHUNK_FACTOR : overlap, recipients, fetch);
+                name,
+                bytes,
+                Bundle.isBundleKey(fetch.key()) ? BUNDLE_CHUNK_FACTOR : concurrentCount,
+                recipients,
+                fetch);
     }
 
     /** Returns the keys of the download's earlier versions. Blocks until complete manifests are in the cache. */
@@ -406,7 +413,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     private PendingFetch addUnrequested(TransferHeader header) {
         String key = FetchCore.keyOf(header);
-        PendingFetch pending = add(key, header.fileName(), header.fileBytes());
+        PendingFetch pending = addPending(key, header.fileName(), header.fileBytes());
         try {
             pending.roomReserved = CompletableFuture.runAsync(
                     () -> requests.reserve(key, pending.name, header.fileBytes())
@@ -418,7 +425,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         return pending;
     }
 
-    private PendingFetch add(String key, String name, long bytes) {
+    private PendingFetch addPending(String key, String name, long bytes) {
         PendingFetch pending = new PendingFetch(name, new IncomingCopy(store(), key, bytes, this::applyLaterIfTracked));
         pendingByName.put(StoredName.of(key), pending);
         queries.transferStarted(key, pending.copy);
@@ -447,7 +454,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     private ContentCache store() {
-        return resources.store().orElseThrow();
+        return resources.contentCache().orElseThrow();
     }
 
     private static SharedCopy.Failure failure(
@@ -456,13 +463,13 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 fallback == Fallback.BYPASS ? reason : "cannot fetch " + name + ": " + reason, fallback, cause);
     }
 
-    private void later(Supplier<List<FetchEffect>> input) {
+    private void applyLater(Supplier<List<FetchEffect>> input) {
         group.runOnLoop(() -> apply(input.get()));
     }
 
     /** Applies the input on the event loop, unless the copy is no longer tracked: its key may have been reused. */
     private void applyLaterIfTracked(IncomingCopy copy, IncomingCopy.CoreInput input) {
-        later(() -> {
+        applyLater(() -> {
             PendingFetch pending = findPending(copy.key());
             return pending != null && pending.copy.equals(copy) ? input.on(core, wiring.nowNanos()) : List.of();
         });
@@ -474,10 +481,10 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     /** Executes effects. Calls to the coordinator come last, because it may respond synchronously with the core's next input. */
     private void apply(List<FetchEffect> effects, @Nullable IOException cause) {
-        List<TransferCoordinator.Call> calls = new ArrayList<>();
+        List<TransferCoordinator.Call> coordinatorCalls = new ArrayList<>();
         for (FetchEffect effect : effects) {
             switch (effect) {
-                case FetchEffect.TellCoordinator tell -> calls.add(tell.call());
+                case FetchEffect.TellCoordinator tell -> coordinatorCalls.add(tell.call());
                 case FetchEffect.StartDownload start -> startDownload(start);
                 case FetchEffect.StopDownload stop -> stopDownload(stop);
                 case FetchEffect.ServeCached serve -> serveCached(serve);
@@ -487,14 +494,14 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                     group.runOnLoop(Duration.ofNanos(wake.delayNanos()), () -> apply(core.tick(wiring.nowNanos())));
             }
         }
-        calls.forEach(wiring::tellCoordinator);
+        coordinatorCalls.forEach(wiring::tellCoordinator);
     }
 
     private void startDownload(FetchEffect.StartDownload effect) {
         PendingFetch pending = requirePending(effect.key());
-        OriginContent content = Objects.requireNonNull(pending.content);
+        OriginContent content = Objects.requireNonNull(pending.originRequest);
         PendingFetch.Preload preload = effect.preloads() ? pending.preload : null;
-        TransferHeader header = header(
+        TransferHeader header = newHeader(
                 pending.name,
                 content.bytes(),
                 preload == null ? RecipientSet.ALL : preload.recipients(),
@@ -504,7 +511,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 header,
                 new OriginDownload(resources.wiring(), content, pending.copy.retries()),
                 resources,
-                offset -> later(() -> core.onDownloadHeartbeat(header, offset)),
+                offset -> applyLater(() -> core.onDownloadHeartbeat(header, offset)),
                 (failure, why) -> group.runOnLoop(() -> downloadFailed(header, failure, why)));
         offerPatchesThen(
                 header,
@@ -529,8 +536,8 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     private void serveCached(FetchEffect.ServeCached effect) {
-        Runnable offer = () -> resources.store().ifPresent(store -> serve(store, effect));
-        if (!queries.download(effect.key(), resources.downloadPool(), offer)) {
+        Runnable offer = () -> resources.contentCache().ifPresent(store -> serve(store, effect));
+        if (!queries.startDownload(effect.key(), resources.downloadPool(), offer)) {
             resources.downloadPool().offer(offer);
         }
     }
@@ -570,7 +577,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             wiring.tellCoordinatorLater((coordinator, now) -> coordinator.declineLease(now, key, effect.grant()));
             return;
         }
-        TransferHeader header = header(
+        TransferHeader header = newHeader(
                 Bundle.isBundleKey(key) ? "image layers" : "cached content",
                 file.sizeBytes(),
                 RecipientSet.ALL,

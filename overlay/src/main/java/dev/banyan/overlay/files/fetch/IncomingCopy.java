@@ -28,7 +28,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         List<FetchEffect> on(FetchCore core, long nowNanos);
     }
 
-    private final ContentCache store;
+    private final ContentCache cache;
     private final String key;
     private final long bytes;
     private final BiConsumer<IncomingCopy, CoreInput> submitInput;
@@ -43,8 +43,8 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     private @Nullable Failure failure;
     private int readers;
 
-    IncomingCopy(ContentCache store, String key, long bytes, BiConsumer<IncomingCopy, CoreInput> submitInput) {
-        this.store = store;
+    IncomingCopy(ContentCache cache, String key, long bytes, BiConsumer<IncomingCopy, CoreInput> submitInput) {
+        this.cache = cache;
         this.key = key;
         this.bytes = bytes;
         this.submitInput = submitInput;
@@ -77,13 +77,13 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
     @Override
     public void onComplete(VerifiedFile source, boolean digestChecked) throws StoreException {
-        String identity = key.startsWith(CacheKeys.UNSIZED_PREFIX) && bytes > 0
+        String keyWithoutPrefix = key.startsWith(CacheKeys.UNSIZED_PREFIX) && bytes > 0
                 ? key.substring(key.indexOf(' ') + 1)
                 : CacheKeys.withoutImage(key);
-        if (!digestChecked && identity.startsWith(Digests.KEY_PREFIX)) {
-            requireDigest(source, identity);
+        if (!digestChecked && keyWithoutPrefix.startsWith(Digests.KEY_PREFIX)) {
+            requireDigest(source, keyWithoutPrefix);
         }
-        store.storeDigests(key, source);
+        cache.storeDigests(key, source);
         synchronized (this) {
             file = source;
             complete = true;
@@ -94,10 +94,10 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
     /** Verifies the whole content against its digest. Chunk digests prove only that it equals the sender's copy, which may be damaged. */
     private void requireDigest(VerifiedFile source, String digest) throws StoreException {
-        MessageDigest whole = Sha256.create();
-        source.forEachChunk(whole::update);
+        MessageDigest contentDigest = Sha256.create();
+        source.forEachChunk(contentDigest::update);
         try {
-            Digests.requireMatchesKey(digest, whole);
+            Digests.requireMatchesKey(digest, contentDigest);
         } catch (StoreException e) {
             String reason = "another member sent a damaged copy: " + e.getMessage();
             submitInput.accept(this, (core, now) -> core.onWrongContent(now, key, reason));
@@ -131,7 +131,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         try (Cursor cursor = open()) {
             cursor.await(bytes);
         }
-        if (store.find(key).isPresent()) {
+        if (cache.find(key).isPresent()) {
             return;
         }
         Failure cause;
@@ -141,7 +141,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
             }
             cause = failure;
         }
-        if (store.find(key).isEmpty()) {
+        if (cache.find(key).isEmpty()) {
             reportDamage();
             throw new Failure("the cached copy is missing", Fallback.REJOIN, cause);
         }
@@ -189,23 +189,23 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
     private final class Reader implements Cursor {
         /** The transfer's file on which a read has failed, usually because the transfer has ended. It is not tried again. */
-        private @Nullable VerifiedFile unreadable;
+        private @Nullable VerifiedFile unreadableFile;
         /** Reads the committed file, once the content is complete and its transfer has ended. */
-        private volatile @Nullable Cursor cached;
+        private volatile @Nullable Cursor committedCursor;
 
         private volatile boolean closed;
 
         @Override
         public VerifiedFile await(long end) throws IOException {
-            Cursor committed = cached;
+            Cursor committed = committedCursor;
             if (committed == null) {
                 VerifiedFile growing = awaitTransferFile(end);
                 if (growing != null) {
                     return growing;
                 }
                 awaitCommit();
-                committed = new CachedCopy(store, key, bytes, IncomingCopy.this::reportDamage).open();
-                cached = committed;
+                committed = new CachedCopy(cache, key, bytes, IncomingCopy.this::reportDamage).open();
+                committedCursor = committed;
             }
             if (closed) {
                 committed.close();
@@ -217,7 +217,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         private @Nullable VerifiedFile awaitTransferFile(long end) throws IOException {
             synchronized (IncomingCopy.this) {
                 while (!closed) {
-                    boolean isReadable = file != null && !file.equals(unreadable);
+                    boolean isReadable = file != null && !file.equals(unreadableFile);
                     if (complete) {
                         return isReadable ? file : null;
                     }
@@ -235,7 +235,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
         @Override
         public void failed(VerifiedFile source, StoreException cause) throws Failure {
-            Cursor committed = cached;
+            Cursor committed = committedCursor;
             if (committed != null) {
                 committed.failed(source, cause);
             } else if (cause.kind() == StoreException.Kind.SOURCE_CHANGED && !isComplete()) {
@@ -243,7 +243,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
                 throw new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
             } else {
                 // If complete content is damaged, reading the committed file detects the damage and evicts the file.
-                unreadable = source;
+                unreadableFile = source;
             }
         }
 
@@ -254,7 +254,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
                 closed = true;
                 IncomingCopy.this.notifyAll();
             }
-            Cursor committed = cached;
+            Cursor committed = committedCursor;
             if (committed != null) {
                 committed.close();
             }

@@ -44,20 +44,21 @@ final class OriginBlocks implements BlockSource {
                 BLOCK_BYTES_MIN, Math.min(BLOCK_BYTES_MAX, Long.highestOneBit(result.bytes() / TARGET_BLOCK_COUNT)));
     }
 
-    private Representation offered() {
+    private Representation representation() {
         return result.originContent().representation();
     }
 
-    private boolean hasValidator() {
-        return offered().identity().isPresent() && offered().digest().isEmpty();
+    private boolean isIdentifiedByValidator() {
+        return representation().identity().isPresent()
+                && representation().digest().isEmpty();
     }
 
     @Override
     public @Nullable BlockIdentity read(long position, int length, byte[] into, int offset) throws IOException {
         InputStream in = body;
         if (in == null || position < bodyPosition) {
-            boolean isVerifiedLater = offered().digest().isPresent() && result.clientVerifiesDigest();
-            in = open(hasValidator() || isVerifiedLater ? position : 0);
+            boolean isVerifiedByClient = representation().digest().isPresent() && result.clientVerifiesDigest();
+            in = open(isIdentifiedByValidator() || isVerifiedByClient ? position : 0);
         }
         while (bodyPosition < position) {
             readFully(in, into, offset, (int) Math.min(length, position - bodyPosition));
@@ -65,13 +66,13 @@ final class OriginBlocks implements BlockSource {
         readFully(in, into, offset, length);
         if (bodyPosition == result.bytes() && verifiesDigest) {
             try {
-                Digests.requireMatchesKey(offered().digest().orElseThrow(), contentDigest);
+                Digests.requireMatchesKey(representation().digest().orElseThrow(), contentDigest);
             } catch (StoreException e) {
                 result.reportDigestMismatch();
                 throw e;
             }
         }
-        return hasValidator()
+        return isIdentifiedByValidator()
                 ? null
                 : new BlockIdentity(Digests.ofChunk(Unpooled.wrappedBuffer(into, offset, length)), in);
     }
@@ -82,7 +83,7 @@ final class OriginBlocks implements BlockSource {
         body = in;
         bodyPosition = offset;
         contentDigest.reset();
-        verifiesDigest = offset == 0 && offered().digest().isPresent();
+        verifiesDigest = offset == 0 && representation().digest().isPresent();
         if (closed) {
             closeBody();
             throw new ClosedChannelException();

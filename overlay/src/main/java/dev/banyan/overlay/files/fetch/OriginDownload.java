@@ -109,8 +109,8 @@ public final class OriginDownload {
         }
     }
 
-    /** @param expectsPauses true for parallel ranges, where data pauses before each range */
-    private void drain(InputStream body, Sink sink, boolean expectsPauses) throws IOException {
+    /** @param isSilenceNormal true for parallel ranges, where data pauses before each range */
+    private void drain(InputStream body, Sink sink, boolean isSilenceNormal) throws IOException {
         try (body) {
             byte[] part = new byte[(int) Math.min(BUFFER_BYTES, content.bytes())];
             while (position < content.bytes()) {
@@ -125,7 +125,7 @@ public final class OriginDownload {
                 long end = position + length;
                 position = end;
                 // The last append syncs the file, which can take long.
-                expectsSilence = expectsPauses || end == content.bytes();
+                expectsSilence = isSilenceNormal || end == content.bytes();
                 lastDataNanos = wiring.nanoClock().getAsLong();
                 sink.append(part, length);
             }

@@ -45,9 +45,9 @@ final class OriginProbe {
     /** Whether that many bytes arrive within {@link #DURATION}. The wait for the response headers is a one-time cost, and is excluded. */
     private static boolean deliversInTime(InputStream body, long bytes, TransferWiring wiring) throws IOException {
         long deadlineNanos = wiring.nowNanos() + DURATION.toNanos();
-        byte[] part = new byte[BUFFER_BYTES];
+        byte[] buffer = new byte[BUFFER_BYTES];
         for (long remaining = bytes; remaining > 0; ) {
-            int count = body.read(part);
+            int count = body.read(buffer);
             if (count < 0 || wiring.nowNanos() - deadlineNanos > 0) {
                 return false;
             }

@@ -13,7 +13,7 @@ final class PendingFetch {
     final IncomingCopy copy;
     /** The request that a download uses, with its client's credentials; null if no client allows a download. */
     @Nullable
-    OriginContent content;
+    OriginContent originRequest;
     /** Each member's upload limit for the download, in bits per second; 0 for no limit. */
     long limit;
     /** The preload that waits for this node's download. */

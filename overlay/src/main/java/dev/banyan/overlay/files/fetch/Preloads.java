@@ -45,7 +45,7 @@ public final class Preloads {
     private static final int ATTEMPTS_MAX = 2;
 
     /** The most requests to origins that one call of {@link #identify(List)} runs concurrently. */
-    private static final int CHECKS_MAX = 4;
+    private static final int CONCURRENT_CHECKS_MAX = 4;
 
     /**
      * One of several files that are preloaded together.
@@ -86,10 +86,13 @@ public final class Preloads {
      */
     public CompletionStage<Transfer> preload(URI uri, FetchOptions options, RecipientSet recipients, long limit) {
         PendingFetch.Preload preload = new PendingFetch.Preload(recipients, limit, new CompletableFuture<>());
-        Optional<String> known = options.digest().filter(_ -> options.onlyFromGroup());
-        FetchRequests.Task<Boolean> task = known.isPresent()
+        Optional<String> groupOnlyDigest = options.digest().filter(_ -> options.onlyFromGroup());
+        FetchRequests.Task<Boolean> task = groupOnlyDigest.isPresent()
                 ? () -> fetchAndSend(
-                        known.get(), known.get(), () -> fetches.requests().findInCacheOrGroup(known.get()), preload)
+                        groupOnlyDigest.get(),
+                        groupOnlyDigest.get(),
+                        () -> fetches.requests().findInCacheOrGroup(groupOnlyDigest.get()),
+                        preload)
                 : () -> fetchAndSend(check(uri, options), options, preload);
         var _ = fetches.requests().submit(task).exceptionally(preload.begun()::completeExceptionally);
         return preload.begun();
@@ -117,7 +120,7 @@ public final class Preloads {
         };
         return CompletableFuture.allOf(
                         Stream.generate(() -> fetches.requests().submit(drain).toCompletableFuture())
-                                .limit(CHECKS_MAX)
+                                .limit(CONCURRENT_CHECKS_MAX)
                                 .toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> new Entries(lengths, skipped.get()));
     }
@@ -130,11 +133,11 @@ public final class Preloads {
         String key = (content == null ? item.options().digest() : content.cacheKey())
                 .orElseThrow(() -> new NotSharedException("it has no cache key"));
         long bytes = content == null ? item.bytes().orElseThrow() : content.bytes();
-        ContentCache store = fetches.requests().store();
-        if (!store.space().fitsLimit(key, bytes) && !store.has(key)) {
+        ContentCache cache = fetches.requests().requireCache();
+        if (!cache.space().fitsLimit(key, bytes) && !cache.has(key)) {
             throw new OverlayException(HttpUrl.of(item.uri()) + " has " + DiskBudget.formatSize(bytes)
                     + " and must pass through this node's cache, which has room for "
-                    + DiskBudget.formatSize(store.space().unpinnedLimitBytes())
+                    + DiskBudget.formatSize(cache.space().unpinnedLimitBytes())
                     + "; raise banyan.origin.limit, or preload from another node");
         }
         lengths.put(StoredName.of(key), bytes);
@@ -157,11 +160,12 @@ public final class Preloads {
 
     private boolean fetchAndSend(OriginContent content, FetchOptions options, PendingFetch.Preload preload)
             throws IOException {
-        Representation found = content.representation();
-        String key = found.cacheKey()
+        Representation representation = content.representation();
+        String key = representation
+                .cacheKey()
                 .orElseThrow(() -> new NotSharedException(
-                        found.restriction().orElseThrow() + "; members could not use a preloaded copy"
-                                + (found.length().isPresent() ? " unless its digest is given" : "")));
+                        representation.restriction().orElseThrow() + "; members could not use a preloaded copy"
+                                + (representation.length().isPresent() ? " unless its digest is given" : "")));
         return fetchAndSend(
                 key,
                 content.request().name(),
@@ -171,10 +175,10 @@ public final class Preloads {
 
     /** Gets the content into the cache, then sends the cached copy, unless a download has already started the transfer. Blocks. */
     private boolean fetchAndSend(
-            String key, String name, FetchResult.SharedCopyProvider sharing, PendingFetch.Preload preload)
+            String key, String name, FetchResult.SharedCopyProvider copyProvider, PendingFetch.Preload preload)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
-            if (sharing.join() instanceof IncomingCopy copy) {
+            if (copyProvider.join() instanceof IncomingCopy copy) {
                 copy.awaitCommit();
             }
             if (preload.begun().isDone()) {
@@ -185,7 +189,7 @@ public final class Preloads {
                 // the preload.
                 CachedFile file = fetches.requests().openVerified(key);
                 TransferHeader draft =
-                        fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
+                        fetches.newHeader(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
                 fetches.offerPatchesThen(
                         draft, preload.limit(), () -> afterEarlierPreloads(key, () -> send(key, draft, file, preload)));
                 return true;
@@ -199,18 +203,18 @@ public final class Preloads {
 
     /** Runs {@code next} once no preload of the key is running. A second transfer would supersede the first before it has finished. */
     private void afterEarlierPreloads(String key, Runnable next) {
-        Transfer before = running.get(key);
-        if (before == null || before.completion().toCompletableFuture().isDone()) {
+        Transfer earlier = running.get(key);
+        if (earlier == null || earlier.completion().toCompletableFuture().isDone()) {
             next.run();
         } else {
-            before.completion().whenComplete((_, _) -> afterEarlierPreloads(key, next));
+            earlier.completion().whenComplete((_, _) -> afterEarlierPreloads(key, next));
         }
     }
 
     /** @param draft the header with a placeholder for the lease epoch, which this method fills in */
     private void send(String key, TransferHeader draft, CachedFile file, PendingFetch.Preload preload) {
         boolean accepted = group.runOnLoop(() -> {
-            OriginFetch fetch = new OriginFetch(key, group.core().nextGrant(key), true);
+            OriginFetch fetch = new OriginFetch(key, group.core().nextLeaseEpoch(key), true);
             send(file, draft.withNameAndKind(draft.fileName(), new TransferKind.Fetched(fetch)), preload);
             wiring.tellCoordinator((coordinator, now) -> coordinator.downloadCompleted(now, key));
         });

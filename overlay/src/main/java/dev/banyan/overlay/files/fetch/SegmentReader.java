@@ -43,10 +43,10 @@ final class SegmentReader extends BlockInputStream {
 
     private final Segments segments;
     private final FetchResult result;
-    private final SegmentPacer pace;
+    private final SegmentPacer pacer;
     private final Optional<OutputFiles.Output> output;
 
-    /** The current and the prefetched segments, by offset; at most {@link Segments#WINDOW}. */
+    /** The current and the prefetched segments, by offset; at most {@link Segments#READ_WINDOW_SEGMENTS}. */
     private final Map<Long, RequestedSegment> window = new ConcurrentHashMap<>();
 
     private final Retries retries = Retries.forNode();
@@ -66,7 +66,7 @@ final class SegmentReader extends BlockInputStream {
     SegmentReader(Segments segments, FetchResult result, long position) {
         this.segments = segments;
         this.result = result;
-        this.pace = new SegmentPacer(result.wiring().nanoClock().getAsLong());
+        this.pacer = new SegmentPacer(result.wiring().nanoClock().getAsLong());
         this.position = position;
         this.output = segments.output().get();
         this.requestDeadline = Credentials.expiry(segments.whole().request())
@@ -83,11 +83,11 @@ final class SegmentReader extends BlockInputStream {
             if (originResponse != null || Instant.now().isAfter(requestDeadline)) {
                 return originResponse().read(into, offset, length);
             }
-            long start = position - position % segments.segmentBytes();
+            long segmentStart = position - position % segments.segmentBytes();
             try {
-                readChunk(start);
+                readChunk(segmentStart);
             } catch (SharedCopy.Failure e) {
-                release(start);
+                release(segmentStart);
                 recover(e);
             }
         }
@@ -128,13 +128,13 @@ final class SegmentReader extends BlockInputStream {
         }
     }
 
-    private void readChunk(long start) throws IOException {
-        boolean isNew = position == start || !window.containsKey(start);
-        RequestedSegment segment = request(start);
+    private void readChunk(long segmentStart) throws IOException {
+        boolean isNew = position == segmentStart || !window.containsKey(segmentStart);
+        RequestedSegment segment = request(segmentStart);
         if (isNew) {
-            prefetchAfter(start);
+            prefetchAfter(segmentStart);
         }
-        long offsetInSegment = position - start;
+        long offsetInSegment = position - segmentStart;
         int chunkBytes = segment.cursor().await(offsetInSegment + 1).chunkBytes();
         int length = (int) Math.min(
                 chunkBytes - offsetInSegment % chunkBytes, segment.copy().bytes() - offsetInSegment);
@@ -144,7 +144,7 @@ final class SegmentReader extends BlockInputStream {
         try {
             file.read(offsetInSegment, length, chunk.clear());
             if (isLast && output.isPresent()) {
-                output.get().add(segment.key(), start, file);
+                output.get().add(segment.key(), segmentStart, file);
             }
         } catch (StoreException e) {
             chunk.clear();
@@ -154,22 +154,22 @@ final class SegmentReader extends BlockInputStream {
         result.setFrom(segment.copy().from());
         position += length;
         if (isLast) {
-            release(start);
-            evictBehind(start);
+            release(segmentStart);
+            evictBehind(segmentStart);
             rejoins = 0;
         }
     }
 
-    /** Evicts the segment half a cache size before {@code start}, after waiting for slower members to get it. */
-    private void evictBehind(long start) throws IOException {
-        Optional<String> key = segments.keyToEvictBehind(start);
+    /** Evicts the segment half a cache size before {@code segmentStart}, after waiting for slower members to get it. */
+    private void evictBehind(long segmentStart) throws IOException {
+        Optional<String> key = segments.keyToEvictBehind(segmentStart);
         if (key.isEmpty()) {
             return;
         }
         // With an output file there is no need to wait: slower members are served from that file.
         while (output.isEmpty()
                 && !closed.get()
-                && pace.mustWait(
+                && pacer.mustWait(
                         result.wiring().nanoClock().getAsLong(),
                         segments.requests().deliveryCountOf(key.get()))) {
             result.wiring().pause().sleep(DELIVERY_POLL);
@@ -177,10 +177,12 @@ final class SegmentReader extends BlockInputStream {
         segments.requests().evict(key.get());
     }
 
-    private void prefetchAfter(long start) throws IOException {
-        long end = Math.min(segments.whole().bytes(), start + (long) Segments.WINDOW * segments.segmentBytes());
+    private void prefetchAfter(long segmentStart) throws IOException {
+        long end = Math.min(
+                segments.whole().bytes(),
+                segmentStart + (long) Segments.READ_WINDOW_SEGMENTS * segments.segmentBytes());
         try {
-            for (long next = start + segments.segmentBytes(); next < end; next += segments.segmentBytes()) {
+            for (long next = segmentStart + segments.segmentBytes(); next < end; next += segments.segmentBytes()) {
                 request(next);
             }
         } catch (SharedCopy.Failure e) {
@@ -188,27 +190,27 @@ final class SegmentReader extends BlockInputStream {
         }
     }
 
-    private RequestedSegment request(long start) throws IOException {
-        RequestedSegment segment = window.get(start);
+    private RequestedSegment request(long segmentStart) throws IOException {
+        RequestedSegment segment = window.get(segmentStart);
         if (segment == null) {
-            OriginContent content =
-                    segments.segmentAt(start, result.from() == FetchedContent.From.ORIGIN ? Duration.ZERO : PEER_WAIT);
+            OriginContent content = segments.segmentAt(
+                    segmentStart, result.from() == FetchedContent.From.ORIGIN ? Duration.ZERO : PEER_WAIT);
             SharedCopy copy = segments.join(content);
             if (copy.bytes() != content.bytes()) {
                 throw new SharedCopy.Failure("a cached segment has the wrong length", Fallback.BYPASS, null);
             }
             segment = new RequestedSegment(content.cacheKey().orElseThrow(), copy, copy.open());
-            window.put(start, segment);
+            window.put(segmentStart, segment);
         }
         if (closed.get()) {
-            release(start);
+            release(segmentStart);
             throw new ClosedChannelException();
         }
         return segment;
     }
 
-    private void release(long start) {
-        RequestedSegment segment = window.remove(start);
+    private void release(long segmentStart) {
+        RequestedSegment segment = window.remove(segmentStart);
         if (segment != null) {
             segment.cursor().close();
         }

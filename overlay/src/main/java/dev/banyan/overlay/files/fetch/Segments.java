@@ -21,11 +21,11 @@ record Segments(
         FetchRequests requests,
         Supplier<Optional<OutputFiles.Output>> output) {
     /** The number of segments that a reader requests at a time. Reading ahead hides the time that a transfer takes to start. */
-    static final int WINDOW = 3;
+    static final int READ_WINDOW_SEGMENTS = 3;
 
     /** Returns the segment at {@code offset}, a multiple of the segment size. Its download waits {@code delay} before using the origin. */
     OriginContent segmentAt(long offset, Duration delay) {
-        return whole.part(new OriginContent.Segment(
+        return whole.withSegment(new OriginContent.Segment(
                 offset, (int) Math.min(segmentBytes, whole.bytes() - offset), options.digest(), delay));
     }
 
@@ -36,8 +36,9 @@ record Segments(
 
     /** Returns the key of the segment that lies half a cache size before {@code offset}. Evicting it keeps one file from filling the cache. */
     Optional<String> keyToEvictBehind(long offset) {
-        long old = offset - requests.store().space().unpinnedLimitBytes() / 2 / segmentBytes * segmentBytes;
-        return old < 0 ? Optional.empty() : Optional.of(keyAt(old));
+        long evictedOffset =
+                offset - requests.requireCache().space().unpinnedLimitBytes() / 2 / segmentBytes * segmentBytes;
+        return evictedOffset < 0 ? Optional.empty() : Optional.of(keyAt(evictedOffset));
     }
 
     /** After a digest mismatch, evicts all segments, as any may be wrong; later requests use the origin. Blocking. */

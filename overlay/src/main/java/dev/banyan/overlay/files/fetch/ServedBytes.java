@@ -5,22 +5,22 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the downloaded bytes that this node has served to its clients, by source: cache, group or origin. Thread-safe. */
 public final class ServedBytes {
-    private final LongAdder store = new LongAdder();
+    private final LongAdder cache = new LongAdder();
     private final LongAdder group = new LongAdder();
     private final LongAdder origin = new LongAdder();
 
-    public void add(From from, long bytes) {
-        counter(from).add(bytes);
+    public void add(From source, long bytes) {
+        counter(source).add(bytes);
     }
 
     /** Returns the bytes from one source. Those of an undecided source count as the group's. */
-    public long from(From from) {
-        return counter(from).sum();
+    public long total(From source) {
+        return counter(source).sum();
     }
 
-    private LongAdder counter(From from) {
-        return switch (from) {
-            case STORE -> store;
+    private LongAdder counter(From source) {
+        return switch (source) {
+            case STORE -> cache;
             case ORIGIN -> origin;
             case GROUP, UNDECIDED -> group;
         };

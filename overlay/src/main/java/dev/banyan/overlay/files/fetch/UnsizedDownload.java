@@ -55,7 +55,7 @@ final class UnsizedDownload {
     /** Stores the entry unless the download is cancelled. Blocking. */
     void run() throws IOException {
         lastDataNanos = System.nanoTime();
-        ContentCache store = requests.store();
+        ContentCache store = requests.requireCache();
         try {
             store.add(key, this::downloadTo);
             succeeded = true;
@@ -64,7 +64,7 @@ final class UnsizedDownload {
                 throw e;
             }
             LOG.warn("cannot share {}: {}", content.request(), e.getMessage());
-            store.label(key, content.request().name());
+            store.writeLabel(key, content.request().name());
             store.add(key, _ -> {});
         } finally {
             if (!requests.isInUse(key)) {
@@ -105,7 +105,7 @@ final class UnsizedDownload {
     }
 
     private long reserve(long bytes) throws NotSharedException {
-        if (!requests.store().space().fitsLimit(2 * bytes)) {
+        if (!requests.requireCache().space().fitsLimit(2 * bytes)) {
             throw new NotSharedException("it has no stated length, and exceeds half of banyan.origin.limit");
         }
         long wanted = bytes + Math.min(bytes / 4, RESERVATION_STEP_BYTES);

@@ -29,7 +29,7 @@ public final class DeploymentPrograms {
     }
 
     /** Runs the program whose output is attached to the report of a failure, with the time limit of a health check. The result is reported as for {@link #runHealthCheck}. */
-    public void runFailureOutput(Invocation invocation, Consumer<HookRun> listener) {
+    public void collectFailureOutput(Invocation invocation, Consumer<HookRun> listener) {
         runUnrecorded(HookProcess.Role.FAILURE_OUTPUT, invocation, listener);
     }
 
@@ -41,30 +41,30 @@ public final class DeploymentPrograms {
 
     /** Runs a lifecycle hook. If the node dies, it terminates the hook at its next start. The result is reported as for {@link #runHealthCheck}. */
     public void runLifecycleHook(Invocation invocation, Consumer<HookRun> listener) {
-        String run = UUID.randomUUID().toString();
+        String runId = UUID.randomUUID().toString();
         HookRecord record = new HookRecord(
                 HookRecord.FORMAT,
                 invocation.target.toString(),
-                HookRecord.DEPLOYMENT_PREFIX + run,
+                HookRecord.DEPLOYMENT_PREFIX + runId,
                 invocation.source,
                 invocation.version,
                 0,
                 false,
-                run,
+                runId,
                 Optional.empty());
         // Go through the scheduler thread, so that hooks left over from the node's previous run are terminated first.
         threads.runOnScheduler(() -> threads.forDeployments().execute(() -> {
             records.writeIfPossible(record);
-            runOnce(HookProcess.Role.HOOK, invocation, run).ifPresent(result -> {
+            runOnce(HookProcess.Role.HOOK, invocation, runId).ifPresent(result -> {
                 records.remove(record);
                 listener.accept(result);
             });
         }));
     }
 
-    private Optional<HookRun> runOnce(HookProcess.Role role, Invocation invocation, String run) {
+    private Optional<HookRun> runOnce(HookProcess.Role role, Invocation invocation, String runId) {
         try {
-            return launcher.run(role, invocation, run);
+            return launcher.run(role, invocation, runId);
         } catch (IOException e) {
             return Optional.of(HookRun.failed("it did not run: " + e, List.of()));
         }

@@ -28,14 +28,14 @@ final class HookLauncher {
     /**
      * Runs a program and waits for it.
      *
-     * @param run a unique ID, by which the node finds this run's leftover processes after a restart
+     * @param runId a unique ID, by which the node finds this run's leftover processes after a restart
      * @return empty if the node stops first
      * @throws IOException if the received file cannot be read to compute its digest
      */
-    Optional<HookRun> run(HookProcess.Role role, Invocation invocation, String run) throws IOException {
+    Optional<HookRun> run(HookProcess.Role role, Invocation invocation, String runId) throws IOException {
         Duration timeout = role == HookProcess.Role.HOOK ? hookTimeout : CHECK_TIMEOUT;
         HookProcess process = new HookProcess(
-                role, invocation.program, environment(invocation, run), timeout, invocation::isCancelled);
+                role, invocation.program, environment(invocation, runId), timeout, invocation::isCancelled);
         running.add(process);
         if (stopping) {
             process.stop();
@@ -48,7 +48,7 @@ final class HookLauncher {
         }
     }
 
-    private static Map<String, String> environment(Invocation invocation, String run) throws IOException {
+    private static Map<String, String> environment(Invocation invocation, String runId) throws IOException {
         Map<String, String> variables = new HashMap<>();
         variables.put("BANYAN_NAME", String.valueOf(invocation.target.getFileName()));
         variables.put("BANYAN_PATH", invocation.target.toString());
@@ -58,7 +58,7 @@ final class HookLauncher {
                         ? Sha256.hex(Files.newInputStream(invocation.target))
                         : invocation.version);
         variables.put("BANYAN_SOURCE", invocation.source);
-        variables.put(HookTerminator.RUN_ID_VARIABLE, run);
+        variables.put(HookTerminator.RUN_ID_VARIABLE, runId);
         variables.putAll(invocation.variables);
         return variables;
     }

@@ -27,11 +27,11 @@ final class HookProcess {
         FAILURE_OUTPUT("the program", "");
 
         private final String text;
-        private final String timeoutSetting;
+        private final String timeoutHint;
 
-        Role(String text, String timeoutSetting) {
+        Role(String text, String timeoutHint) {
             this.text = text;
-            this.timeoutSetting = timeoutSetting;
+            this.timeoutHint = timeoutHint;
         }
     }
 
@@ -102,7 +102,7 @@ final class HookProcess {
         long startedNanos = System.nanoTime();
         try (InputStream stdout = process.getInputStream()) {
             while (true) {
-                boolean wrote = readAvailableOutput(stdout);
+                boolean hadOutput = readAvailableOutput(stdout);
                 if (abandoned) {
                     return Optional.empty();
                 }
@@ -118,9 +118,9 @@ final class HookProcess {
                 if (System.nanoTime() - startedNanos > timeout.toNanos()) {
                     terminate(process);
                     return Optional.of(HookRun.failed(
-                            "timed out after " + Durations.format(timeout) + role.timeoutSetting, output.lines()));
+                            "timed out after " + Durations.format(timeout) + role.timeoutHint, output.lines()));
                 }
-                if (!wrote && process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (!hadOutput && process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                     readRest(stdout);
                     return Optional.of(HookRun.ended(process.exitValue(), output.lines()));
                 }

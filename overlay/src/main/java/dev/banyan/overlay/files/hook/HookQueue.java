@@ -109,11 +109,14 @@ final class HookQueue {
     void reportEarlierRun(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
         Optional<HookRecord> record = records.find(target, transfer);
         Slot slot = slots.get(target);
-        Job waiting = record.map(known -> new Job(known, listener)).orElse(null);
-        if (waiting != null && slot != null && slot.current.isOfSameTransfer(waiting)) {
+        Job listeningJob = record.map(known -> new Job(known, listener)).orElse(null);
+        if (listeningJob != null && slot != null && slot.current.isOfSameTransfer(listeningJob)) {
             slot.current = new Job(slot.current.record(), listener);
-        } else if (waiting != null && slot != null && slot.next != null && slot.next.isOfSameTransfer(waiting)) {
-            slot.next = waiting;
+        } else if (listeningJob != null
+                && slot != null
+                && slot.next != null
+                && slot.next.isOfSameTransfer(listeningJob)) {
+            slot.next = listeningJob;
         } else {
             HookRun unfinished =
                     HookRun.failed("the node stopped before the hook finished; send the file again", List.of());
@@ -171,7 +174,7 @@ final class HookQueue {
         if (known.isPresent() || launcher.isStopping()) {
             return known;
         }
-        String run = UUID.randomUUID().toString();
+        String runId = UUID.randomUUID().toString();
         Invocation invocation =
                 deployed.orElseGet(() -> new Invocation(record.source(), record.path(), record.version(), Map.of()));
         if (invocation.program.command().isEmpty()) {
@@ -179,14 +182,14 @@ final class HookQueue {
         }
         try {
             if (deployed.isPresent()) {
-                records.writeIfPossible(record.withRunStarted(run));
+                records.writeIfPossible(record.withRunStarted(runId));
             } else {
-                records.write(record.withRunStarted(run));
+                records.write(record.withRunStarted(runId));
             }
             // This run may undo the effect of an earlier successful one.
-            removeOtherFinished(record);
+            removeOtherFinishedRecords(record);
             LOG.info("running the hook for {} from {}", record.target(), record.source());
-            Optional<HookRun> result = launcher.run(HookProcess.Role.HOOK, invocation, run);
+            Optional<HookRun> result = launcher.run(HookProcess.Role.HOOK, invocation, runId);
             result.ifPresent(ended -> log(record, ended));
             return result;
         } catch (IOException e) {
@@ -196,7 +199,7 @@ final class HookQueue {
         }
     }
 
-    private void removeOtherFinished(HookRecord record) {
+    private void removeOtherFinishedRecords(HookRecord record) {
         records.findAll(record.target()).stream()
                 .filter(other -> other.result().isPresent() && !other.transfer().equals(record.transfer()))
                 .forEach(records::remove);
@@ -229,7 +232,7 @@ final class HookQueue {
         }
         try {
             records.write(record.withResult(result.get()));
-            removeOtherFinished(record);
+            removeOtherFinishedRecords(record);
         } catch (IOException e) {
             LOG.warn(
                     "cannot record the result of the hook for {}, so it will run again when the node starts: {}",
@@ -254,12 +257,12 @@ final class HookQueue {
 
     /** Removes the finished records whose files were gone at the previous sweep too. The delay leaves time to report their results. */
     private void sweepOrphanedRecords() {
-        Map<Boolean, Set<HookRecord>> byAge = records.all().stream()
+        Map<Boolean, Set<HookRecord>> byWasOrphanBefore = records.all().stream()
                 .filter(record ->
                         record.result().isPresent() && !Files.exists(record.path(), LinkOption.NOFOLLOW_LINKS))
                 .collect(Collectors.partitioningBy(orphansOfLastSweep::contains, Collectors.toSet()));
-        byAge.getOrDefault(true, Set.of()).forEach(records::remove);
-        orphansOfLastSweep = byAge.getOrDefault(false, Set.of());
+        byWasOrphanBefore.getOrDefault(true, Set.of()).forEach(records::remove);
+        orphansOfLastSweep = byWasOrphanBefore.getOrDefault(false, Set.of());
     }
 
     private void notifyIfSucceeded(HookRecord record, HookRun result) {

@@ -40,12 +40,12 @@ final class HookTerminator {
      * @param hookProcess the hook's process, unless it was started before the node restarted
      */
     static void terminate(String runId, Stream<ProcessHandle> hookProcess) {
-        Set<ProcessHandle> started = hookProcess
+        Set<ProcessHandle> knownProcesses = hookProcess
                 .flatMap(process -> CAN_READ_ENVIRONMENTS
                         ? Stream.of(process)
                         : Stream.concat(Stream.of(process), process.descendants()))
                 .collect(Collectors.toSet());
-        terminate(runId, started, GRACE);
+        terminate(runId, knownProcesses, GRACE);
     }
 
     /** Ends a run quickly, including descendants that have cleared their environment. */
@@ -56,29 +56,29 @@ final class HookTerminator {
                 CANCEL_GRACE);
     }
 
-    private static void terminate(String runId, Set<ProcessHandle> started, Duration grace) {
-        if (signalAndAwaitExit(ProcessHandle::destroy, runId, started, grace, false)) {
+    private static void terminate(String runId, Set<ProcessHandle> knownProcesses, Duration grace) {
+        if (signalAndAwaitExit(ProcessHandle::destroy, runId, knownProcesses, grace, false)) {
             return;
         }
-        if (!signalAndAwaitExit(ProcessHandle::destroyForcibly, runId, started, KILL_TIMEOUT, true)) {
+        if (!signalAndAwaitExit(ProcessHandle::destroyForcibly, runId, knownProcesses, KILL_TIMEOUT, true)) {
             LOG.warn(
                     "cannot terminate processes started by a hook; they may belong to another user: {}",
-                    liveProcesses(runId, started));
+                    liveProcesses(runId, knownProcesses));
         }
     }
 
     private static boolean signalAndAwaitExit(
             Consumer<ProcessHandle> signal,
             String runId,
-            Set<ProcessHandle> started,
-            Duration time,
+            Set<ProcessHandle> knownProcesses,
+            Duration timeout,
             boolean repeatsSignal) {
-        Set<ProcessHandle> living = liveProcesses(runId, started);
+        Set<ProcessHandle> living = liveProcesses(runId, knownProcesses);
         living.forEach(signal);
         long startedNanos = System.nanoTime();
-        while (!living.isEmpty() && System.nanoTime() - startedNanos < time.toNanos()) {
+        while (!living.isEmpty() && System.nanoTime() - startedNanos < timeout.toNanos()) {
             pause();
-            living = liveProcesses(runId, started);
+            living = liveProcesses(runId, knownProcesses);
             if (repeatsSignal) {
                 living.forEach(signal);
             }
@@ -94,11 +94,11 @@ final class HookTerminator {
         }
     }
 
-    private static Set<ProcessHandle> liveProcesses(String runId, Set<ProcessHandle> started) {
-        Stream<ProcessHandle> marked = CAN_READ_ENVIRONMENTS
+    private static Set<ProcessHandle> liveProcesses(String runId, Set<ProcessHandle> knownProcesses) {
+        Stream<ProcessHandle> foundByRunId = CAN_READ_ENVIRONMENTS
                 ? ProcessHandle.allProcesses().filter(process -> belongsToRun(runId, process))
                 : Stream.of();
-        return Stream.concat(started.stream(), marked)
+        return Stream.concat(knownProcesses.stream(), foundByRunId)
                 .filter(process -> process.isAlive() && !isZombie(process))
                 .collect(Collectors.toSet());
     }

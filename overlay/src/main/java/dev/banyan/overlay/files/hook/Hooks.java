@@ -33,7 +33,7 @@ public final class Hooks implements AutoCloseable {
     public static final class PendingRun {
         private final HookRecord record;
         /** Whether a later run for the same target was queued first. Confined to the scheduler thread. */
-        private boolean overtaken;
+        private boolean superseded;
 
         private PendingRun(HookRecord record) {
             this.record = record;
@@ -44,13 +44,13 @@ public final class Hooks implements AutoCloseable {
      * Starts no thread until there is work.
      *
      * @param directory stores the records of runs; created on demand
-     * @param node the node's name, for thread names
+     * @param nodeName the node's name, for thread names
      * @param successListener gets a directory's path and version if its hook succeeds, maybe repeatedly; may block
      */
-    public Hooks(HookSettings settings, Path directory, String node, BiConsumer<Path, String> successListener) {
+    public Hooks(HookSettings settings, Path directory, String nodeName, BiConsumer<Path, String> successListener) {
         this.settings = settings;
         this.records = new HookRecords(directory);
-        this.threads = new HookThreads(node);
+        this.threads = new HookThreads(nodeName);
         this.launcher = new HookLauncher(settings.timeout());
         this.queue = new HookQueue(settings, records, threads, launcher, successListener);
         this.deploymentPrograms = new DeploymentPrograms(records, threads, launcher);
@@ -77,8 +77,8 @@ public final class Hooks implements AutoCloseable {
         return header.kind().runsHooks() && !settings.command().isEmpty() && !isEnabledFor(header);
     }
 
-    public boolean isEnabledFor(String sender) {
-        return settings.isEnabledFor(sender);
+    public boolean isEnabledFor(String source) {
+        return settings.isEnabledFor(source);
     }
 
     /**
@@ -86,19 +86,20 @@ public final class Hooks implements AutoCloseable {
      *
      * @param staged the current location of the content
      * @param version ID of a directory's version; empty for a file
-     * @param wasThere whether the target already had this content; if so, a hook that succeeded for it is not repeated
+     * @param wasAlreadyPresent whether the target already had this content; if so, a hook that succeeded for it is not repeated
      * @throws StoreException if the record cannot be written
      */
-    public PendingRun prepare(TransferHeader header, Path target, Path staged, String version, boolean wasThere)
+    public PendingRun prepare(
+            TransferHeader header, Path target, Path staged, String version, boolean wasAlreadyPresent)
             throws StoreException {
         try {
             HookRecord record = HookRecord.pending(
-                    header.id().toString(), header.source().name(), target, staged, version, wasThere);
-            Optional<HookRecord> known = findStoredRecord(record);
-            if (known.isEmpty()) {
+                    header.id().toString(), header.source().name(), target, staged, version, wasAlreadyPresent);
+            Optional<HookRecord> stored = findStoredRecord(record);
+            if (stored.isEmpty()) {
                 records.write(record);
             }
-            PendingRun pending = new PendingRun(known.orElse(record));
+            PendingRun pending = new PendingRun(stored.orElse(record));
             threads.runOnScheduler(() -> {
                 preparedRuns.removeIf(other -> other.record.transfer().equals(record.transfer())
                         && other.record.target().equals(record.target()));
@@ -117,14 +118,14 @@ public final class Hooks implements AutoCloseable {
     /**
      * Runs the hook for a deployment's current version, unless that run has a recorded result. Blocks briefly.
      *
-     * @param run identifies the run across restarts
+     * @param runId identifies the run across restarts
      * @param content the directory or file to which the target path points
      * @param listener as for {@link #run}
      */
-    public void runDeployed(String run, Invocation invocation, Path content, Consumer<HookRun> listener)
+    public void runDeployed(String runId, Invocation invocation, Path content, Consumer<HookRun> listener)
             throws IOException {
         HookRecord record = HookRecord.pending(
-                HookRecord.DEPLOYMENT_PREFIX + run,
+                HookRecord.DEPLOYMENT_PREFIX + runId,
                 invocation.source,
                 invocation.target,
                 content,
@@ -171,10 +172,10 @@ public final class Hooks implements AutoCloseable {
     private void enqueue(PendingRun pending, Consumer<HookRun> listener) {
         preparedRuns.subList(0, Math.max(0, preparedRuns.indexOf(pending))).stream()
                 .filter(earlier -> earlier.record.target().equals(pending.record.target()))
-                .forEach(earlier -> earlier.overtaken = true);
+                .forEach(earlier -> earlier.superseded = true);
         preparedRuns.remove(pending);
         Job job = new Job(pending.record, listener);
-        if (pending.overtaken) {
+        if (pending.superseded) {
             queue.failAsSuperseded(job);
         } else {
             queue.submit(job);
@@ -184,11 +185,11 @@ public final class Hooks implements AutoCloseable {
     /**
      * Reports the run for a transfer that was finished earlier, without starting another one.
      *
-     * @param last the state to report if the run has no record
+     * @param fallback the state to report if the run has no record
      * @param listener as for {@link #run}
      */
-    public void reportEarlierRun(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
-        threads.runOnScheduler(() -> queue.reportEarlierRun(target, transfer, last, listener));
+    public void reportEarlierRun(String target, String transfer, HookRun fallback, Consumer<HookRun> listener) {
+        threads.runOnScheduler(() -> queue.reportEarlierRun(target, transfer, fallback, listener));
     }
 
     /** Terminates the running hooks, which stay pending. Blocks for several seconds at most. */

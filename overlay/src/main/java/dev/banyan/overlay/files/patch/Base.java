@@ -14,9 +14,9 @@ import java.nio.file.Path;
  * An earlier version of some content, to which a patch can be applied to restore the new version.
  *
  * @param id its cache key or its {@link #fingerprint}
- * @param isNamesake whether it is stored under exactly the same name as the new version
+ * @param hasSameName whether it is stored under exactly the same name as the new version
  */
-record Base(String id, boolean isNamesake, Opener opener) {
+record Base(String id, boolean hasSameName, Opener opener) {
     private static final int SAMPLE_COUNT = 16;
     private static final int SAMPLE_BYTES = 4096;
     private static final int FINGERPRINT_HEX_DIGITS = 32;

@@ -43,7 +43,7 @@ record BaseFinder(Patches.Wiring wiring) {
     /** Adds a file, or a directory's newest versions. A namesake has exactly the name of the new version. */
     private static void collect(Path path, boolean isNamesake, List<Base> found) {
         if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-            identify(Base.fileOpener(path), isNamesake).ifPresent(found::add);
+            fingerprintedBase(Base.fileOpener(path), isNamesake).ifPresent(found::add);
             return;
         }
         try {
@@ -52,14 +52,15 @@ record BaseFinder(Patches.Wiring wiring) {
                             .sorted(Comparator.comparingInt(StoredVersion::number)
                                     .reversed())
                             .limit(isNamesake ? VERSIONS_MAX : 1)
-                            .forEach(version -> identify(() -> version.openIgnoringTimes(FileOpener.SYSTEM), isNamesake)
+                            .forEach(version -> fingerprintedBase(
+                                            () -> version.openIgnoringTimes(FileOpener.SYSTEM), isNamesake)
                                     .ifPresent(found::add));
         } catch (IOException e) {
             LOG.debug("cannot list the versions of {}", path, e);
         }
     }
 
-    private static Optional<Base> identify(Base.Opener opener, boolean isNamesake) {
+    private static Optional<Base> fingerprintedBase(Base.Opener opener, boolean isNamesake) {
         try (SourceContent content = opener.open()) {
             return Optional.of(new Base(Base.fingerprint(content), isNamesake, opener));
         } catch (IOException e) {

@@ -64,7 +64,7 @@ record OfferRequest(Patches.Wiring wiring, ReceivedOffers offers, TransferHeader
     }
 
     private void ask(byte[] query) {
-        AtomicBoolean exists = new AtomicBoolean();
+        AtomicBoolean sourceHasOffer = new AtomicBoolean();
         try {
             wiring.queries()
                     .poll(
@@ -72,11 +72,11 @@ record OfferRequest(Patches.Wiring wiring, ReceivedOffers offers, TransferHeader
                             _ -> query,
                             TIMEOUT,
                             Optional.of(header.source().name()),
-                            response -> exists.set(response.value()
+                            response -> sourceHasOffer.set(response.value()
                                     .filter(value -> value.bytes().length > 0)
                                     .isPresent()))
                     .thenRun(() -> group().runOnLoop(() -> {
-                        if (!exists.get() && offers.of(header.id()).isEmpty()) {
+                        if (!sourceHasOffer.get() && offers.of(header.id()).isEmpty()) {
                             decline.accept(PatchReceiver.NO_OFFER_REASON);
                         }
                     }));

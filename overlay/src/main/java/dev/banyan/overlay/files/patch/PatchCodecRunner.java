@@ -30,13 +30,13 @@ record PatchCodecRunner(PatchResources resources, BooleanSupplier cancelled) {
 
     /** Returns the patch, which the caller closes; empty if it would be too large. */
     Optional<SourceContent> encode(Base base, SourceContent target) throws IOException {
-        try (SourceContent earlier = base.opener().open()) {
+        try (SourceContent baseContent = base.opener().open()) {
             FileChannel file = resources.openScratch();
             Optional<SourceContent> patch = Optional.empty();
             try {
                 OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file));
                 if (PatchEncoder.encode(
-                        new Input(earlier, this, new AtomicLong()),
+                        new Input(baseContent, this, new AtomicLong()),
                         new Input(target, this, new AtomicLong()),
                         out,
                         patchBytesMax(target.sizeBytes()),
@@ -54,9 +54,9 @@ record PatchCodecRunner(PatchResources resources, BooleanSupplier cancelled) {
     }
 
     void decode(Base base, VerifiedFile patch, long targetBytes, OutputStream target) throws IOException {
-        try (SourceContent earlier = base.opener().open()) {
+        try (SourceContent baseContent = base.opener().open()) {
             PatchDecoder.decode(
-                    new Input(earlier, this, new AtomicLong()),
+                    new Input(baseContent, this, new AtomicLong()),
                     new ChunkInputStream(patch),
                     targetBytes,
                     target,
@@ -65,7 +65,8 @@ record PatchCodecRunner(PatchResources resources, BooleanSupplier cancelled) {
     }
 
     /** An input whose reads fail once the runner is cancelled or the scratch disk is too full. */
-    private record Input(SourceContent content, PatchCodecRunner job, AtomicLong uncheckedBytes) implements PatchInput {
+    private record Input(SourceContent content, PatchCodecRunner runner, AtomicLong bytesSinceSpaceCheck)
+            implements PatchInput {
         @Override
         public long sizeBytes() {
             return content.sizeBytes();
@@ -73,14 +74,14 @@ record PatchCodecRunner(PatchResources resources, BooleanSupplier cancelled) {
 
         @Override
         public void read(long position, byte[] into, int from, int length) throws IOException {
-            if (job.cancelled.getAsBoolean()) {
+            if (runner.cancelled.getAsBoolean()) {
                 throw new IOException("the transfer has ended");
             }
-            if (uncheckedBytes.addAndGet(length) > SPACE_CHECK_INTERVAL_BYTES) {
-                uncheckedBytes.set(0);
-                if (job.resources.budget.spareBytes(job.resources.scratchDirectory) < 0) {
-                    throw new IOException(
-                            "the disk of " + job.resources.scratchDirectory + " is too full for its temporary files");
+            if (bytesSinceSpaceCheck.addAndGet(length) > SPACE_CHECK_INTERVAL_BYTES) {
+                bytesSinceSpaceCheck.set(0);
+                if (runner.resources.budget.spareBytes(runner.resources.scratchDirectory) < 0) {
+                    throw new IOException("the disk of " + runner.resources.scratchDirectory
+                            + " is too full for its temporary files");
                 }
             }
             content.read(

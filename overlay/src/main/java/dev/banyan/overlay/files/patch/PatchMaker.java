@@ -59,7 +59,7 @@ final class PatchMaker {
         private long limitBitsPerSecond;
         private int patchesInProgress;
         private boolean isRepeatScheduled;
-        private volatile boolean over;
+        private volatile boolean transferEnded;
 
         /** @param content empty if the new version is a cache entry */
         Job(
@@ -130,7 +130,7 @@ final class PatchMaker {
     }
 
     private boolean isOver(Job job) {
-        return job.over || groupEnded.isDone();
+        return job.transferEnded || groupEnded.isDone();
     }
 
     /**
@@ -161,7 +161,7 @@ final class PatchMaker {
     }
 
     private void patchChosen(Job job, String member, int index) {
-        if (job.over
+        if (job.transferEnded
                 || index < 0
                 || index >= job.bases.size()
                 || !(job.header.isOpen() || job.header.recipients().includes(member))) {
@@ -176,8 +176,8 @@ final class PatchMaker {
             scheduleHeartbeat(job);
         }
         Base base = job.bases.get(index);
-        CompletionStage<?> baseIsHere = job.header.isOpen() ? fetchBase(base.id()) : job.targetAvailable;
-        var _ = baseIsHere
+        CompletionStage<?> baseAvailable = job.header.isOpen() ? fetchBase(base.id()) : job.targetAvailable;
+        var _ = baseAvailable
                 .thenCompose(_ -> job.targetAvailable)
                 .thenCompose(_ -> PatchResources.callAsync(
                         wiring.resources().encoderForSize.apply(job.header.fileBytes()), () -> encode(job, base)))
@@ -211,15 +211,15 @@ final class PatchMaker {
 
     /** On the encoder's thread. */
     private Optional<SourceContent> encode(Job job, Base base) throws IOException {
-        PatchCodecRunner files = new PatchCodecRunner(wiring.resources(), () -> isOver(job));
+        PatchCodecRunner codec = new PatchCodecRunner(wiring.resources(), () -> isOver(job));
         if (job.content.isPresent()) {
-            return files.encode(base, job.content.get());
+            return codec.encode(base, job.content.get());
         }
         try (SourceContent target = baseFinder
                 .forCacheKey(job.header.kind().cacheKey().orElseThrow())
                 .opener()
                 .open()) {
-            return files.encode(base, target);
+            return codec.encode(base, target);
         }
     }
 
@@ -235,7 +235,7 @@ final class PatchMaker {
         job.patchesInProgress--;
         if (patch.isEmpty()) {
             refuse(job, key, "the versions differ too much");
-        } else if (job.over || patchTransfers.containsKey(key)) {
+        } else if (job.transferEnded || patchTransfers.containsKey(key)) {
             wiring.transfers().factory().closeUnsent(patch.get());
         } else {
             announce(job, key, patch.get());
@@ -250,7 +250,7 @@ final class PatchMaker {
                 bytes,
                 1,
                 RecipientSet.ALL,
-                new OriginFetch(key, group.core().nextGrant(key)));
+                new OriginFetch(key, group.core().nextLeaseEpoch(key)));
         LOG.info(
                 "made a patch of {} bytes for the {} bytes of {}",
                 bytes,
@@ -292,7 +292,7 @@ final class PatchMaker {
     void onTransferEnded(TransferId id) {
         Job job = jobs.remove(id);
         if (job != null) {
-            job.over = true;
+            job.transferEnded = true;
             if (!isReusable(job.header)) {
                 job.wantedPatchKeys.stream()
                         .flatMap(key -> Stream.ofNullable(patchTransfers.remove(key)))

@@ -27,17 +27,17 @@ import org.slf4j.LoggerFactory;
  * Finds bases (earlier versions) of content that this node is about to send, and has {@link PatchMaker} offer patches
  * from them. Any thread.
  */
-record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) implements PatchHandler.Offers {
+record PatchOffers(Patches.Wiring wiring, BaseFinder baseFinder, PatchMaker maker) implements PatchHandler.Offers {
     private static final Logger LOG = LoggerFactory.getLogger(PatchOffers.class);
 
     @Override
     public boolean hasSent(String name) {
-        return !stored.findSent(name).isEmpty();
+        return !baseFinder.findSent(name).isEmpty();
     }
 
     @Override
     public Optional<SourceContent> lastSent(String name) throws IOException {
-        List<Base> sent = stored.findSent(name);
+        List<Base> sent = baseFinder.findSent(name);
         return sent.isEmpty()
                 ? Optional.empty()
                 : Optional.of(sent.getFirst().opener().open());
@@ -47,14 +47,14 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) i
     public void offerForSend(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {
         TransferHeader header = transfer.header();
         String name = header.fileName();
-        fingerprint(header, content).ifPresent(target -> {
-            List<Base> bases = new ArrayList<>(stored.findSent(name));
+        fingerprint(header, content).ifPresent(targetId -> {
+            List<Base> bases = new ArrayList<>(baseFinder.findSent(name));
             // Another node may have sent the last version.
-            List<Base> received = otherReceivedVersions(name, target);
+            List<Base> received = otherReceivedVersions(name, targetId);
             bases.addAll(Math.min(bases.size(), Offer.BASES_MAX - 1), received);
             transfer.onRetention(() ->
-                    wiring.resources().sentVersions.ifPresent(versions -> versions.retain(name, target, content)));
-            offer(new NewVersion(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond)
+                    wiring.resources().sentVersions.ifPresent(versions -> versions.retain(name, targetId, content)));
+            offer(new NewVersion(header, name, targetId, Optional.of(content)), bases.stream(), limitBitsPerSecond)
                     .ifPresent(job -> {
                         var _ = job.patchChosen.thenRun(transfer::retain);
                     });
@@ -66,9 +66,9 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) i
      * Keeps a copy as a future base if the transfer is slow or crosses sites. Copies during the transfer, because the
      * file may be overwritten afterwards.
      */
-    private void retainIfSlow(OutgoingTransfer transfer, PatchPolicy.Source self) {
+    private void retainIfSlow(OutgoingTransfer transfer, PatchPolicy.Source sourceConditions) {
         TransferHeader header = transfer.header();
-        Duration delay = PatchPolicy.retentionDelay(self, header.fileBytes());
+        Duration delay = PatchPolicy.retentionDelay(sourceConditions, header.fileBytes());
         GroupContext group = wiring.transfers().group();
         group.runOnLoop(() -> {
             if (delay.isZero() || crossesSites(header)) {
@@ -92,19 +92,19 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) i
                         !member.getValue().equals(own) && header.recipients().includes(member.getKey()));
     }
 
-    private List<Base> otherReceivedVersions(String name, String target) {
-        return stored.findReceived(name).stream()
-                .filter(base -> !base.id().equals(target))
+    private List<Base> otherReceivedVersions(String name, String targetId) {
+        return baseFinder.findReceived(name).stream()
+                .filter(base -> !base.id().equals(targetId))
                 .toList();
     }
 
     @Override
-    public void offerForSupply(TransferHeader header, SourceContent content, Path name) {
+    public void offerForSupply(TransferHeader header, SourceContent content, Path path) {
         fingerprint(header, content)
-                .ifPresent(target -> offer(
-                        new NewVersion(header, String.valueOf(name.getFileName()), target, Optional.of(content)),
-                        BaseFinder.findAt(name).stream()
-                                .filter(base -> !base.id().equals(target)),
+                .ifPresent(targetId -> offer(
+                        new NewVersion(header, String.valueOf(path.getFileName()), targetId, Optional.of(content)),
+                        BaseFinder.findAt(path).stream()
+                                .filter(base -> !base.id().equals(targetId)),
                         0));
     }
 
@@ -113,7 +113,7 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) i
         if (wiring.resources().mode != PatchMode.NEVER) {
             offer(
                     new NewVersion(header, "", header.kind().cacheKey().orElseThrow(), Optional.empty()),
-                    bases.stream().limit(Offer.BASES_MAX).flatMap(key -> stored.findCached(key).stream()),
+                    bases.stream().limit(Offer.BASES_MAX).flatMap(key -> baseFinder.findCached(key).stream()),
                     limitBitsPerSecond);
         }
     }
@@ -141,24 +141,25 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder stored, PatchMaker maker) i
     /** The content to be sent. {@code target} identifies it: its fingerprint, or the cache key of a download. */
     private record NewVersion(TransferHeader header, String name, String target, Optional<SourceContent> content) {}
 
-    private Optional<PatchMaker.Job> offer(NewVersion subject, Stream<Base> candidates, long limitBitsPerSecond) {
+    private Optional<PatchMaker.Job> offer(NewVersion version, Stream<Base> candidates, long limitBitsPerSecond) {
         Map<String, Base> distinct = new LinkedHashMap<>();
         candidates.forEach(base -> distinct.putIfAbsent(base.id(), base));
         List<Base> bases = distinct.values().stream().limit(Offer.BASES_MAX).toList();
         // A download gets a job even without bases: members may later propose bases, and this node can then fetch
         // those from the members.
-        if (bases.isEmpty() && !subject.header().isOpen()) {
+        if (bases.isEmpty() && !version.header().isOpen()) {
             return Optional.empty();
         }
-        TransferHeader header = subject.header();
+        TransferHeader header = version.header();
         Offer offer = new Offer(
                 header.id(),
-                subject.name(),
-                subject.target(),
+                version.name(),
+                version.target(),
                 ownSourceConditions(limitBitsPerSecond),
                 PatchMaker.choices(header, bases));
-        PatchMaker.Job job = new PatchMaker.Job(header, offer, bases, subject.content(), limitBitsPerSecond);
-        if (subject.content().isPresent() || stored.findCached(subject.target()).isPresent()) {
+        PatchMaker.Job job = new PatchMaker.Job(header, offer, bases, version.content(), limitBitsPerSecond);
+        if (version.content().isPresent()
+                || baseFinder.findCached(version.target()).isPresent()) {
             job.targetAvailable.complete(null);
         }
         maker.begin(job);

@@ -25,12 +25,12 @@ final class PatchPolicy {
     record Source(boolean always, boolean onLoopback, long limitBitsPerSecond) {
         /** Whether members accept this source's patches no matter how fast their own links are. */
         boolean ignoresRates() {
-            return always || isSlow(limitBitsPerSecond);
+            return always || isLowLimit(limitBitsPerSecond);
         }
     }
 
     private final PatchMode mode;
-    private OptionalLong lastFastNanos = OptionalLong.empty();
+    private OptionalLong lastFastDownloadNanos = OptionalLong.empty();
 
     PatchPolicy(PatchMode mode) {
         this.mode = mode;
@@ -39,7 +39,7 @@ final class PatchPolicy {
     /** Records a measured download rate. A low rate proves nothing, because the sender or a CPU may have been the limit. */
     void recordDownloadRate(long nowNanos, long bitsPerSecond) {
         if (bitsPerSecond >= FAST_BITS_PER_SECOND) {
-            lastFastNanos = OptionalLong.of(nowNanos);
+            lastFastDownloadNanos = OptionalLong.of(nowNanos);
         }
     }
 
@@ -52,10 +52,11 @@ final class PatchPolicy {
         if (mode == PatchMode.NEVER) {
             return Optional.of(DISABLED_REASON);
         }
-        if (mode == PatchMode.ALWAYS || source.ignoresRates() || crossesSites || isSlow(downLimit)) {
+        if (mode == PatchMode.ALWAYS || source.ignoresRates() || crossesSites || isLowLimit(downLimit)) {
             return Optional.empty();
         }
-        boolean isFast = lastFastNanos.isPresent() && nowNanos - lastFastNanos.getAsLong() < RATE_VALID_NANOS;
+        boolean isFast =
+                lastFastDownloadNanos.isPresent() && nowNanos - lastFastDownloadNanos.getAsLong() < RATE_VALID_NANOS;
         return isFast || source.onLoopback()
                 ? Optional.of("the link is faster than a patch (banyan.bulk.patch = auto)")
                 : Optional.empty();
@@ -73,7 +74,7 @@ final class PatchPolicy {
                 : Duration.ofNanos(patchNanos);
     }
 
-    private static boolean isSlow(long limit) {
+    private static boolean isLowLimit(long limit) {
         return limit > 0 && limit < FAST_BITS_PER_SECOND;
     }
 }

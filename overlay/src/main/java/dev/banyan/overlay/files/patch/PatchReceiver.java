@@ -36,7 +36,7 @@ final class PatchReceiver {
 
     private final class IncomingPatch implements ContentSink {
         final TransferHeader header;
-        long progressNanos = transfers.nowNanos();
+        long lastProgressNanos = transfers.nowNanos();
         boolean failed;
         volatile @Nullable VerifiedFile file;
 
@@ -62,7 +62,7 @@ final class PatchReceiver {
     private final PatchMaker maker;
 
     /** By cache key. Bounded, like {@link #requests}, by the number of running transfers. */
-    private final Map<String, IncomingPatch> arrivals = new HashMap<>();
+    private final Map<String, IncomingPatch> incomingPatches = new HashMap<>();
 
     private final Set<Request> requests = new LinkedHashSet<>();
 
@@ -93,21 +93,21 @@ final class PatchReceiver {
     }
 
     ContentSink onTransferStarted(TransferHeader patch) {
-        IncomingPatch arrival = new IncomingPatch(patch);
-        arrivals.put(patch.kind().cacheKey().orElseThrow(), arrival);
-        return arrival;
+        IncomingPatch incoming = new IncomingPatch(patch);
+        incomingPatches.put(patch.kind().cacheKey().orElseThrow(), incoming);
+        return incoming;
     }
 
     void onStateChanged(TransferHeader patch, MemberState state) {
-        patch.kind().cacheKey().map(arrivals::get).ifPresent(arrival -> {
-            arrival.progressNanos = transfers.nowNanos();
-            arrival.failed |= state instanceof MemberState.Failed;
+        patch.kind().cacheKey().map(incomingPatches::get).ifPresent(incoming -> {
+            incoming.lastProgressNanos = transfers.nowNanos();
+            incoming.failed |= state instanceof MemberState.Failed;
             recheck();
         });
     }
 
     void onTransferEnded(TransferId id) {
-        arrivals.values().removeIf(arrival -> arrival.header.id().equals(id));
+        incomingPatches.values().removeIf(incoming -> incoming.header.id().equals(id));
     }
 
     /** Lets each waiting request check whether its offer or patch has arrived, failed or timed out. */
@@ -160,16 +160,16 @@ final class PatchReceiver {
             if (listener == null) {
                 return;
             }
-            Optional<ReceivedOffers.ReceivedOffer> heard = offers.of(header.id())
+            Optional<ReceivedOffers.ReceivedOffer> received = offers.of(header.id())
                     .filter(known -> known.decision().isDone() && known.offer().describes(header));
-            if (heard.isPresent()) {
-                ReceivedOffers.Decision decision = heard.get().decision().join();
+            if (received.isPresent()) {
+                ReceivedOffers.Decision decision = received.get().decision().join();
                 decision.base()
                         .ifPresentOrElse(
                                 base -> pollChosenPatch(
-                                        heard.get(),
+                                        received.get(),
                                         base,
-                                        heard.get()
+                                        received.get()
                                                 .offer()
                                                 .choices()
                                                 .get(decision.index())
@@ -181,28 +181,30 @@ final class PatchReceiver {
             }
         }
 
-        private void pollChosenPatch(ReceivedOffers.ReceivedOffer heard, Base base, String chosen, Listener listener) {
-            Optional<String> refusal = heard.offer().refusal(chosen);
+        private void pollChosenPatch(
+                ReceivedOffers.ReceivedOffer received, Base base, String chosenKey, Listener listener) {
+            Optional<String> refusal = received.offer().refusal(chosenKey);
             if (refusal.isPresent()) {
                 decline(refusal.get());
                 return;
             }
             if (key == null) {
-                key = chosen;
+                key = chosenKey;
                 listener.patchExpected();
-                transfers.tellCoordinator((coordinator, now) -> coordinator.want(now, chosen, false));
+                transfers.tellCoordinator((coordinator, now) -> coordinator.want(now, chosenKey, false));
             }
-            IncomingPatch arrival = arrivals.get(chosen);
-            VerifiedFile file = arrival == null ? null : arrival.file;
+            IncomingPatch incoming = incomingPatches.get(chosenKey);
+            VerifiedFile file = incoming == null ? null : incoming.file;
             if (file != null) {
                 waitingListener = null;
                 listener.arrived(patch(base, file));
-            } else if (arrival != null && arrival.failed) {
+            } else if (incoming != null && incoming.failed) {
                 decline("it could not be stored");
-            } else if (arrival == null && isAwaitedBase(header)) {
+            } else if (incoming == null && isAwaitedBase(header)) {
                 decline(AWAITED_BASE_REASON);
             } else if (hasElapsed(
-                    SILENCE_MAX, Math.max(startNanos, arrival == null ? heard.nanos() : arrival.progressNanos))) {
+                    SILENCE_MAX,
+                    Math.max(startNanos, incoming == null ? received.arrivalNanos() : incoming.lastProgressNanos))) {
                 decline("it did not arrive");
             }
         }
@@ -241,12 +243,12 @@ final class PatchReceiver {
             released = true;
             group.runOnLoop(() -> {
                 requests.remove(this);
-                String unwanted = key;
-                if (unwanted != null && requests.stream().noneMatch(other -> unwanted.equals(other.key))) {
-                    transfers.tellCoordinator((coordinator, now) -> coordinator.unwant(now, unwanted));
-                    IncomingPatch arrival = arrivals.get(unwanted);
-                    if (arrival != null && arrival.file == null) {
-                        transfers.tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, unwanted));
+                String releasedKey = key;
+                if (releasedKey != null && requests.stream().noneMatch(other -> releasedKey.equals(other.key))) {
+                    transfers.tellCoordinator((coordinator, now) -> coordinator.unwant(now, releasedKey));
+                    IncomingPatch incoming = incomingPatches.get(releasedKey);
+                    if (incoming != null && incoming.file == null) {
+                        transfers.tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, releasedKey));
                     }
                 }
             });

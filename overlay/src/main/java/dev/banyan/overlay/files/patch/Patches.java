@@ -60,11 +60,11 @@ public final class Patches implements PatchHandler {
 
         Workers(Wiring wiring, PatchPolicy policy) {
             this.resources = wiring.resources();
-            BaseFinder stored = new BaseFinder(wiring);
-            this.maker = new PatchMaker(wiring, stored);
-            this.offers = new PatchOffers(wiring, stored, maker);
-            this.receivedOffers = new ReceivedOffers(wiring, stored, policy);
-            this.receiver = new PatchReceiver(wiring, receivedOffers, stored, maker);
+            BaseFinder baseFinder = new BaseFinder(wiring);
+            this.maker = new PatchMaker(wiring, baseFinder);
+            this.offers = new PatchOffers(wiring, baseFinder, maker);
+            this.receivedOffers = new ReceivedOffers(wiring, baseFinder, policy);
+            this.receiver = new PatchReceiver(wiring, receivedOffers, baseFinder, maker);
         }
     }
 
@@ -104,8 +104,8 @@ public final class Patches implements PatchHandler {
     /** Repeats an offer, and answers one byte if there is one. Throws {@link IllegalArgumentException} if malformed. */
     public CompletableFuture<byte[]> answerRepeatRequest(byte[] query) {
         FieldReader in = new FieldReader(query);
-        boolean exists = workers.get().maker.repeatOffer(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));
-        return CompletableFuture.completedFuture(new byte[exists ? 1 : 0]);
+        boolean hasOffer = workers.get().maker.repeatOffer(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));
+        return CompletableFuture.completedFuture(new byte[hasOffer ? 1 : 0]);
     }
 
     @Override
@@ -143,10 +143,10 @@ public final class Patches implements PatchHandler {
     }
 
     @Override
-    public TransferRunner receive(TransferRunner.Wiring parts, TransferCore core) {
+    public TransferRunner receive(TransferRunner.Wiring runnerWiring, TransferCore core) {
         return workers.get().receiver.mayStore(core.header())
-                ? TransferRunner.relayViaTemporaryFile(parts, core, workers.get().resources.scratchDirectory)
-                : TransferRunner.relayFromMemory(parts, core, "this node has not requested the patch");
+                ? TransferRunner.relayViaTemporaryFile(runnerWiring, core, workers.get().resources.scratchDirectory)
+                : TransferRunner.relayFromMemory(runnerWiring, core, "this node has not requested the patch");
     }
 
     @Override

@@ -22,7 +22,7 @@ final class ReceivedOffers {
     }
 
     /** The latest copy of an offer, its arrival time, and this member's decision about it. */
-    record ReceivedOffer(Offer offer, long nanos, CompletableFuture<Decision> decision) {}
+    record ReceivedOffer(Offer offer, long arrivalNanos, CompletableFuture<Decision> decision) {}
 
     private final Patches.Wiring wiring;
     private final BaseFinder baseFinder;
@@ -73,22 +73,25 @@ final class ReceivedOffers {
     /** Blocks. */
     private Decision chooseBase(Offer offer) {
         boolean isDownload = offer.name().isEmpty();
-        List<Base> held = isDownload ? List.of() : baseFinder.findReceivedOrSent(offer.name());
+        List<Base> localBases = isDownload ? List.of() : baseFinder.findReceivedOrSent(offer.name());
         if (isDownload
                 ? baseFinder.findCached(offer.target()).isPresent()
-                : held.stream().anyMatch(base -> base.isNamesake() && base.id().equals(offer.target()))) {
+                : localBases.stream()
+                        .anyMatch(base -> base.hasSameName() && base.id().equals(offer.target()))) {
             return Decision.declined("the versions are nearly identical");
         }
         for (int index = 0; index < offer.choices().size(); index++) {
             String id = offer.choices().get(index).base();
             Optional<Base> base = isDownload
                     ? baseFinder.findCached(id)
-                    : held.stream().filter(one -> one.id().equals(id)).findFirst();
+                    : localBases.stream().filter(one -> one.id().equals(id)).findFirst();
             if (base.isPresent()) {
                 return new Decision(base, index, "");
             }
         }
         return Decision.declined(
-                held.isEmpty() ? NO_BASE_REASON : "the previous version is modified, or the source does not have it");
+                localBases.isEmpty()
+                        ? NO_BASE_REASON
+                        : "the previous version is modified, or the source does not have it");
     }
 }

@@ -48,7 +48,7 @@ final class SentVersions implements StorageArea {
     /** How long a send waits for the previous version to finish being copied. */
     private static final int COPY_WAIT_SECONDS = 5;
 
-    private record Copy(Path path, String name, long bytes, long millis) {}
+    private record Copy(Path path, String name, long bytes, long modifiedMillis) {}
 
     private final Path directory;
     private final long bytesMax;
@@ -103,16 +103,16 @@ final class SentVersions implements StorageArea {
         try {
             AtomicFile.at(directory).withPermissions("rwx------").createDirectories();
             prune(bytesMax - bytes, prefix);
-            try (SpaceClaim room = budget.claimIfFree(temporaryFile(), 2 * bytes)
+            try (SpaceClaim claim = budget.claimIfFree(temporaryFile(), 2 * bytes)
                     .orElseThrow(() -> new IOException("the disk is nearly full"))) {
-                room.resize(bytes);
+                claim.resize(bytes);
                 AtomicFile.writeUnsynced(directory.resolve(prefix + fingerprint), temporaryFile(), out -> {
                     byte[] block = new byte[BLOCK_BYTES];
                     for (long position = 0; position < bytes; position += BLOCK_BYTES) {
                         int length = (int) Math.min(BLOCK_BYTES, bytes - position);
                         content.read(
                                 position, length, Unpooled.wrappedBuffer(block).clear());
-                        room.beforeWrite(length);
+                        claim.beforeWrite(length);
                         out.write(block, 0, length);
                     }
                 });
@@ -154,7 +154,8 @@ final class SentVersions implements StorageArea {
         int kept = 0;
         for (int rank = 0; rank < byRank.size(); rank++) {
             for (Copy copy : byRank.get(rank)) {
-                boolean isExpired = copy.millis() < oldestMillis && !copy.name().startsWith(sentPrefix);
+                boolean isExpired =
+                        copy.modifiedMillis() < oldestMillis && !copy.name().startsWith(sentPrefix);
                 if (rank < Offer.BASES_MAX && kept < FILES_MAX && copy.bytes() <= freeBytes && !isExpired) {
                     freeBytes -= copy.bytes();
                     kept++;
@@ -172,7 +173,7 @@ final class SentVersions implements StorageArea {
                         StorageKind.SENT,
                         "",
                         List.of(copy.path()),
-                        Instant.ofEpochMilli(copy.millis()),
+                        Instant.ofEpochMilli(copy.modifiedMillis()),
                         Optional.of(() -> Files.deleteIfExists(copy.path()))))
                 .toList();
     }
@@ -190,7 +191,7 @@ final class SentVersions implements StorageArea {
         return Stream.ofNullable(files)
                 .flatMap(Arrays::stream)
                 .map(file -> new Copy(file.toPath(), file.getName(), file.length(), file.lastModified()))
-                .sorted(Comparator.comparingLong(Copy::millis).reversed())
+                .sorted(Comparator.comparingLong(Copy::modifiedMillis).reversed())
                 .toList();
     }
 }

@@ -40,20 +40,20 @@ public final class ReleasePreflight {
      * @param recipients names of members; empty for all
      */
     public IntSupplier startCheck(String name, List<String> recipients, SendOptions options) {
-        int given = options.directory().keepVersions();
-        boolean inherits = given == DirectoryOptions.KEEP_VERSIONS_INHERITED;
-        boolean mayWiden = recipients.isEmpty() && !options.allowed().contains(SendOptions.Allow.ALL_MEMBERS);
-        if (!inherits && !mayWiden) {
-            return () -> given;
+        int requestedKeepVersions = options.directory().keepVersions();
+        boolean inherits = requestedKeepVersions == DirectoryOptions.KEEP_VERSIONS_INHERITED;
+        boolean checksRecipients = recipients.isEmpty() && !options.allowed().contains(SendOptions.Allow.ALL_MEMBERS);
+        if (!inherits && !checksRecipients) {
+            return () -> requestedKeepVersions;
         }
         CompletableFuture<GatheredAnswers<List<HeldVersion>>> held = queryWithRetry(
                         timeout -> ReleaseStamps.askRecipientsOrAll(versionQuery, name, timeout, recipients))
                 .toCompletableFuture();
         return () -> {
-            if (mayWiden) {
+            if (checksRecipients) {
                 requireNoFurtherMembers(name, held.join());
             }
-            return inherits ? inheritedKeepVersions(held.join()) : given;
+            return inherits ? inheritedKeepVersions(held.join()) : requestedKeepVersions;
         };
     }
 

@@ -21,7 +21,7 @@ public interface ReleaseSender {
      * Sends a stored version to members that need it for a rollback or a deployment. The transfer is not offered to other members afterwards.
      *
      * @param fileName the transfer's name; it differs from the directory's, so that it supersedes no release
-     * @param name the path of the directory to which {@code version} belongs
+     * @param directory the path of the directory to which {@code version} belongs
      */
-    Transfer sendStoredVersion(String fileName, SentDirectory version, Path name, List<String> members);
+    Transfer sendStoredVersion(String fileName, SentDirectory version, Path directory, List<String> members);
 }

@@ -55,8 +55,8 @@ public final class ReleaseStamps {
     }
 
     /** Records whether a tree neighbour is connected and has announced the available transfers. */
-    public void setOffersKnown(boolean knows) {
-        if (knows) {
+    public void setOffersKnown(boolean isKnown) {
+        if (isKnown) {
             offersKnown.get().complete(true);
         } else {
             offersKnown.updateAndGet(known -> known.isDone() ? new CompletableFuture<>() : known);

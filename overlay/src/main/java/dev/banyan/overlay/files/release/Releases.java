@@ -53,7 +53,7 @@ public final class Releases {
     private static final int LISTED_MEMBERS_MAX = 20;
 
     private final Questions<String, List<HeldVersion>> questions;
-    private final int answerBytesMax;
+    private final int responseBytesMax;
     private final ReceiveStorage storage;
     private final Supplier<? extends ReleaseSender> sender;
     private final UnaryOperator<List<String>> recipientResolver;
@@ -65,26 +65,26 @@ public final class Releases {
      * Registers the responders to other members' queries about versions.
      *
      * @param self the name of this node
-     * @param answerBytesMax the maximum size of a response
+     * @param responseBytesMax the maximum size of a response
      * @param sender supplies the sender of the group's current session
      * @param recipientResolver turns names, labels and selectors into names of members
      */
     public Releases(
             String self,
             QueryService queries,
-            int answerBytesMax,
+            int responseBytesMax,
             ReceiveStorage storage,
             Supplier<? extends ReleaseSender> sender,
             UnaryOperator<List<String>> recipientResolver) {
         this.questions = queries.reservedQuestions(
                 TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
-        this.answerBytesMax = answerBytesMax;
+        this.responseBytesMax = responseBytesMax;
         this.storage = storage;
         this.sender = sender;
         this.recipientResolver = recipientResolver;
         this.preflight = new ReleasePreflight(self, questions);
-        this.stamps =
-                new ReleaseStamps(queries, this::appliedMillis, storage.files().clock());
+        this.stamps = new ReleaseStamps(
+                queries, this::lastAppliedStampMillis, storage.files().clock());
         this.supply = new VersionSupply(self, queries, storage, sender);
         questions.answer(this::localVersions);
     }
@@ -101,32 +101,34 @@ public final class Releases {
         return supply;
     }
 
-    private long appliedMillis(String name) {
-        Optional<Path> in = storage.directory();
+    private long lastAppliedStampMillis(String name) {
+        Optional<Path> receiveDirectory = storage.directory();
         try {
-            return in.isEmpty() ? 0 : storage.directories().lastAppliedStampMillis(in.get(), name);
+            return receiveDirectory.isEmpty()
+                    ? 0
+                    : storage.directories().lastAppliedStampMillis(receiveDirectory.get(), name);
         } catch (IOException | IllegalArgumentException e) {
-            LOG.debug("{} has no readable versions of {}", in, name, e);
+            LOG.debug("{} has no readable versions of {}", receiveDirectory, name, e);
             return 0;
         }
     }
 
     /** Lists the versions that this node has of the named directory, or of all directories if the name is empty. */
     private List<HeldVersion> localVersions(String directory) {
-        Optional<Path> in = storage.directory();
-        if (in.isEmpty()) {
+        Optional<Path> receiveDirectory = storage.directory();
+        if (receiveDirectory.isEmpty()) {
             return List.of();
         }
         try {
-            return truncateToResponse(
-                    HeldVersion.listIn(in.get(), Optional.of(directory).filter(name -> !name.isEmpty())));
+            return truncateToFitResponse(HeldVersion.listIn(
+                    receiveDirectory.get(), Optional.of(directory).filter(name -> !name.isEmpty())));
         } catch (IOException e) {
-            throw new OverlayException("cannot read the versions in " + in.get() + ": " + e, e);
+            throw new OverlayException("cannot read the versions in " + receiveDirectory.get() + ": " + e, e);
         }
     }
 
     /** Returns the versions that fit into a response: current ones first, then the newest. */
-    private List<HeldVersion> truncateToResponse(List<HeldVersion> all) {
+    private List<HeldVersion> truncateToFitResponse(List<HeldVersion> all) {
         List<HeldVersion> ordered = new ArrayList<>(all);
         ordered.sort(Comparator.comparing((HeldVersion version) -> !version.present())
                 .thenComparing(HeldVersion::sinceMillis, Comparator.reverseOrder()));
@@ -135,7 +137,7 @@ public final class Releases {
         for (HeldVersion version : ordered) {
             String names = version.name() + version.transfer() + version.source();
             bytes += VERSION_OVERHEAD_BYTES + names.getBytes(StandardCharsets.UTF_8).length;
-            count += bytes <= answerBytesMax ? 1 : 0;
+            count += bytes <= responseBytesMax ? 1 : 0;
         }
         if (count < ordered.size()) {
             LOG.warn("only {} of the {} versions on this node fit into a response", count, ordered.size());
@@ -149,12 +151,12 @@ public final class Releases {
             SortedMap<String, List<ReleaseVersion>> byMember = new TreeMap<>();
             answers.byMember().forEach((member, held) -> {
                 List<ReleaseVersion> versions = new ArrayList<>();
-                for (HeldVersion one : held) {
-                    VersionSurvey survey = surveys.computeIfAbsent(one.name(), name -> survey(answers, name));
+                for (HeldVersion heldVersion : held) {
+                    VersionSurvey survey = surveys.computeIfAbsent(heldVersion.name(), name -> survey(answers, name));
                     versions.add(toReleaseVersion(
-                            one,
+                            heldVersion,
                             survey.historyOf(member),
-                            versionsNamed(held, one.name()).indexOf(one)));
+                            versionsNamed(held, heldVersion.name()).indexOf(heldVersion)));
                 }
                 byMember.put(member, List.copyOf(versions));
             });
@@ -175,7 +177,7 @@ public final class Releases {
 
     private static ReleaseVersion toReleaseVersion(HeldVersion held, VersionHistory history, int index) {
         VersionCopy version = history.versions().get(index);
-        Optional<VersionId> before = held.present()
+        Optional<VersionId> predecessor = held.present()
                 ? history.predecessor()
                 : version.replaced()
                         .map(id -> history.find(id).map(VersionCopy::id).orElse(id));
@@ -183,7 +185,7 @@ public final class Releases {
                 held.name(),
                 version.id().text(),
                 held.present(),
-                before.map(VersionId::text).orElse(""),
+                predecessor.map(VersionId::text).orElse(""),
                 held.transfer(),
                 held.source(),
                 held.bytes(),
@@ -215,15 +217,16 @@ public final class Releases {
         } catch (RollbackRefusedException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
-        List<String> bystanders = selection.isEmpty() ? plan.unintendedMembers(survey, version.isPresent()) : List.of();
+        List<String> unintendedMembers =
+                selection.isEmpty() ? plan.unintendedMembers(survey, version.isPresent()) : List.of();
         if (version.isEmpty() && RollbackPlan.isAlreadyRolledBack(survey, selection)) {
             throw new OverlayException(directory
                     + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
                     + plan.version().shortText());
         }
-        if (!bystanders.isEmpty()) {
+        if (!unintendedMembers.isEmpty()) {
             throw new OverlayException(directory + " was sent to selected members, and this rollback would also switch "
-                    + NameList.abbreviated(bystanders, LISTED_MEMBERS_MAX) + " to version "
+                    + NameList.abbreviated(unintendedMembers, LISTED_MEMBERS_MAX) + " to version "
                     + plan.version().shortText()
                     + ", so nothing was changed; select the members with --where or --to");
         }
@@ -248,15 +251,16 @@ public final class Releases {
             result.accept(new MemberState.Failed(refusal.orElse(ReceiveStorage.NO_DIRECTORY)));
             return;
         }
-        ReceiveCompletion arrival = new ReceiveCompletion(storage, rollback, () -> true);
+        ReceiveCompletion completion = new ReceiveCompletion(storage, rollback, () -> true);
         var _ = supply.obtain(rollback, directory)
                 .thenCompose(_ -> storage.<MemberState>runOnDiskPool(() -> {
-                    storage.directories().withActivationListener(arrival).rollBack(directory, rollback);
+                    storage.directories().withActivationListener(completion).rollBack(directory, rollback);
                     return new MemberState.Verified();
                 }))
                 .exceptionally(failure -> new MemberState.Failed(String.valueOf(
                         Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
-                .thenAccept(state -> arrival.stateChanged(state, next -> result.accept(arrival.stateToReport(next))));
+                .thenAccept(
+                        state -> completion.stateChanged(state, next -> result.accept(completion.stateToReport(next))));
     }
 
     private static void addNote(List<String> notes, String text, List<String> members) {

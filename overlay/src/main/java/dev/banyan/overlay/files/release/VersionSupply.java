@@ -57,7 +57,7 @@ public final class VersionSupply {
     /** A supply that a caller of {@link #requestAndAwait} waits for. */
     private record AwaitedSupply(
             Optional<String> contentId,
-            Predicate<TransferHeader> isAnnounced,
+            Predicate<TransferHeader> isRequestedSupply,
             CompletableFuture<Boolean> started,
             CompletableFuture<Void> ended) {}
 
@@ -162,16 +162,16 @@ public final class VersionSupply {
      * Requests a supply once, unless it is awaited already. Completes when its transfer has ended, or has not started in time. Never fails.
      *
      * @param contentId as in {@link Arrival}
-     * @param isAnnounced whether an announced transfer with this file name is the requested supply
+     * @param isRequestedSupply whether an announced transfer with this file name is the requested supply
      * @param request sends the request, and completes with whether a transfer can be expected
      */
     public CompletableFuture<Void> requestAndAwait(
             String fileName,
             Optional<String> contentId,
-            Predicate<TransferHeader> isAnnounced,
+            Predicate<TransferHeader> isRequestedSupply,
             Supplier<CompletionStage<Boolean>> request) {
         AwaitedSupply supply =
-                new AwaitedSupply(contentId, isAnnounced, new CompletableFuture<>(), new CompletableFuture<>());
+                new AwaitedSupply(contentId, isRequestedSupply, new CompletableFuture<>(), new CompletableFuture<>());
         AwaitedSupply earlier = awaited.putIfAbsent(fileName, supply);
         if (earlier != null) {
             return earlier.ended().copy();
@@ -179,8 +179,8 @@ public final class VersionSupply {
         var _ = CompletableFuture.completedFuture(request)
                 .thenCompose(Supplier::get)
                 .exceptionally(_ -> false)
-                .thenCompose(isSent -> supply.started()
-                        .completeOnTimeout(false, isSent ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS))
+                .thenCompose(isTransferExpected -> supply.started()
+                        .completeOnTimeout(false, isTransferExpected ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS))
                 .thenAccept(isStarted -> {
                     if (!isStarted) {
                         stopAwaiting(fileName, supply);
@@ -211,7 +211,7 @@ public final class VersionSupply {
         return deploymentAcceptor
                 .apply(header)
                 .or(() -> Optional.ofNullable(awaited.get(header.fileName()))
-                        .filter(supply -> supply.isAnnounced().test(header)
+                        .filter(supply -> supply.isRequestedSupply().test(header)
                                 && supply.started().complete(true))
                         .map(supply -> new Arrival(
                                 supply.contentId(), ContentSink.NONE, _ -> stopAwaiting(header.fileName(), supply))));

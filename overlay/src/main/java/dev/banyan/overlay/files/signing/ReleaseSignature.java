@@ -24,21 +24,21 @@ public record ReleaseSignature(TransferSignature signature, int chunkBytes) {
     private static final String FILE = "signature";
 
     /** Stores the signature beside a version's directory of files. A failure is only logged. Blocking. */
-    public static void write(Path files, TransferSignature signature) {
+    public static void write(Path filesDirectory, TransferSignature signature) {
         Base64.Encoder base64 = Base64.getEncoder();
         String text = FORMAT + "\n" + base64.encodeToString(signature.statement()) + "\n"
                 + base64.encodeToString(signature.proof()) + "\n";
         try {
-            SecretFiles.write(SecretFiles.Content.worldReadable(files.resolveSibling(FILE), text));
+            SecretFiles.write(SecretFiles.Content.worldReadable(filesDirectory.resolveSibling(FILE), text));
         } catch (IOException e) {
             LOG.warn("cannot store the signature of a release: {}", e.getMessage());
         }
     }
 
     /** Reads the signature beside a version's directory of files; empty if there is no readable one. Blocking. */
-    public static Optional<ReleaseSignature> read(Path files) {
+    public static Optional<ReleaseSignature> read(Path filesDirectory) {
         try {
-            List<String> lines = Files.readAllLines(files.resolveSibling(FILE));
+            List<String> lines = Files.readAllLines(filesDirectory.resolveSibling(FILE));
             if (lines.size() != 3 || !lines.get(0).equals(FORMAT)) {
                 throw new IllegalArgumentException("it does not start with '" + FORMAT + "', or is truncated");
             }
@@ -50,7 +50,7 @@ public record ReleaseSignature(TransferSignature signature, int chunkBytes) {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("ignoring {}: {}", files.resolveSibling(FILE), e.toString());
+            LOG.warn("ignoring {}: {}", filesDirectory.resolveSibling(FILE), e.toString());
             return Optional.empty();
         }
     }

@@ -14,7 +14,7 @@ final class SignatureRenewal implements Runnable {
     private final NodeTls tls;
     private final byte[] statement;
     private final Consumer<TransferSignature> publish;
-    private TransferSignature last;
+    private TransferSignature lastSignature;
 
     /**
      * @param statement the bytes to sign. They keep their original expiry, because {@link ReplayGuard} prevents a
@@ -23,30 +23,31 @@ final class SignatureRenewal implements Runnable {
     SignatureRenewal(NodeTls tls, byte[] statement, TransferSignature first, Consumer<TransferSignature> publish) {
         this.tls = tls;
         this.statement = statement;
-        this.last = first;
+        this.lastSignature = first;
         this.publish = publish;
     }
 
     /** Publishes a new signature if one is needed. Blocks briefly. */
     @Override
     public synchronized void run() {
-        Signer own = tls.signer();
-        if (hasMovedToOtherCa(own.chain())) {
-            last = new TransferSignature(statement, own.sign(statement).encode());
-            publish.accept(last);
+        Signer signer = tls.signer();
+        if (hasMovedToOtherCa(signer.chain())) {
+            lastSignature =
+                    new TransferSignature(statement, signer.sign(statement).encode());
+            publish.accept(lastSignature);
         }
     }
 
-    private boolean hasMovedToOtherCa(List<X509Certificate> own) {
-        List<X509Certificate> former;
+    private boolean hasMovedToOtherCa(List<X509Certificate> currentChain) {
+        List<X509Certificate> formerChain;
         try {
-            former = Proof.decode(last.proof()).chain();
+            formerChain = Proof.decode(lastSignature.proof()).chain();
         } catch (IllegalArgumentException e) {
             return true; // Replace a damaged signature, which can come from a stored release.
         }
-        return !former.equals(own)
+        return !formerChain.equals(currentChain)
                 && tls.trust().trusted().stream()
-                        .anyMatch(ca -> Certificates.isAnchored(own, List.of(ca))
-                                && !Certificates.isAnchored(former, List.of(ca)));
+                        .anyMatch(ca -> Certificates.isAnchored(currentChain, List.of(ca))
+                                && !Certificates.isAnchored(formerChain, List.of(ca)));
     }
 }

@@ -68,8 +68,8 @@ public final class SourcePolicy {
 
     /** Signs a transfer of this node; empty without certificates, and for downloads and dry runs. Takes about a millisecond. */
     public Optional<TransferSignature> sign(String group, TransferHeader finalHeader, byte[] digest) {
-        return tls.filter(_ -> needsSignature(finalHeader)).map(own -> {
-            Signer signer = own.signer();
+        return tls.filter(_ -> needsSignature(finalHeader)).map(ownTls -> {
+            Signer signer = ownTls.signer();
             byte[] statement = statement(group, finalHeader, digest, signer);
             return new TransferSignature(statement, signer.sign(statement).encode());
         });
@@ -104,12 +104,12 @@ public final class SourcePolicy {
                 && transfer.presigned()
                         .filter(stored -> !mayRenew(stored, tls.get().trust()))
                         .isEmpty()) {
-            NodeTls own = tls.get();
+            NodeTls ownTls = tls.get();
             byte[] statement = transfer.presigned().isPresent()
-                    ? statement(group, finalHeader, digest, own.signer())
+                    ? statement(group, finalHeader, digest, ownTls.signer())
                     : first.get().statement();
-            SignatureRenewal renewal = new SignatureRenewal(own, statement, first.get(), transfer.publish());
-            own.watch(renewal, transfer.ended());
+            SignatureRenewal renewal = new SignatureRenewal(ownTls, statement, first.get(), transfer.publish());
+            ownTls.watch(renewal, transfer.ended());
             Callbacks.POOL.execute(renewal);
         }
     }
@@ -152,7 +152,7 @@ public final class SourcePolicy {
         private final TransferHeader header;
         private final BooleanSupplier isRepeat;
         private final Set<TransferSignature> signatures = new CopyOnWriteArraySet<>();
-        private final CompletableFuture<Boolean> decidable = new CompletableFuture<>();
+        private final CompletableFuture<Boolean> readyToVerify = new CompletableFuture<>();
         private volatile boolean isAwaited;
         private volatile Optional<TransferSignature> releaseSignature = Optional.empty();
         private volatile boolean isVerified;
@@ -164,9 +164,9 @@ public final class SourcePolicy {
         }
 
         /** Adds a signature that has arrived; the caller passes at most {@link TransferSignature#PER_TRANSFER_MAX} different ones. */
-        public void signed(TransferSignature received) {
+        public void addSignature(TransferSignature received) {
             if (signatures.add(received) && isAwaited && !isFromUntrustedCa(received)) {
-                decidable.complete(true);
+                readyToVerify.complete(true);
             }
         }
 
@@ -195,9 +195,9 @@ public final class SourcePolicy {
         public CompletableFuture<?> whenReady() {
             isAwaited = true;
             if (!signatures.stream().allMatch(this::isFromUntrustedCa)) {
-                decidable.complete(true);
+                readyToVerify.complete(true);
             }
-            return decidable.completeOnTimeout(
+            return readyToVerify.completeOnTimeout(
                     false, settings.signatureTimeout().toMillis(), TimeUnit.MILLISECONDS);
         }
 
@@ -270,7 +270,7 @@ public final class SourcePolicy {
             requireSigner(source, proof, received.statement());
             Instant expiry = Collections.min(List.of(Instant.ofEpochMilli(signed.validUntilMillis()), proof.expiry()));
             TransferStatement actual = TransferStatement.of(cluster, group, finalHeader, digest, expiry);
-            Instant until = expiry.plus(EXPIRY_GRACE);
+            Instant acceptedUntil = expiry.plus(EXPIRY_GRACE);
             boolean isSupply = header.kind().isRequestedCopy();
             // A supplied copy of a stored version may carry its original release's signature, even an expired one.
             if (!isSupply || !signed.isReleaseOf(actual)) {
@@ -279,7 +279,7 @@ public final class SourcePolicy {
                     throw rejected("its " + difference.get() + " differs from what " + source
                             + " has signed; a relay has altered it");
                 }
-                if (clock.instant().isAfter(until)) {
+                if (clock.instant().isAfter(acceptedUntil)) {
                     throw rejected("it was signed with a certificate of " + source + " that expired at " + expiry
                             + "; it is a replay, or this node's clock is wrong");
                 }
@@ -288,7 +288,7 @@ public final class SourcePolicy {
                 throw rejected(
                         "the version is signed only by " + source + ", which banyan.receive does not allow to send it");
             }
-            return new ReplayGuard.Verified(signed, proof.signer(), until);
+            return new ReplayGuard.Verified(signed, proof.signer(), acceptedUntil);
         }
 
         private void requireSigner(String source, Proof proof, byte[] statement) throws StoreException {

@@ -47,7 +47,7 @@ record TransferStatement(
         String selected,
         long sentMillis,
         long validUntilMillis) {
-    private static final String TAG = "banyan transfer 1";
+    private static final String FORMAT = "banyan transfer 1";
     private static final String RELEASE = "release";
     private static final String SUPPLY = "supply";
     private static final int LIST_MAX = 1 << 20;
@@ -91,7 +91,7 @@ record TransferStatement(
     /** Parses untrusted bytes, or throws {@link IllegalArgumentException}. */
     static TransferStatement decode(byte[] encoded) {
         FieldReader in = new FieldReader(encoded);
-        if (!in.text().equals(TAG)) {
+        if (!in.text().equals(FORMAT)) {
             throw new IllegalArgumentException("unknown format");
         }
         return new TransferStatement(
@@ -113,7 +113,7 @@ record TransferStatement(
 
     byte[] encode() {
         return new FieldWriter()
-                .text(TAG)
+                .text(FORMAT)
                 .text(cluster)
                 .text(group)
                 .text(id.toString())
@@ -140,7 +140,7 @@ record TransferStatement(
         same.put("kind or version", kind.equals(received.kind));
         same.put("content", hasContentOf(received));
         same.put("mode or time", mode == received.mode && modifiedNanos == received.modifiedNanos);
-        same.put("recipient list", recipients.equals(received.recipients) && selectsAllOf(received));
+        same.put("recipient list", recipients.equals(received.recipients) && containsNameHashesOf(received));
         same.put("order", sentMillis == received.sentMillis);
         return same.entrySet().stream()
                 .filter(part -> !part.getValue())
@@ -153,12 +153,13 @@ record TransferStatement(
     }
 
     /** Whether the signed hashes include the received ones. A recipient of a selection knows only its own name. */
-    private boolean selectsAllOf(TransferStatement received) {
-        Set<Integer> wanted = hashes(received.selected);
-        return selected.isEmpty() == wanted.isEmpty() && hashes(selected).containsAll(wanted);
+    private boolean containsNameHashesOf(TransferStatement received) {
+        Set<Integer> receivedHashes = decodeHashes(received.selected);
+        return selected.isEmpty() == receivedHashes.isEmpty()
+                && decodeHashes(selected).containsAll(receivedHashes);
     }
 
-    private static Set<Integer> hashes(String encoded) {
+    private static Set<Integer> decodeHashes(String encoded) {
         Set<Integer> hashes = new HashSet<>();
         for (ByteBuffer all = ByteBuffer.wrap(Base64.getDecoder().decode(encoded));
                 all.remaining() >= NAME_HASH_BYTES; ) {
@@ -197,8 +198,8 @@ record TransferStatement(
             return switch (kind) {
                 case TransferKind.File _ -> List.of("file");
                 case TransferKind.Piped piped -> List.of("piped", Long.toString(piped.bytesMax()));
-                case TransferKind.Release release -> directory(RELEASE, release.directory());
-                case TransferKind.Supply supply -> directory(SUPPLY, supply.directory());
+                case TransferKind.Release release -> directoryFields(RELEASE, release.directory());
+                case TransferKind.Supply supply -> directoryFields(SUPPLY, supply.directory());
                 case TransferKind.Rollback rollback -> rollback(rollback);
                 case TransferKind.Fetched _ -> throw new IllegalArgumentException("downloads are not signed");
                 case TransferKind.DryRun _ -> throw new IllegalArgumentException("dry runs are not signed");
@@ -206,7 +207,7 @@ record TransferStatement(
         }
 
         private static List<String> rollback(TransferKind.Rollback kind) {
-            List<String> fields = directory("rollback", kind.directory());
+            List<String> fields = directoryFields("rollback", kind.directory());
             RollbackTarget target = kind.target();
             fields.add(Sha256.hex(new FieldWriter()
                     .text(target.content())
@@ -217,14 +218,14 @@ record TransferStatement(
             return fields;
         }
 
-        private static List<String> directory(String tag, DirectoryHeader version) {
+        private static List<String> directoryFields(String tag, DirectoryHeader header) {
             return new ArrayList<>(List.of(
                     tag,
-                    Integer.toString(version.format()),
-                    version.version(),
-                    Long.toString(version.manifestBytes()),
-                    Integer.toString(version.keepVersions()),
-                    version.withOwners() ? OWNERS : "without owners"));
+                    Integer.toString(header.format()),
+                    header.version(),
+                    Long.toString(header.manifestBytes()),
+                    Integer.toString(header.keepVersions()),
+                    header.withOwners() ? OWNERS : "without owners"));
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 /** Tells whether one thread has had to wait for a CPU, according to the Linux scheduler. Used by that thread only. */
 final class CpuWait {
     /** The file below /proc with three fields: the time on a CPU, the time on a run queue, and the number of time slices. */
-    private static final String STATISTICS = "thread-self/schedstat";
+    private static final String SCHEDSTAT_FILE = "thread-self/schedstat";
 
     /** A thread is starved if its wait for a CPU exceeds the elapsed time divided by this number. */
     private static final int STARVATION_DIVISOR = 8;
@@ -18,7 +18,7 @@ final class CpuWait {
     private long lastWaitedNanos;
 
     CpuWait() {
-        this(System::nanoTime, CpuWait::read);
+        this(System::nanoTime, CpuWait::readWaitedNanos);
     }
 
     CpuWait(LongSupplier nanoClock, LongSupplier waitedNanos) {
@@ -30,16 +30,16 @@ final class CpuWait {
     boolean wasStarved() {
         long now = nanoClock.getAsLong();
         long waited = waitedNanos.getAsLong();
-        boolean busy = sampled && STARVATION_DIVISOR * (waited - lastWaitedNanos) > now - lastNanos;
+        boolean starved = sampled && STARVATION_DIVISOR * (waited - lastWaitedNanos) > now - lastNanos;
         sampled = true;
         lastNanos = now;
         lastWaitedNanos = waited;
-        return busy;
+        return starved;
     }
 
-    private static long read() {
+    private static long readWaitedNanos() {
         try {
-            return Long.parseLong(ProcFiles.read(STATISTICS).orElse("").split(" ", -1)[1]);
+            return Long.parseLong(ProcFiles.read(SCHEDSTAT_FILE).orElse("").split(" ", -1)[1]);
         } catch (NumberFormatException | IndexOutOfBoundsException unavailable) {
             return 0;
         }

@@ -25,7 +25,7 @@ public interface FetchHandler {
      */
     ContentSink started(TransferHeader header, CompletionStage<Void> closed);
 
-    TransferRunner createRunner(TransferRunner.Wiring runner, TransferCore transfer);
+    TransferRunner createRunner(TransferRunner.Wiring runnerWiring, TransferCore transfer);
 
     /** Called when the coordinator refuses any transfer from this node, even one that is not a download. */
     void refused(TransferId id, String reason);

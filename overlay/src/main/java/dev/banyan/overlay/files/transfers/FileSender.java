@@ -90,8 +90,8 @@ public final class FileSender implements ReleaseSender {
     private final Members members;
     private final TransferTraces traces;
     private final ReleaseStamps stamps;
-    private final ReleasePreflight retention;
-    private final CompletableFuture<String> ended;
+    private final ReleasePreflight preflight;
+    private final CompletableFuture<String> sessionEnded;
     private final Spool spool;
     private final PatchHandler.Offers patches;
     /** The names that this node has sent, least recent first. Their recipients probably have a previous version. */
@@ -102,7 +102,7 @@ public final class FileSender implements ReleaseSender {
             Announcer announcer,
             Members members,
             ReleaseStamps stamps,
-            ReleasePreflight retention,
+            ReleasePreflight preflight,
             PatchHandler.Offers patches) {
         this.patches = patches;
         this.wiring = wiring;
@@ -111,8 +111,8 @@ public final class FileSender implements ReleaseSender {
         this.members = members;
         this.traces = wiring.history().traces();
         this.stamps = stamps;
-        this.retention = retention;
-        this.ended = wiring.group().ended().toCompletableFuture();
+        this.preflight = preflight;
+        this.sessionEnded = wiring.group().ended().toCompletableFuture();
         this.spool = new Spool(
                 settings.spool(), settings.chunkBytesMax(), wiring.factory().budget());
     }
@@ -177,11 +177,12 @@ public final class FileSender implements ReleaseSender {
         RecipientSet recipients = recipients(fileName, options);
         TransferKind kind;
         if (directory.isPresent()) {
-            IntSupplier check = retention.startCheck(fileName, recipients.members(), options);
+            IntSupplier pendingKeepVersions = preflight.startCheck(fileName, recipients.members(), options);
             long stamp = options.rehearsal() ? 0 : stamps.nextForDirectory(fileName, recipients.members());
-            int kept = check.getAsInt();
-            DirectoryHeader read = directory.get();
-            DirectoryHeader header = DirectoryHeader.of(read.version(), read.manifestBytes(), kept, read.withOwners());
+            int keepVersions = pendingKeepVersions.getAsInt();
+            DirectoryHeader uploaded = directory.get();
+            DirectoryHeader header = DirectoryHeader.of(
+                    uploaded.version(), uploaded.manifestBytes(), keepVersions, uploaded.withOwners());
             kind = new TransferKind.Release(header, stamp);
         } else {
             kind = fileKind(options);
@@ -217,19 +218,19 @@ public final class FileSender implements ReleaseSender {
 
     private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
             throws StoreException {
-        IntSupplier kept = retention.startCheck(name, recipients.members(), options);
+        IntSupplier keepVersions = preflight.startCheck(name, recipients.members(), options);
         // Take the stamp before the scan, so that a large release does not supersede a later one that begins during the
         // scan.
         long stamp = options.rehearsal() ? 0 : stamps.nextForDirectory(name, recipients.members());
-        DirectoryOptions selection = options.directory();
+        DirectoryOptions directoryOptions = options.directory();
         SentDirectory sent = SentDirectory.open(
                 directory,
-                selection.exclude(),
-                selection.reincluded(),
-                selection.executable(),
-                selection.withOwners(),
-                kept.getAsInt(),
-                spool.file(name));
+                directoryOptions.exclude(),
+                directoryOptions.reincluded(),
+                directoryOptions.executable(),
+                directoryOptions.withOwners(),
+                keepVersions.getAsInt(),
+                spool.createFile(name));
         TransferKind kind = new TransferKind.Release(sent.header(), stamp);
         OutgoingTransfer transfer = begin(name, sent.content(), FileMetadata.UNKNOWN, kind, recipients, options);
         transfer.addNotes(sent.notes());
@@ -246,16 +247,16 @@ public final class FileSender implements ReleaseSender {
                 selection.equals(List.of(self.name())) ? new RecipientSet(selection) : recipients(name, options);
         TransferKind kind = TransferKind.Rollback.to(
                 plan.version().manifest(), plan.offer(), stamps.nextForDirectory(name, selection));
-        SourceFile nothing = SourceFile.ofUnlinked(Path.of(name), spool.file(name), 0);
-        TransferHeader header = header(name, nothing, FileMetadata.UNKNOWN, kind, recipients, options);
+        SourceFile emptyContent = SourceFile.ofUnlinked(Path.of(name), spool.createFile(name), 0);
+        TransferHeader header = header(name, emptyContent, FileMetadata.UNKNOWN, kind, recipients, options);
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         transfer.markAsRollback(new SentRollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
         transfer.addNotes(notes);
-        return begin(new GroupTransfers.Sending(nothing, transfer), Optional.empty(), options);
+        return begin(new GroupTransfers.Sending(emptyContent, transfer), Optional.empty(), options);
     }
 
     @Override
-    public Transfer sendStoredVersion(String fileName, SentDirectory version, Path name, List<String> to) {
+    public Transfer sendStoredVersion(String fileName, SentDirectory version, Path directory, List<String> to) {
         requireInGroup(fileName, version.content());
         // Marks the name as sent, which selects small chunks: the recipients probably have another version.
         recordSend(fileName, false);
@@ -271,8 +272,8 @@ public final class FileSender implements ReleaseSender {
                         .map(signed -> header.withChunkBytes(signed.chunkBytes()))
                         .orElse(header),
                 wiring);
-        version.signature().ifPresent(signed -> transfer.presigned(signed.signature()));
-        patches.offerForSupply(transfer.header(), version.content(), name);
+        version.signature().ifPresent(signed -> transfer.originalSignature(signed.signature()));
+        patches.offerForSupply(transfer.header(), version.content(), directory);
         return begin(
                 new GroupTransfers.Sending(version.content(), transfer),
                 inlineContent(version.content()),
@@ -283,7 +284,7 @@ public final class FileSender implements ReleaseSender {
      * Sends piped input while it arrives.
      *
      * @param system runs the stream
-     * @param begun called on any thread when the transfer has started
+     * @param onStarted called on any thread when the transfer has started
      * @return completes at the end of the input
      */
     public CompletionStage<Transfer> send(
@@ -291,8 +292,8 @@ public final class FileSender implements ReleaseSender {
             Source<ByteString, ?> content,
             SendOptions options,
             ControlSystem system,
-            Consumer<Transfer> begun) {
-        return spool.consume(fileName, content, system, pipedSender(fileName, options, begun))
+            Consumer<Transfer> onStarted) {
+        return spool.consume(fileName, content, system, pipedSender(fileName, options, onStarted))
                 .thenApply(transfer -> transfer);
     }
 
@@ -302,7 +303,7 @@ public final class FileSender implements ReleaseSender {
         return spool.consume(fileName, content, pipedSender(fileName, options, _ -> {}));
     }
 
-    private Spool.Sender pipedSender(String fileName, SendOptions options, Consumer<Transfer> begun) {
+    private Spool.Sender pipedSender(String fileName, SendOptions options, Consumer<Transfer> onStarted) {
         requireInGroup(fileName);
         if (options.rehearsal()) {
             throw new OverlayException("a dry run is not possible with piped input; send a file instead");
@@ -314,7 +315,7 @@ public final class FileSender implements ReleaseSender {
         // complete.
         long stamp = fileStamp();
         FileMetadata metadata = FileMetadata.ofStream(options.streamMode());
-        TransferTracer.Caller caller = traces.caller();
+        TransferTracer.Caller caller = traces.captureCaller();
         return new Spool.Sender() {
 
             @Override
@@ -322,10 +323,10 @@ public final class FileSender implements ReleaseSender {
                 requireInGroup(fileName, stream);
                 OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
                         new GroupTransfers.Sending(
-                                null, stream, transfer(fileName, stream, metadata, recipients, stamp)),
+                                null, stream, newPipedTransfer(fileName, stream, metadata, recipients, stamp)),
                         Optional.empty(),
                         options));
-                begun.accept(transfer);
+                onStarted.accept(transfer);
                 return transfer;
             }
 
@@ -334,7 +335,7 @@ public final class FileSender implements ReleaseSender {
                 requireInGroup(fileName, whole);
                 OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
                         fileName, whole, metadata, new TransferKind.File(stamp), recipients, options));
-                begun.accept(transfer);
+                onStarted.accept(transfer);
                 return transfer;
             }
         };
@@ -342,13 +343,13 @@ public final class FileSender implements ReleaseSender {
 
     /** Closes the content and throws if the group's session has ended. */
     private void requireInGroup(String fileName, ChunkFile content) {
-        if (ended.isDone()) {
+        if (sessionEnded.isDone()) {
             wiring.factory().closeUnsent(content);
         }
         requireInGroup(fileName);
     }
 
-    private OutgoingTransfer transfer(
+    private OutgoingTransfer newPipedTransfer(
             String fileName, StreamedFile stream, FileMetadata metadata, RecipientSet recipients, long stamp) {
         long bytesMax = spool.bytesMax();
         TransferHeader header = new TransferHeader(
@@ -364,7 +365,7 @@ public final class FileSender implements ReleaseSender {
         return new OutgoingTransfer(header, stream::sizeBytes, wiring);
     }
 
-    private OverlayException abandon(SourceContent source, String message, Exception cause) {
+    private OverlayException closeAndCreateError(SourceContent source, String message, Exception cause) {
         wiring.factory().closeUnsent(source);
         return new OverlayException(message, cause);
     }
@@ -384,9 +385,9 @@ public final class FileSender implements ReleaseSender {
     }
 
     private void requireInGroup(String fileName) {
-        if (ended.isDone()) {
+        if (sessionEnded.isDone()) {
             throw new OverlayException(
-                    "cannot send " + fileName + " to group " + wiring.group().name() + ": " + ended.join());
+                    "cannot send " + fileName + " to group " + wiring.group().name() + ": " + sessionEnded.join());
         }
     }
 
@@ -405,7 +406,7 @@ public final class FileSender implements ReleaseSender {
                                 + ", or add --allow-empty");
             }
         } catch (IOException e) {
-            throw abandon(source, String.valueOf(e.getMessage()), e);
+            throw closeAndCreateError(source, String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -416,7 +417,7 @@ public final class FileSender implements ReleaseSender {
                     ? new FileMetadata(OWNER_ONLY, metadata.modifiedNanos())
                     : metadata;
         } catch (StoreException e) {
-            throw abandon(source, String.valueOf(e.getMessage()), e);
+            throw closeAndCreateError(source, String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -450,15 +451,16 @@ public final class FileSender implements ReleaseSender {
         traces.startSendSpan(transfer.header());
         var _ = transfer.completion().whenComplete((_, failure) -> {
             if (failure != null) {
-                traces.refused(transfer.header(), String.valueOf(failure.getMessage()));
+                traces.endRefusedSendSpan(transfer.header(), String.valueOf(failure.getMessage()));
             }
         });
         // Fail the transfer when the session ends, because the task that is enqueued below may then never run.
-        var unusedEnd = CompletableFuture.anyOf(ended, transfer.completion().toCompletableFuture())
+        var unusedEnd = CompletableFuture.anyOf(
+                        sessionEnded, transfer.completion().toCompletableFuture())
                 .thenRun(() -> {
                     if (!transfer.isDone()) {
                         send.abandon(wiring.factory());
-                        transfer.fail(ended.join());
+                        transfer.fail(sessionEnded.join());
                     }
                 });
         wiring.group().enqueue(() -> announcer.send(send, content, options.limitBitsPerSecond()));
@@ -468,13 +470,13 @@ public final class FileSender implements ReleaseSender {
     /** The content of a file that is small enough to be part of its announcement. */
     private Optional<InlineContent> inlineContent(SourceContent source) {
         long bytes = source.sizeBytes();
-        if (bytes == 0 || bytes > wiring.group().host().settings().directory().inlineMax()) {
+        if (bytes == 0 || bytes > wiring.group().host().settings().coordinator().inlineMax()) {
             return Optional.empty();
         }
         try {
             return Optional.of(new InlineContent(source.readAll()));
         } catch (StoreException e) {
-            throw abandon(source, String.valueOf(e.getMessage()), e);
+            throw closeAndCreateError(source, String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -522,7 +524,7 @@ public final class FileSender implements ReleaseSender {
 
     /** Creates an unnamed temporary file for a manifest. */
     public FileChannel spoolFile(String name) {
-        return spool.file(name);
+        return spool.createFile(name);
     }
 
     private int stripes(long fileBytes, RecipientSet recipients) {
@@ -531,7 +533,7 @@ public final class FileSender implements ReleaseSender {
                 : settings.stripesForSelected(fileBytes, recipients.size());
     }
 
-    private boolean isSmall(long fileBytes, RecipientSet recipients, SendOptions options) {
+    private boolean usesSmallFileMode(long fileBytes, RecipientSet recipients, SendOptions options) {
         return recipients.includesEveryone()
                 && isFastLan(options)
                 && (wiring.group().host().isOnLoopback()
@@ -564,9 +566,9 @@ public final class FileSender implements ReleaseSender {
             if (isDryRun) {
                 return sentNames.contains(fileName);
             }
-            boolean again = sentNames.remove(fileName);
+            boolean wasSentBefore = sentNames.remove(fileName);
             sentNames.add(fileName);
-            return again;
+            return wasSentBefore;
         }
     }
 
@@ -580,24 +582,24 @@ public final class FileSender implements ReleaseSender {
             SendOptions options) {
         TransferId id = wiring.nextId();
         try {
-            boolean isSmall = isSmall(source.sizeBytes(), recipients, options);
-            int stripes = isSmall ? 1 : stripes(source.sizeBytes(), recipients);
+            boolean usesSmallFileMode = usesSmallFileMode(source.sizeBytes(), recipients, options);
+            int stripes = usesSmallFileMode ? 1 : stripes(source.sizeBytes(), recipients);
             boolean wasSentBefore = recordSend(fileName, options.rehearsal())
                     || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
             int preferred = wasSentBefore
                     ? settings.preferredChunkBytesForDelta(source.sizeBytes(), stripes, isFastLan(options))
-                    : isSmall
+                    : usesSmallFileMode
                             ? SmallFilePolicy.chunkBytes(source.sizeBytes())
                             : chunkBytesForFirstSend(source.sizeBytes(), stripes, recipients, options);
             boolean isCapped = kind.isDirectory()
                     && (wasSentBefore || source.sizeBytes() / LARGE_FILES_RATIO < manifestBytes(source));
-            int chunk = TransferHeader.chunkBytesFor(
+            int chunkBytes = TransferHeader.chunkBytesFor(
                     source.sizeBytes(), isCapped ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
             TransferHeader header = new TransferHeader(
-                    id, wiring.self(), fileName, source.sizeBytes(), metadata, chunk, stripes, recipients, kind);
+                    id, wiring.self(), fileName, source.sizeBytes(), metadata, chunkBytes, stripes, recipients, kind);
             return options.rehearsal() ? new TransferKind.DryRun(kind.directoryHeader()).headerFor(header) : header;
         } catch (IllegalArgumentException e) {
-            throw abandon(source, "cannot send " + source.path() + ": " + e.getMessage(), e);
+            throw closeAndCreateError(source, "cannot send " + source.path() + ": " + e.getMessage(), e);
         }
     }
 }

@@ -222,7 +222,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     @Override
     public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {
         Run run = running.get(id);
-        Optional<InetSocketAddress> address = parsed(peer, dataAddress);
+        Optional<InetSocketAddress> address = parseAddress(peer, dataAddress);
         if (run == null || address.isEmpty()) {
             wiring.tellCoordinator((coordinator, now) ->
                     coordinator.bulkLinkClosed(now, id, peer, TransferCoordinator.BulkLinkCloseReason.ORDERLY));
@@ -239,7 +239,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     }
 
     /** Parses an address that a peer has reported; empty if it is invalid. */
-    private static Optional<InetSocketAddress> parsed(NodeId peer, String address) {
+    private static Optional<InetSocketAddress> parseAddress(NodeId peer, String address) {
         try {
             return Optional.of(DataAddress.parse(address));
         } catch (IllegalArgumentException e) {
@@ -271,7 +271,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             case CoordinatorEffect.VerifySignature verify ->
                 ifRunning(
                         verify.id(),
-                        run -> run.listener().verification.ifPresent(check -> check.signed(verify.signature())));
+                        run -> run.listener().verification.ifPresent(check -> check.addSignature(verify.signature())));
             case CoordinatorEffect.FetchOrigin fetch -> fetches.get().onChosenAsSource(fetch);
             case CoordinatorEffect.SearchCache search -> fetches.get().lookUp(search.key(), search.isAuthorized());
         }
@@ -283,7 +283,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         if (effect.learntFrom().isEmpty()) {
             history.traces().startSendSpan(header);
         } else if (!header.allowsOnlyRelaying(self) && !KindHandlers.isOwnSend(header, self)) {
-            history.traces().receives(header, effect.trace());
+            history.traces().startReceiveSpan(header, effect.trace());
         }
         Sending send = sending.get(header.id());
         KindHandler handler = new KindHandlers(header, wiring, storage, releases, fetches, patches).select();
@@ -293,7 +293,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                         listener,
                         storage.directories().withActivationListener(listener.completion),
                         listener.closed,
-                        parts -> createRunner(parts, core, effect.content(), listener));
+                        runnerWiring -> createRunner(runnerWiring, core, effect.content(), listener));
         running.put(header.id(), new Run(runner, listener));
         handler.addToHistory(send != null);
         if (send != null && send.transfer().isRollbackIncludingSelf()) {
@@ -302,18 +302,21 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     }
 
     private TransferRunner createRunner(
-            TransferRunner.Wiring parts, TransferCore core, Optional<InlineContent> content, RunListener listener) {
+            TransferRunner.Wiring runnerWiring,
+            TransferCore core,
+            Optional<InlineContent> content,
+            RunListener listener) {
         Sending send = sending.get(core.header().id());
         SourceContent file = send == null ? null : send.file();
         StreamedFile stream = send == null ? null : send.stream();
         if (file != null) {
-            return TransferRunner.send(parts, core, file);
+            return TransferRunner.send(runnerWiring, core, file);
         }
         if (stream != null) {
-            return TransferRunner.stream(parts, core, stream);
+            return TransferRunner.stream(runnerWiring, core, stream);
         }
         return listener.handler.createRunner(new KindHandler.Start(
-                parts, core, content, listener.completion, listener.settled, listener.verification));
+                runnerWiring, core, content, listener.completion, listener.settled, listener.verification));
     }
 
     private void applyRollbackLocally(OutgoingTransfer transfer) {
@@ -321,7 +324,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                 transfer.header(),
                 state -> group.runOnLoop(() -> {
                     if (!transfer.isDone()) {
-                        transfer.ownState(state).ifPresent(others -> resultsChanged(transfer, others));
+                        transfer.updateOwnState(state)
+                                .ifPresent(othersOutcome -> resultsChanged(transfer, othersOutcome));
                     }
                 }));
     }
@@ -343,7 +347,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         Run run = running.get(effect.id());
         if (run != null) {
             run.runner().limit(effect.bitsPerSecond());
-            history.limited(effect.id(), effect.bitsPerSecond());
+            history.recordLimit(effect.id(), effect.bitsPerSecond());
             patches.limited(effect.id(), effect.bitsPerSecond());
         }
     }
@@ -357,7 +361,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         patches.ended(effect.id());
         Sending send = sending.get(effect.id());
         if (send != null) {
-            outcome.ifPresent(known -> send.transfer().ended(known, effect.reason()));
+            outcome.ifPresent(known -> send.transfer().onEnded(known, effect.reason()));
         }
         Run run = running.get(effect.id());
         if (run == null) {
@@ -376,7 +380,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         if (run != null && outcome.isPresent()) {
             // Take a snapshot now: the last results can arrive before the next periodic one, and the byte counters are
             // then reported as final.
-            record(id, run.runner().snapshotWithCurrentCounts());
+            recordSnapshot(id, run.runner().snapshotWithCurrentCounts());
         }
         Sending send = sending.get(id);
         if (send == null) {
@@ -386,18 +390,18 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
     }
 
-    private void record(TransferId id, TransferSnapshot snapshot) {
-        history.snapshot(id, snapshot);
+    private void recordSnapshot(TransferId id, TransferSnapshot snapshot) {
+        history.recordSnapshot(id, snapshot);
         Sending send = sending.get(id);
         if (send != null) {
             send.transfer().updateBytesSent(snapshot.sentBytes());
         }
     }
 
-    private void resultsChanged(OutgoingTransfer transfer, TransferOutcome others) {
+    private void resultsChanged(OutgoingTransfer transfer, TransferOutcome othersOutcome) {
         history.recordResults(
-                transfer.header().id(), transfer.membersWithClockAhead(), transfer.adjustedOutcome(others));
-        transfer.update(others);
+                transfer.header().id(), transfer.membersWithClockAhead(), transfer.adjustedOutcome(othersOutcome));
+        transfer.update(othersOutcome);
     }
 
     private void makePlan(CoordinatorEffect.MakePlan effect) {
@@ -427,10 +431,10 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         sending.values().stream()
                 .filter(send -> !send.transfer().isDone())
                 .forEach(send -> send.transfer().fail(localReason));
-        finishIfClosed();
+        notifyIfAllClosed();
     }
 
-    private void finishIfClosed() {
+    private void notifyIfAllClosed() {
         if (onAllClosed != null && running.isEmpty()) {
             onAllClosed.run();
         }
@@ -463,7 +467,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                     ? Optional.empty()
                     : wiring.sources().verification(group.name(), header, completion::isRepeat);
             this.presigned = Optional.ofNullable(sending.get(id))
-                    .flatMap(send -> send.transfer().presigned());
+                    .flatMap(send -> send.transfer().originalSignature());
         }
 
         private boolean isAuthentic() {
@@ -476,13 +480,13 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
 
         @Override
-        public void contentDigestKnown(TransferHeader exact, byte[] digest) {
+        public void contentDigestKnown(TransferHeader exactHeader, byte[] digest) {
             SourcePolicy.Outgoing outgoing = new SourcePolicy.Outgoing(
                     presigned,
                     signature -> wiring.tellCoordinatorLater(
                             (coordinator, now) -> coordinator.distributeSignature(now, id, signature)),
                     closed);
-            wiring.sources().keepSigned(group.name(), exact, digest, outgoing);
+            wiring.sources().keepSigned(group.name(), exactHeader, digest, outgoing);
         }
 
         @Override
@@ -497,9 +501,9 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
         @Override
         public void accessRateMeasured(AccessRate rate) {
-            boolean busy = cpuWait.wasStarved();
-            wiring.factory().smallFiles().measured(rate, busy);
-            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.ratesMeasured(now, id, rate, busy));
+            boolean wasCpuStarved = cpuWait.wasStarved();
+            wiring.factory().smallFiles().recordRate(rate, wasCpuStarved);
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.ratesMeasured(now, id, rate, wasCpuStarved));
             group.runOnLoop(() -> patches.measured(rate));
         }
 
@@ -555,7 +559,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
         @Override
         public void snapshot(TransferSnapshot snapshot) {
-            group.runOnLoop(() -> record(id, snapshot));
+            group.runOnLoop(() -> recordSnapshot(id, snapshot));
         }
 
         @Override
@@ -571,10 +575,10 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         @Override
         public void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen) {
             wiring.tellCoordinatorLater(
-                    (coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closing(end, wasOpen)));
+                    (coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closeReason(end, wasOpen)));
         }
 
-        private static TransferCoordinator.BulkLinkCloseReason closing(LinkEnd end, boolean wasOpen) {
+        private static TransferCoordinator.BulkLinkCloseReason closeReason(LinkEnd end, boolean wasOpen) {
             if (end.peerAtFault()) {
                 return TransferCoordinator.BulkLinkCloseReason.PEER_AT_FAULT;
             }
@@ -619,7 +623,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                 if (run != null && run.listener().equals(this)) {
                     running.remove(id);
                     sending.remove(id);
-                    finishIfClosed();
+                    notifyIfAllClosed();
                 }
             });
         }

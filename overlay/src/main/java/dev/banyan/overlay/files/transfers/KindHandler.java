@@ -22,7 +22,7 @@ interface KindHandler {
      * @param verification empty unless this node requires a signature
      */
     record Start(
-            TransferRunner.Wiring parts,
+            TransferRunner.Wiring wiring,
             TransferCore core,
             Optional<InlineContent> content,
             ReceiveCompletion completion,

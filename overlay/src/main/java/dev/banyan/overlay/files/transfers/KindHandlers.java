@@ -42,9 +42,9 @@ record KindHandlers(
         @Override
         public TransferRunner createRunner(Start start) {
             return start.core().header().bytesMin() > spool.bytesMax()
-                    ? TransferRunner.relayFromMemory(start.parts(), start.core(), "it exceeds banyan.bulk.spool.limit")
+                    ? TransferRunner.relayFromMemory(start.wiring(), start.core(), "it exceeds banyan.bulk.spool.limit")
                     : TransferRunner.relayViaTemporaryFile(
-                            start.parts(), start.core(), spool.directory().orElseGet(Scratch::directory));
+                            start.wiring(), start.core(), spool.directory().orElseGet(Scratch::directory));
         }
 
         @Override
@@ -77,12 +77,12 @@ record KindHandlers(
         public final TransferRunner createRunner(Start start) {
             Optional<String> refusal = directory.flatMap(_ -> refusal());
             if (refusal.isPresent()) {
-                return TransferRunner.relayFromMemory(start.parts(), start.core(), refusal.get());
+                return TransferRunner.relayFromMemory(start.wiring(), start.core(), refusal.get());
             }
             String reason = isOwn ? "this node sent it before its restart" : ReceiveStorage.NO_DIRECTORY;
             return directory
                     .map(path -> receive(start, path))
-                    .orElseGet(() -> TransferRunner.relayFromMemory(start.parts(), start.core(), reason));
+                    .orElseGet(() -> TransferRunner.relayFromMemory(start.wiring(), start.core(), reason));
         }
 
         Optional<String> refusal() {
@@ -99,7 +99,7 @@ record KindHandlers(
 
         final TransferRunner receiveAfter(CompletableFuture<Void> ready, Start start, Path path) {
             return TransferRunner.receive(
-                    start.parts(),
+                    start.wiring(),
                     start.core(),
                     path,
                     start.content(),
@@ -110,11 +110,11 @@ record KindHandlers(
         @Override
         public void addToHistory(boolean isSource) {
             if (isSource || !isOwn) {
-                wiring.history().started(header, isSource, listedDirectory());
+                wiring.history().started(header, isSource, directoryForHistory());
             }
         }
 
-        Optional<Path> listedDirectory() {
+        Optional<Path> directoryForHistory() {
             return directory;
         }
     }
@@ -154,7 +154,7 @@ record KindHandlers(
         TransferRunner receive(Start start, Path path) {
             if (arrival.isEmpty()) {
                 return TransferRunner.relayFromMemory(
-                        start.parts(), start.core(), "this member has not requested that version");
+                        start.wiring(), start.core(), "this member has not requested that version");
             }
             start.completion().requireContentId(arrival.get().contentId());
             var _ = start.settled().thenAccept(arrival.get().ended());
@@ -163,7 +163,7 @@ record KindHandlers(
 
         /** A supply creates no file under its name, so the history shows no path for it. */
         @Override
-        Optional<Path> listedDirectory() {
+        Optional<Path> directoryForHistory() {
             return Optional.empty();
         }
     }
@@ -177,8 +177,9 @@ record KindHandlers(
                     .map(check -> check.whenReady().thenApplyAsync(_ -> check.isAuthentic(), Callbacks.POOL))
                     .orElseGet(() -> CompletableFuture.completedFuture(true));
             return receiveAfter(
-                    isAuthentic.thenCompose(yes ->
-                            yes ? releases.supply().obtain(header, path) : CompletableFuture.completedFuture(null)),
+                    isAuthentic.thenCompose(authentic -> authentic
+                            ? releases.supply().obtain(header, path)
+                            : CompletableFuture.completedFuture(null)),
                     start,
                     path);
         }
@@ -198,7 +199,7 @@ record KindHandlers(
 
         @Override
         TransferRunner receive(Start start, Path path) {
-            return TransferRunner.dryRun(start.parts(), start.core(), path);
+            return TransferRunner.dryRun(start.wiring(), start.core(), path);
         }
 
         @Override
@@ -211,7 +212,7 @@ record KindHandlers(
     private final class PatchTransferHandler implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {
-            return patches.receive(start.parts(), start.core());
+            return patches.receive(start.wiring(), start.core());
         }
 
         @Override
@@ -233,7 +234,7 @@ record KindHandlers(
     private final class DownloadHandler implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {
-            return fetches.get().createRunner(start.parts(), start.core());
+            return fetches.get().createRunner(start.wiring(), start.core());
         }
 
         @Override

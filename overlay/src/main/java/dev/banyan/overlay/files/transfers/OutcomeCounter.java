@@ -33,8 +33,8 @@ public final class OutcomeCounter {
         return counts;
     }
 
-    void count(boolean source, Outcome outcome) {
-        (source ? sent : received).merge(outcome, 1L, Long::sum);
+    void count(boolean isSource, Outcome outcome) {
+        (isSource ? sent : received).merge(outcome, 1L, Long::sum);
     }
 
     Counts counts() {

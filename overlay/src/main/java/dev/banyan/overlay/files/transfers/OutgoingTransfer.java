@@ -44,7 +44,7 @@ public final class OutgoingTransfer implements Transfer {
     private final long startedNanos;
     private final CompletableFuture<TransferResult> result = new CompletableFuture<>();
     private final CompletionStage<TransferResult> completion = Callbacks.onCallbackThread(result);
-    private final CompletableFuture<Void> retention = new CompletableFuture<>();
+    private final CompletableFuture<Void> retainRequested = new CompletableFuture<>();
     private volatile TransferProgress progress;
     private volatile long bytesSent;
     private volatile @Nullable TransferOutcome latestOutcome;
@@ -57,7 +57,7 @@ public final class OutgoingTransfer implements Transfer {
     private volatile List<String> unreachableRecipients = List.of();
     private volatile boolean allowsSkippedHooks;
     private volatile Optional<String> relayOnlyNote = Optional.empty();
-    private volatile Optional<TransferSignature> presigned = Optional.empty();
+    private volatile Optional<TransferSignature> originalSignature = Optional.empty();
     private volatile long endNanos = Long.MAX_VALUE;
     private volatile String endReason = "";
 
@@ -82,12 +82,12 @@ public final class OutgoingTransfer implements Transfer {
 
     /** Sets the action that starts to save the content as a patch base for later versions. It must not block. */
     public void onRetention(Runnable action) {
-        var _ = retention.thenRun(action);
+        var _ = retainRequested.thenRun(action);
     }
 
     /** Runs the action of {@link #onRetention}, at most once. Any thread. */
     public void retain() {
-        retention.complete(null);
+        retainRequested.complete(null);
     }
 
     public TransferHeader header() {
@@ -206,12 +206,12 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     /** Sends the signature of the content's original source instead of this node's. Call before the transfer begins. */
-    void presigned(TransferSignature signature) {
-        presigned = Optional.of(signature);
+    void originalSignature(TransferSignature signature) {
+        originalSignature = Optional.of(signature);
     }
 
-    Optional<TransferSignature> presigned() {
-        return presigned;
+    Optional<TransferSignature> originalSignature() {
+        return originalSignature;
     }
 
     /** Whether this is a rollback that applies to this node too. */
@@ -225,33 +225,33 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     /** Records this node's own state in a rollback. Returns the other members' last results, to be passed to {@link #update} again. */
-    synchronized Optional<TransferOutcome> ownState(MemberState state) {
+    synchronized Optional<TransferOutcome> updateOwnState(MemberState state) {
         ownState = state;
         return Optional.ofNullable(latestOutcome);
     }
 
     /** Adds this node's rollback state and the unreachable recipients to the results, and removes skipped hooks if those are allowed. */
-    synchronized TransferOutcome adjustedOutcome(TransferOutcome others) {
-        TransferOutcome all = rollback.map(known -> known.combineResults(others, ownState))
-                .orElse(others)
+    synchronized TransferOutcome adjustedOutcome(TransferOutcome othersOutcome) {
+        TransferOutcome all = rollback.map(known -> known.combineResults(othersOutcome, ownState))
+                .orElse(othersOutcome)
                 .withExpectedMembers(unreachableRecipients);
         return allowsSkippedHooks ? all.withoutSkippedHooks() : all;
     }
 
     /** Adjusts the results, omits the members without a receive directory, and updates the note about them. */
-    private TransferOutcome withoutRelayOnlyMembers(TransferOutcome others) {
-        TransferOutcome all = adjustedOutcome(others);
+    private TransferOutcome withoutRelayOnlyMembers(TransferOutcome othersOutcome) {
+        TransferOutcome all = adjustedOutcome(othersOutcome);
         relayOnlyNote = RelayOnlyMembers.note(header, membersWithClockAhead, all);
         return RelayOnlyMembers.omit(header, membersWithClockAhead, all);
     }
 
     /** Applies new results of the recipients, unless the transfer is done. */
-    synchronized void update(TransferOutcome others) {
+    synchronized void update(TransferOutcome othersOutcome) {
         if (result.isDone()) {
             return;
         }
-        latestOutcome = others;
-        TransferOutcome outcome = withoutRelayOnlyMembers(others);
+        latestOutcome = othersOutcome;
+        TransferOutcome outcome = withoutRelayOnlyMembers(othersOutcome);
         progress = RecipientResults.progress(fileBytes.getAsLong(), outcome, bytesSent);
         if (outcome.sourceFailure().isPresent()) {
             fail(outcome.sourceFailure().get());
@@ -261,7 +261,7 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     /** Completes the result after an early end, unless only this node's own rollback is still outstanding. */
-    synchronized void ended(TransferOutcome outcome, String reason) {
+    synchronized void onEnded(TransferOutcome outcome, String reason) {
         if (result.isDone() || outcome.complete()) {
             return;
         }

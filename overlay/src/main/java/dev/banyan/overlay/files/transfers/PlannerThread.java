@@ -11,26 +11,26 @@ import org.jspecify.annotations.Nullable;
 /** Computes stripe plans for all nodes of this JVM on one thread, which exits when idle. */
 final class PlannerThread {
     private static final int IDLE_SECONDS = 1;
-    private static final ExecutorService THREAD = thread();
+    private static final ExecutorService EXECUTOR = newExecutor();
 
     private PlannerThread() {}
 
     /** The queue needs no limit, because each running transfer has at most one job at a time. */
-    private static ExecutorService thread() {
-        ThreadPoolExecutor thread = new ThreadPoolExecutor(
+    private static ExecutorService newExecutor() {
+        ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 1,
                 1,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 LibraryThreads.factory("banyan-planner", true));
-        thread.allowCoreThreadTimeOut(true);
-        return LibraryThreads.endThreadsWithLastNode(thread);
+        executor.allowCoreThreadTimeOut(true);
+        return LibraryThreads.endThreadsWithLastNode(executor);
     }
 
     /** Runs a job, and then calls {@code done} on the same thread with the job's exception, or null. */
     static void run(Runnable job, Consumer<@Nullable RuntimeException> done) {
-        THREAD.execute(() -> {
+        EXECUTOR.execute(() -> {
             RuntimeException fault = null;
             try {
                 job.run();

@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
 /** Samples the progress of a transfer periodically and at its end, and skips samples that have not changed. */
 final class ProgressFeed implements Feed<TransferProgress> {
     private final Transfer transfer;
-    private final Executor nextPeriod;
-    private final Runnable wake;
+    private final Executor afterPeriod;
+    private final Runnable wakeConsumer;
     private final AtomicBoolean due = new AtomicBoolean(true);
     private @Nullable TransferProgress last;
 
-    ProgressFeed(Transfer transfer, Duration period, Runnable wake) {
+    ProgressFeed(Transfer transfer, Duration period, Runnable wakeConsumer) {
         this.transfer = transfer;
-        this.nextPeriod = CompletableFuture.delayedExecutor(period.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
-        this.wake = wake;
+        this.afterPeriod = CompletableFuture.delayedExecutor(period.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
+        this.wakeConsumer = wakeConsumer;
         transfer.completion().whenComplete((_, _) -> sampleSoon());
     }
 
     private void sampleSoon() {
         due.set(true);
-        wake.run();
+        wakeConsumer.run();
     }
 
     @Override
@@ -35,15 +35,15 @@ final class ProgressFeed implements Feed<TransferProgress> {
         if (isExhausted() || !due.getAndSet(false)) {
             return null;
         }
-        TransferProgress now = transfer.progressNow();
-        if (!now.done()) {
-            nextPeriod.execute(this::sampleSoon);
+        TransferProgress sample = transfer.progressNow();
+        if (!sample.done()) {
+            afterPeriod.execute(this::sampleSoon);
         }
-        if (now.equals(last)) {
+        if (sample.equals(last)) {
             return null;
         }
-        last = now;
-        return now;
+        last = sample;
+        return sample;
     }
 
     @Override

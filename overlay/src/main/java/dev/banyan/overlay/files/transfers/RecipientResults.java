@@ -42,7 +42,7 @@ final class RecipientResults {
                         fileBytes * (outcome.membersCount() + outcome.absent().size() - failed)));
         List<HookRun> hooks = List.copyOf(outcome.hooks().values());
         int running = (int) hooks.stream().filter(run -> !run.over()).count();
-        int worked = (int) hooks.stream().filter(HookRun::succeeded).count();
+        int succeeded = (int) hooks.stream().filter(HookRun::succeeded).count();
         return new TransferProgress(
                 fileBytes,
                 outcome.membersCount() + outcome.absent().size(),
@@ -51,7 +51,7 @@ final class RecipientResults {
                 bytes,
                 bytesSent,
                 outcome.complete(),
-                new TransferProgress.Hooks(running, worked, hooks.size() - running - worked));
+                new TransferProgress.Hooks(running, succeeded, hooks.size() - running - succeeded));
     }
 
     static HookResult hookResult(HookRun run) {
@@ -69,9 +69,9 @@ final class RecipientResults {
     /**
      * The result of each recipient, ordered by name.
      *
-     * @param end why the transfer ended, for recipients that had not finished
+     * @param endReason why the transfer ended, for recipients that had not finished
      */
-    static List<MemberResult> results(TransferOutcome outcome, String end) {
+    static List<MemberResult> results(TransferOutcome outcome, String endReason) {
         List<MemberResult> results = new ArrayList<>();
         outcome.verified()
                 .forEach(node -> results.add(new MemberResult(
@@ -82,7 +82,7 @@ final class RecipientResults {
                         Stream.ofNullable(outcome.lackingBytes().get(node.name()))
                                 .mapToLong(Long::longValue)
                                 .findFirst())));
-        outcome.unverified().forEach(entry -> results.add(finalResult(entry, end)));
+        outcome.unverified().forEach(entry -> results.add(finalResult(entry, endReason)));
         outcome.absent().forEach(name -> results.add(new MemberResult(name, MemberResult.Outcome.GONE, ABSENT)));
         results.sort(Comparator.comparing(MemberResult::member));
         return results;
@@ -91,24 +91,24 @@ final class RecipientResults {
     /**
      * The status of each recipient, ordered by name.
      *
-     * @param over whether the transfer has ended
-     * @param end why it ended
+     * @param hasEnded whether the transfer has ended
+     * @param endReason why it ended
      */
-    static List<RecipientStatus> statuses(long fileBytes, TransferOutcome outcome, boolean over, String end) {
+    static List<RecipientStatus> statuses(long fileBytes, TransferOutcome outcome, boolean hasEnded, String endReason) {
         List<RecipientStatus> statuses = new ArrayList<>();
         outcome.verified()
                 .forEach(node -> statuses.add(new RecipientStatus(
                         node.name(), RecipientStatus.State.VERIFIED, fileBytes, "", hook(outcome, node))));
-        outcome.unverified().forEach(entry -> statuses.add(status(entry, over, end)));
+        outcome.unverified().forEach(entry -> statuses.add(status(entry, hasEnded, endReason)));
         outcome.absent()
                 .forEach(name -> statuses.add(new RecipientStatus(name, RecipientStatus.State.GONE, 0, ABSENT)));
         statuses.sort(Comparator.comparing(RecipientStatus::member));
         return statuses;
     }
 
-    private static RecipientStatus status(ResultEntry entry, boolean over, String end) {
-        if (over || entry.state().isFinal()) {
-            MemberResult result = finalResult(entry, end);
+    private static RecipientStatus status(ResultEntry entry, boolean hasEnded, String endReason) {
+        if (hasEnded || entry.state().isFinal()) {
+            MemberResult result = finalResult(entry, endReason);
             return new RecipientStatus(
                     result.member(),
                     RecipientStatus.State.valueOf(result.outcome().name()),
@@ -125,19 +125,19 @@ final class RecipientResults {
     }
 
     /** A recipient's result in a transfer that has ended. */
-    private static MemberResult finalResult(ResultEntry entry, String end) {
+    private static MemberResult finalResult(ResultEntry entry, String endReason) {
         String name = entry.node().name();
         return switch (entry.state()) {
             case MemberState.Waiting _ ->
                 new MemberResult(
                         name,
                         MemberResult.Outcome.CANCELLED,
-                        "the transfer ended before it started on this member: " + end);
+                        "the transfer ended before it started on this member: " + endReason);
             case MemberState.Receiving receiving ->
                 new MemberResult(
                         name,
                         MemberResult.Outcome.CANCELLED,
-                        "the transfer ended after " + receiving.verifiedBytes() + " bytes: " + end);
+                        "the transfer ended after " + receiving.verifiedBytes() + " bytes: " + endReason);
             case MemberState.Verified _ -> new MemberResult(name, MemberResult.Outcome.VERIFIED, "");
             case MemberState.Failed failed -> new MemberResult(name, MemberResult.Outcome.FAILED, failed.reason());
             case MemberState.Gone _ ->

@@ -39,39 +39,40 @@ final class RelayOnlyMembers {
     /**
      * Returns the outcome without the members that have no receive directory, unless their failures count.
      *
-     * @param ahead the result of {@link #withClockAhead}
+     * @param clockAheadMembers the result of {@link #withClockAhead}
      */
-    static TransferOutcome omit(TransferHeader header, Set<NodeId> ahead, TransferOutcome outcome) {
-        return omitted(header, ahead, outcome).isEmpty()
+    static TransferOutcome omit(TransferHeader header, Set<NodeId> clockAheadMembers, TransferOutcome outcome) {
+        return omittedNames(header, clockAheadMembers, outcome).isEmpty()
                 ? outcome
                 : outcome.with(
                         outcome.entries().stream()
-                                .filter(entry -> !isRelayOnly(header, ahead, entry))
+                                .filter(entry -> !isRelayOnly(header, clockAheadMembers, entry))
                                 .toList(),
                         true);
     }
 
     /** Returns a note that names the members that {@link #omit} removes; empty if there are none. */
-    static Optional<String> note(TransferHeader header, Set<NodeId> ahead, TransferOutcome outcome) {
-        return Optional.of(omitted(header, ahead, outcome))
+    static Optional<String> note(TransferHeader header, Set<NodeId> clockAheadMembers, TransferOutcome outcome) {
+        return Optional.of(omittedNames(header, clockAheadMembers, outcome))
                 .filter(names -> !names.isEmpty())
                 .map(names ->
                         "skipped members without a receive directory: " + NameList.abbreviated(names, LISTED_MAX));
     }
 
-    private static List<String> omitted(TransferHeader header, Set<NodeId> ahead, TransferOutcome outcome) {
+    private static List<String> omittedNames(
+            TransferHeader header, Set<NodeId> clockAheadMembers, TransferOutcome outcome) {
         List<String> names = outcome.unverified().stream()
-                .filter(entry -> isRelayOnly(header, ahead, entry))
+                .filter(entry -> isRelayOnly(header, clockAheadMembers, entry))
                 .map(entry -> entry.node().name())
                 .toList();
         return header.isForAll() && names.size() < outcome.membersCount() ? names : List.of();
     }
 
     /** Whether a member reported no receive directory. False if it started after the transfer, since it may not have set one yet. */
-    private static boolean isRelayOnly(TransferHeader header, Set<NodeId> ahead, ResultEntry entry) {
+    private static boolean isRelayOnly(TransferHeader header, Set<NodeId> clockAheadMembers, ResultEntry entry) {
         boolean startedLater = header.stamp().isKnown()
                 && entry.node().incarnation() > header.stamp().millis()
-                && !ahead.contains(entry.node());
+                && !clockAheadMembers.contains(entry.node());
         return !startedLater
                 && entry.state() instanceof MemberState.Failed failed
                 && failed.reason().startsWith(ReceiveStorage.NO_DIRECTORY_PREFIX);

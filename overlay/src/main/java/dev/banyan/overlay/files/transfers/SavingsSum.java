@@ -24,20 +24,20 @@ public final class SavingsSum {
         return of(outcome.saved(), outcome.verifiedCount() - outcome.saved().size());
     }
 
-    public static Savings of(Collection<SavedBytes> recipients, int unreported) {
+    public static Savings of(Collection<SavedBytes> savedByRecipient, int unreportedRecipientCount) {
         Map<String, Integer> reasons = new TreeMap<>();
-        for (SavedBytes saved : recipients) {
+        for (SavedBytes saved : savedByRecipient) {
             String reason = saved.notPatched();
             if (!reason.isEmpty()) {
                 reasons.merge(reasonKey(reason, reasons.keySet()), 1, Integer::sum);
             }
         }
         return new Savings(
-                recipients.stream().mapToLong(SavedBytes::compression).sum(),
-                recipients.stream().mapToLong(SavedBytes::reuse).sum(),
-                recipients.stream().mapToLong(SavedBytes::patch).sum(),
+                savedByRecipient.stream().mapToLong(SavedBytes::compression).sum(),
+                savedByRecipient.stream().mapToLong(SavedBytes::reuse).sum(),
+                savedByRecipient.stream().mapToLong(SavedBytes::patch).sum(),
                 reasons,
-                unreported);
+                unreportedRecipientCount);
     }
 
     /** The key under which to count a reason: the reason itself, or a catch-all key once {@link #REASONS_MAX} are listed. */

@@ -92,10 +92,11 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
      * links of unequal speed, these chunks would cost up to a third more time.
      */
     int preferredChunkBytesOnLan(long fileBytes, int stripes, int recipients) {
-        boolean isShallow = recipients <= (stripes > 1 ? LAN_RECIPIENTS_MAX : 1) && fileBytes >= LAN_FILE_BYTES_MIN;
-        long shallow = Math.max(fileBytes / LAN_CHUNKS_MIN, LAN_CHUNK_BYTES_MIN);
+        boolean isShallowTree = recipients <= (stripes > 1 ? LAN_RECIPIENTS_MAX : 1) && fileBytes >= LAN_FILE_BYTES_MIN;
+        long shallowTreeChunkBytes = Math.max(fileBytes / LAN_CHUNKS_MIN, LAN_CHUNK_BYTES_MIN);
         return roundToChunkSize(
-                Math.max(isShallow ? shallow : 0, pipeliningChunkBytes(fileBytes, stripes)), LAN_CHUNK_BYTES_MAX);
+                Math.max(isShallowTree ? shallowTreeChunkBytes : 0, pipeliningChunkBytes(fileBytes, stripes)),
+                LAN_CHUNK_BYTES_MAX);
     }
 
     /**
@@ -103,10 +104,10 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
      * The price is CPU time: 1.6 times as much for a file of 1 GB.
      */
     int preferredChunkBytesForDelta(long fileBytes, int stripes, boolean onFastLan) {
-        long least = onFastLan && fileBytes >= LAN_DELTA_FILE_BYTES_MIN
+        long minChunkBytes = onFastLan && fileBytes >= LAN_DELTA_FILE_BYTES_MIN
                 ? LAN_CHUNK_BYTES_MIN
                 : TransferHeader.CHUNK_BYTES_MIN;
-        long fine = Math.max(least, Long.highestOneBit(fileBytes / DELTA_CHUNKS_MAX) * 2);
-        return (int) Math.min(fine, preferredChunkBytes(fileBytes, stripes));
+        long deltaChunkBytes = Math.max(minChunkBytes, Long.highestOneBit(fileBytes / DELTA_CHUNKS_MAX) * 2);
+        return (int) Math.min(deltaChunkBytes, preferredChunkBytes(fileBytes, stripes));
     }
 }

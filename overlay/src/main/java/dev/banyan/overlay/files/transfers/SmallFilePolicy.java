@@ -31,7 +31,7 @@ final class SmallFilePolicy {
     }
 
     /** Records the rates that this node has measured during any transfer. A low rate proves nothing if the node was waiting for a CPU. */
-    void measured(AccessRate rate, boolean wasCpuStarved) {
+    void recordRate(AccessRate rate, boolean wasCpuStarved) {
         if (rate.up() >= SLOW_BITS_PER_SECOND) {
             wasFast = true;
             slowUntilNanos = nanoClock.getAsLong();

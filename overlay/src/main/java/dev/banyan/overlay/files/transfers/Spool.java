@@ -100,23 +100,23 @@ final class Spool {
      */
     CompletionStage<OutgoingTransfer> consume(
             String name, Source<ByteString, ?> content, ControlSystem system, Sender sender) {
-        SpooledInput upload;
+        SpooledInput input;
         try {
-            upload = new SpooledInput(name, sender);
+            input = new SpooledInput(name, sender);
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
         }
         return content.limitWeighted(bytesMax, bytes -> (long) bytes.size())
                 .concatLazy(Source.single(FLUSH))
-                .via(upload.killSwitch.flow())
+                .via(input.killSwitch.flow())
                 .runWith(
-                        Sink.<SpooledInput, ByteString>fold(upload, SpooledInput::write)
+                        Sink.<SpooledInput, ByteString>fold(input, SpooledInput::write)
                                 .withAttributes(ActorAttributes.dispatcher(
                                                 ActorAttributes.IODispatcher().dispatcher())
                                         .and(Attributes.inputBuffer(4, 4))),
                         system.system())
                 .handle((_, failure) ->
-                        failure == null ? CompletableFuture.completedStage(upload.end()) : upload.fail(failure))
+                        failure == null ? CompletableFuture.completedStage(input.end()) : input.fail(failure))
                 .thenCompose(sent -> sent);
     }
 
@@ -126,22 +126,22 @@ final class Spool {
      * @throws OverlayException if the input or its transfer fails
      */
     OutgoingTransfer consume(String name, InputStream content, Sender sender) {
-        SpooledInput upload = new SpooledInput(name, sender);
+        SpooledInput input = new SpooledInput(name, sender);
         try {
             byte[] buffer = new byte[READ_BYTES];
             long total = 0;
-            for (int count = content.read(buffer); count >= 0 && !upload.isOver(); count = content.read(buffer)) {
+            for (int count = content.read(buffer); count >= 0 && !input.isOver(); count = content.read(buffer)) {
                 total += count;
                 if (total > bytesMax) {
                     throw new StreamLimitReachedException(bytesMax);
                 }
-                upload.write(ByteString.fromArrayUnsafe(buffer, 0, count));
+                input.write(ByteString.fromArrayUnsafe(buffer, 0, count));
             }
-            upload.write(FLUSH);
+            input.write(FLUSH);
         } catch (Throwable e) {
-            return Await.result(upload.fail(e), FAILURE_TIMEOUT);
+            return Await.result(input.fail(e), FAILURE_TIMEOUT);
         }
-        return upload.end();
+        return input.end();
     }
 
     /**
@@ -150,13 +150,13 @@ final class Spool {
      * @param name the transfer's name, for error messages
      * @throws OverlayException if it cannot be created
      */
-    FileChannel file(String name) {
+    FileChannel createFile(String name) {
         return create(name, 0).channel();
     }
 
-    private ScratchFile create(String name, long directBytesMax) {
+    private ScratchFile create(String name, long directIoBytesMax) {
         try {
-            return ScratchFile.create(directory(), ".spool", directBytesMax);
+            return ScratchFile.create(directory(), ".spool", directIoBytesMax);
         } catch (IOException e) {
             throw sendFailure(name, "cannot create a spool file (banyan.bulk.spool.directory): " + e, e);
         }
@@ -280,9 +280,9 @@ final class Spool {
                 return CompletableFuture.failedStage(refusal != null ? refusal : sendFailure(name, reason, failure));
             }
             // Evaluate this before file.fail, which ends the transfer on another thread, possibly at once.
-            boolean transferRan = file.isOpen() && !begun.isDone();
+            boolean wasTransferRunning = file.isOpen() && !begun.isDone();
             file.fail(reason);
-            if (transferRan) {
+            if (wasTransferRunning) {
                 return CompletableFuture.failedStage(sendFailure(name, reason, failure));
             }
             // A transfer closes its file shortly before it reports why it has ended.

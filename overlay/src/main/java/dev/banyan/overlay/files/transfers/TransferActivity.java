@@ -63,11 +63,11 @@ public final class TransferActivity {
         lastProgressNanos.computeIfPresent(id, (_, _) -> nanoClock.getAsLong());
     }
 
-    void changed(TransferEntry before, TransferEntry after) {
+    void onTransferChanged(TransferEntry before, TransferEntry after) {
         TransferId id = after.header().id();
         if (after.state() != State.SENDING && after.state() != State.RECEIVING) {
             lastProgressNanos.remove(id);
-        } else if (verified(after) > verified(before)) {
+        } else if (verifiedBytes(after) > verifiedBytes(before)) {
             recordProgress(id);
         }
         TransferStats old = before.snapshot().map(TransferSnapshot::stats).orElse(NOTHING);
@@ -102,7 +102,7 @@ public final class TransferActivity {
         return after >= before ? after - before : after;
     }
 
-    private static long verified(TransferEntry entry) {
+    private static long verifiedBytes(TransferEntry entry) {
         return entry.snapshot().map(TransferSnapshot::verifiedBytes).orElse(0L);
     }
 

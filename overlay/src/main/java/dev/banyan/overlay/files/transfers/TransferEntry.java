@@ -33,8 +33,8 @@ record TransferEntry(
         Optional<TransferOutcome> results,
         long limitBitsPerSecond,
         Optional<HookRun> hook) {
-    /** @param ended the outcome on this node; empty if undecided, or derived from the recipients' results */
-    record Stage(State state, String detail, Optional<Outcome> ended) {}
+    /** @param localOutcome the outcome on this node; empty if undecided, or derived from the recipients' results */
+    record Stage(State state, String detail, Optional<Outcome> localOutcome) {}
 
     static TransferEntry begun(TransferHeader header, boolean source, Optional<Path> directory) {
         Stage first = new Stage(source ? State.SENDING : State.RECEIVING, "", Optional.empty());
@@ -67,8 +67,8 @@ record TransferEntry(
 
     /** The entry after this node has obtained the whole file or, as the source, the results of all recipients. */
     TransferEntry completed() {
-        Optional<Outcome> here = source ? Optional.empty() : Optional.of(Outcome.COMPLETE);
-        return withStage(State.COMPLETE, "", here);
+        Optional<Outcome> outcomeHere = source ? Optional.empty() : Optional.of(Outcome.COMPLETE);
+        return withStage(State.COMPLETE, "", outcomeHere);
     }
 
     /** The entry after this node has failed to read or store the file. */
@@ -80,12 +80,12 @@ record TransferEntry(
     TransferEntry asEnded(String reason) {
         return switch (state()) {
             case SENDING, RECEIVING -> withStage(State.ENDED, reason, Optional.of(Outcome.CANCELLED));
-            case COMPLETE, FAILED, ENDED -> withStage(State.ENDED, stage.detail, stage.ended);
+            case COMPLETE, FAILED, ENDED -> withStage(State.ENDED, stage.detail, stage.localOutcome);
         };
     }
 
-    private TransferEntry withStage(State state, String detail, Optional<Outcome> ended) {
-        Stage next = new Stage(state, detail, ended);
+    private TransferEntry withStage(State state, String detail, Optional<Outcome> localOutcome) {
+        Stage next = new Stage(state, detail, localOutcome);
         return new TransferEntry(header, source, directory, next, snapshot, results, limitBitsPerSecond, hook);
     }
 
@@ -95,8 +95,8 @@ record TransferEntry(
 
     /** The outcome, once it is known. */
     Optional<Outcome> outcome() {
-        boolean counted = stage.ended.isEmpty() && (state() == State.COMPLETE || isOver());
-        return counted ? results.map(this::outcomeFromResults) : stage.ended;
+        boolean derivesFromResults = stage.localOutcome.isEmpty() && (state() == State.COMPLETE || isOver());
+        return derivesFromResults ? results.map(this::outcomeFromResults) : stage.localOutcome;
     }
 
     /** Derives the source's outcome from the results. A member that joined late and is still receiving has not failed. */
@@ -135,7 +135,7 @@ record TransferEntry(
     }
 
     TransferStatus status() {
-        boolean whole = source || stage.ended.equals(Optional.of(Outcome.COMPLETE));
+        boolean whole = source || stage.localOutcome.equals(Optional.of(Outcome.COMPLETE));
         long sent = counter(TransferSnapshot::sentBytes);
         return new TransferStatus(
                 header.id().toString(),

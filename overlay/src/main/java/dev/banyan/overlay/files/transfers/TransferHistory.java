@@ -67,7 +67,7 @@ public final class TransferHistory {
     public TransferHistory(String self, String group, GroupSettings settings, LongSupplier nanoClock) {
         this.activity = new TransferActivity(nanoClock);
         this.traces = new TransferTraces(self, group);
-        this.endedMax = settings.directory().endedMax();
+        this.endedMax = settings.coordinator().endedMax();
         this.relayed = new BoundedMap<>(endedMax);
         this.received = new EventHub<>(
                 settings.eventBuffer(),
@@ -177,7 +177,7 @@ public final class TransferHistory {
     public synchronized Optional<SavedBytes> lastSavedBytes(String fileName) {
         return entries.values().stream()
                 .filter(entry -> entry.header().fileName().equals(fileName)
-                        && entry.stage().ended().equals(Optional.of(TransferStatus.Outcome.COMPLETE)))
+                        && entry.stage().localOutcome().equals(Optional.of(TransferStatus.Outcome.COMPLETE)))
                 .flatMap(entry -> entry.saved().stream())
                 .reduce((_, later) -> later);
     }
@@ -201,7 +201,7 @@ public final class TransferHistory {
         }
         entries.put(header.id(), TransferEntry.begun(header, source, directory));
         activity.recordProgress(header.id());
-        forgetEnded();
+        trimEnded();
     }
 
     /** Starts recording the traffic of a transfer that this node relays without being a recipient. */
@@ -209,7 +209,7 @@ public final class TransferHistory {
         relayed.putIfAbsent(id, Optional.empty());
     }
 
-    private void forgetEnded() {
+    private void trimEnded() {
         long ended = entries.values().stream().filter(TransferEntry::isOver).count();
         var oldestFirst = entries.values().iterator();
         while (ended > endedMax && oldestFirst.hasNext()) {
@@ -221,7 +221,7 @@ public final class TransferHistory {
         membersWithClockAhead.keySet().retainAll(entries.keySet());
     }
 
-    synchronized void snapshot(TransferId id, TransferSnapshot snapshot) {
+    synchronized void recordSnapshot(TransferId id, TransferSnapshot snapshot) {
         // Ignore a periodic snapshot that arrives after a newer one.
         change(
                 id,
@@ -232,7 +232,7 @@ public final class TransferHistory {
         traces.recordProgress(id, snapshot);
     }
 
-    synchronized void limited(TransferId id, long bitsPerSecond) {
+    synchronized void recordLimit(TransferId id, long bitsPerSecond) {
         change(id, entry -> entry.withLimit(bitsPerSecond));
     }
 
@@ -241,13 +241,13 @@ public final class TransferHistory {
         TransferEntry entry = entries.get(id);
         if (state instanceof MemberState.Verified verified) {
             // The hook may end after the transfer.
-            verified.hook().ifPresent(run -> change(id, same -> same.with(run)));
+            verified.hook().ifPresent(run -> change(id, current -> current.with(run)));
         }
         if (entry == null || entry.isOver()) {
             return;
         }
         if (state instanceof MemberState.Failed failed) {
-            change(id, same -> same.failed(failed.reason()));
+            change(id, current -> current.failed(failed.reason()));
         } else if (state instanceof MemberState.Verified && !entry.source()) {
             change(id, TransferEntry::completed);
             if (entry.state() != TransferStatus.State.COMPLETE) {
@@ -262,21 +262,21 @@ public final class TransferHistory {
     }
 
     /** Also remembers {@code ahead}, from {@link RelayOnlyMembers#withClockAhead}, for use with later results. */
-    synchronized void recordResults(TransferId id, Set<NodeId> ahead, TransferOutcome known) {
+    synchronized void recordResults(TransferId id, Set<NodeId> ahead, TransferOutcome results) {
         if (!ahead.isEmpty() && entries.containsKey(id)) {
             membersWithClockAhead.put(id, ahead);
         }
-        recordResults(id, known);
+        recordResults(id, results);
     }
 
     /** Records new results of the recipients of a transfer of this node. */
-    synchronized void recordResults(TransferId id, TransferOutcome known) {
+    synchronized void recordResults(TransferId id, TransferOutcome results) {
         activity.recordRecipientReport(id);
         Set<NodeId> ahead = membersWithClockAhead.getOrDefault(id, Set.of());
         change(id, entry -> {
-            TransferEntry next = entry.with(RelayOnlyMembers.omit(entry.header(), ahead, known));
-            return known.complete() && entry.state() == TransferStatus.State.SENDING
-                    ? known.sourceFailure().map(next::failed).orElseGet(next::completed)
+            TransferEntry next = entry.with(RelayOnlyMembers.omit(entry.header(), ahead, results));
+            return results.complete() && entry.state() == TransferStatus.State.SENDING
+                    ? results.sourceFailure().map(next::failed).orElseGet(next::completed)
                     : next;
         });
     }
@@ -314,11 +314,11 @@ public final class TransferHistory {
         }
         TransferEntry after = update.apply(before);
         entries.put(id, after);
-        activity.changed(before, after);
+        activity.onTransferChanged(before, after);
         if (before.outcome().isEmpty() && after.outcome().isPresent()) {
             outcomes.count(after.source(), after.outcome().get());
             TransferStatus status = after.status();
-            traces.ended(id, status);
+            traces.endSpan(id, status);
             endListeners.forEach(listener -> listener.accept(status));
         }
         if (after.isOver()) {
@@ -342,7 +342,7 @@ public final class TransferHistory {
 
     public void close() {
         synchronized (this) {
-            entries.forEach((id, entry) -> traces.ended(id, entry.status()));
+            entries.forEach((id, entry) -> traces.endSpan(id, entry.status()));
         }
         received.close();
     }

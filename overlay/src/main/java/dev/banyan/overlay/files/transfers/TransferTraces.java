@@ -21,7 +21,7 @@ final class TransferTraces {
     private static final class Span {
         final TransferTracer.Part part;
         final Optional<String> context;
-        boolean receives;
+        boolean hasReceivedBytes;
         boolean ended;
         Repairs repairs = Repairs.NONE;
 
@@ -46,24 +46,24 @@ final class TransferTraces {
         tracer = replacement;
     }
 
-    TransferTracer.Caller caller() {
+    TransferTracer.Caller captureCaller() {
         TransferTracer activeTracer = tracer;
         return activeTracer == null ? TransferTracer.Caller.NOBODY : activeTracer.caller();
     }
 
     /** Starts the span of an outgoing transfer, unless it has one. */
     void startSendSpan(TransferHeader header) {
-        begin(header, Optional.empty());
+        startSpan(header, Optional.empty());
     }
 
     /** Starts the span of an incoming transfer, if its announcement carried a trace context and the transfer has no span yet. */
-    void receives(TransferHeader header, Optional<String> parentContext) {
+    void startReceiveSpan(TransferHeader header, Optional<String> parentContext) {
         if (parentContext.isPresent()) {
-            begin(header, parentContext);
+            startSpan(header, parentContext);
         }
     }
 
-    private void begin(TransferHeader header, Optional<String> parentContext) {
+    private void startSpan(TransferHeader header, Optional<String> parentContext) {
         TransferTracer activeTracer = tracer;
         if (activeTracer == null || !header.kind().sendsChunks()) {
             return;
@@ -88,20 +88,20 @@ final class TransferTraces {
     }
 
     /** Adds events to the span for the first received byte, and for repairs: late chunks and changes of upstream. */
-    synchronized void recordProgress(TransferId id, TransferSnapshot now) {
+    synchronized void recordProgress(TransferId id, TransferSnapshot snapshot) {
         Span span = spans.get(id);
         if (span == null || span.ended) {
             return;
         }
-        if (!span.receives && now.stats().receivedBytes() > 0) {
-            span.receives = true;
+        if (!span.hasReceivedBytes && snapshot.stats().receivedBytes() > 0) {
+            span.hasReceivedBytes = true;
             span.part.receives();
         }
         Repairs before = span.repairs;
         span.repairs = new Repairs(
-                now.stats().requestedChunks(),
-                now.stats().expiredRequests(),
-                now.stats().upstreamChanges());
+                snapshot.stats().requestedChunks(),
+                snapshot.stats().expiredRequests(),
+                snapshot.stats().upstreamChanges());
         // The first choice of upstreams is not a repair.
         boolean hasNewUpstream =
                 before.upstreamChanges() > 0 && span.repairs.upstreamChanges() > before.upstreamChanges();
@@ -110,7 +110,7 @@ final class TransferTraces {
         }
     }
 
-    synchronized void ended(TransferId id, TransferStatus status) {
+    synchronized void endSpan(TransferId id, TransferStatus status) {
         Span span = spans.get(id);
         if (span != null && !span.ended) {
             span.ended = true;
@@ -119,11 +119,11 @@ final class TransferTraces {
     }
 
     /** Ends the span of a send that never started; does nothing if the span has ended. */
-    synchronized void refused(TransferHeader header, String reason) {
+    synchronized void endRefusedSendSpan(TransferHeader header, String reason) {
         Span span = spans.get(header.id());
         if (span != null && !span.ended) {
             TransferEntry unstarted = TransferEntry.begun(header, false, Optional.empty());
-            ended(header.id(), unstarted.failed(reason).asEnded(reason).status());
+            endSpan(header.id(), unstarted.failed(reason).asEnded(reason).status());
             forget(header.id());
         }
     }

@@ -33,7 +33,7 @@ final class ContactSample {
     /** The first members in hash order; enough to supply {@link #OTHERS_COUNT} contacts even if the set also contains all the oldest. */
     private final TreeSet<NodeId> byHash;
     /** The union of {@link #oldest} and {@link #byHash}, by name. */
-    private final Map<String, NodeId> held = new LinkedHashMap<>();
+    private final Map<String, NodeId> membersByName = new LinkedHashMap<>();
 
     ContactSample(NodeId self) {
         this.self = self;
@@ -59,7 +59,7 @@ final class ContactSample {
 
     /** Considers a member, and returns whether the sample has changed. Keeps only a member's latest incarnation. */
     boolean offer(NodeId member) {
-        NodeId before = held.get(member.name());
+        NodeId before = membersByName.get(member.name());
         if (!member.isDialable()
                 || member.equals(self)
                 || (before != null && before.incarnation() >= member.incarnation())) {
@@ -68,12 +68,12 @@ final class ContactSample {
         if (before != null) {
             remove(before);
         }
-        boolean isOld = add(oldest, OLDEST_COUNT, member);
-        boolean isSampled = add(byHash, OLDEST_COUNT + OTHERS_COUNT, member);
-        return isOld || isSampled || before != null;
+        boolean isAmongOldest = addIfAmongBest(oldest, OLDEST_COUNT, member);
+        boolean isSampled = addIfAmongBest(byHash, OLDEST_COUNT + OTHERS_COUNT, member);
+        return isAmongOldest || isSampled || before != null;
     }
 
-    private boolean add(NavigableSet<NodeId> best, int limit, NodeId member) {
+    private boolean addIfAmongBest(NavigableSet<NodeId> best, int limit, NodeId member) {
         if (best.size() == limit) {
             NodeId worst = best.last();
             if (best.comparator().compare(member, worst) > 0) {
@@ -81,11 +81,11 @@ final class ContactSample {
             }
             best.remove(worst);
             if (!oldest.contains(worst) && !byHash.contains(worst)) {
-                held.remove(worst.name());
+                membersByName.remove(worst.name());
             }
         }
         best.add(member);
-        held.put(member.name(), member);
+        membersByName.put(member.name(), member);
         return true;
     }
 
@@ -93,17 +93,17 @@ final class ContactSample {
     void remove(NodeId member) {
         oldest.remove(member);
         byHash.remove(member);
-        held.remove(member.name());
+        membersByName.remove(member.name());
     }
 
     @Nullable
     NodeId get(String name) {
-        return held.get(name);
+        return membersByName.get(name);
     }
 
     /** A view of all members in the sample, which may be more than {@link #contacts} returns. */
-    Collection<NodeId> held() {
-        return held.values();
+    Collection<NodeId> members() {
+        return membersByName.values();
     }
 
     /** Returns the contacts in the order {@link #BY_AGE}, with this node if it is dialable. */

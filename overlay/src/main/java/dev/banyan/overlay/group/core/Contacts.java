@@ -38,7 +38,7 @@ final class Contacts {
     private final MemberTable table;
     private final Introductions introductions;
 
-    private @Nullable List<NodeId> cluster;
+    private @Nullable List<NodeId> clusterMembers;
     /** The cluster's list before its recent changes. */
     private List<NodeId> establishedMembers = List.of();
 
@@ -50,7 +50,7 @@ final class Contacts {
     /** The last result of {@link #update}: {@link #members}, followed by the members that the root polls. */
     private List<NodeId> published = List.of();
 
-    private long dueNanos = TreeProtocol.NEVER;
+    private long updateDueNanos = TreeProtocol.NEVER;
 
     Contacts(NodeId self, Attachment attachment, MemberTable table) {
         this.self = self;
@@ -61,14 +61,14 @@ final class Contacts {
     }
 
     void clusterChanged(List<NodeId> oldestFirst, long nowNanos) {
-        if (oldestFirst.equals(cluster)) {
+        if (oldestFirst.equals(clusterMembers)) {
             return;
         }
         if (nowNanos >= recentUntilNanos) {
             establishedMembers = clusterList();
         }
         recentUntilNanos = nowNanos + RECENT_NANOS;
-        cluster = List.copyOf(oldestFirst);
+        clusterMembers = List.copyOf(oldestFirst);
     }
 
     boolean isInClusterList(NodeId member) {
@@ -110,8 +110,8 @@ final class Contacts {
         }
     }
 
-    void selfChanged(Member now, long nowNanos) {
-        if (table.selfChanged(now)) {
+    void selfChanged(Member ownMember, long nowNanos) {
+        if (table.selfChanged(ownMember)) {
             updateSoon(nowNanos);
         }
     }
@@ -129,7 +129,7 @@ final class Contacts {
 
     private void updateSoon(long nowNanos) {
         if (edgeKnown) {
-            dueNanos = Math.min(dueNanos, nowNanos + DEBOUNCE_NANOS);
+            updateDueNanos = Math.min(updateDueNanos, nowNanos + DEBOUNCE_NANOS);
         }
     }
 
@@ -137,23 +137,23 @@ final class Contacts {
     long nextWakeNanos() {
         return root && edgeKnown
                 ? Math.min(
-                        dueNanos,
+                        updateDueNanos,
                         Math.min(
                                 introductions.nextExpiryNanos(),
                                 table.vanished().nextExpiryNanos()))
-                : dueNanos;
+                : updateDueNanos;
     }
 
     /** Returns the new contacts if they have changed. They are never empty, because with no contacts this node would start a new tree. */
     Optional<List<NodeId>> update(long nowNanos) {
-        dueNanos = TreeProtocol.NEVER;
+        updateDueNanos = TreeProtocol.NEVER;
         List<NodeId> derived = edgeKnown ? sampleContacts() : clusterList();
         Set<NodeId> all = new LinkedHashSet<>(derived);
         if (root && edgeKnown) {
             appendOutsiders(all, nowNanos);
         }
         List<NodeId> next = List.copyOf(all);
-        if (derived.isEmpty() || (cluster == null && !seedAnswered)) {
+        if (derived.isEmpty() || (clusterMembers == null && !seedAnswered)) {
             return Optional.empty();
         }
         members = List.copyOf(derived);
@@ -165,14 +165,14 @@ final class Contacts {
     }
 
     private List<NodeId> clusterList() {
-        return cluster == null ? List.of() : cluster;
+        return clusterMembers == null ? List.of() : clusterMembers;
     }
 
     private List<NodeId> sampleContacts() {
         ContactSample sample = new ContactSample(self);
         table.candidates().forEach(sample::offer);
-        List<NodeId> local = table.natContacts();
-        if (!root && attachment.isAttached() && !(sample.held().isEmpty() && local.isEmpty())) {
+        List<NodeId> natContacts = table.natContacts();
+        if (!root && attachment.isAttached() && !(sample.members().isEmpty() && natContacts.isEmpty())) {
             introductions.clear();
         }
         // Skip core nodes that the table marks as departed: the root notices a failure long before the cluster does,
@@ -180,7 +180,7 @@ final class Contacts {
         clusterList().stream().filter(member -> !table.hasDeparted(member)).forEach(sample::offer);
         TreeSet<NodeId> all = new TreeSet<>(ContactSample.BY_AGE);
         all.addAll(sample.contacts());
-        all.addAll(local);
+        all.addAll(natContacts);
         if (!root && !introductions.isEmpty()) {
             // The introduced members get a separate sample, so that dead members in the table cannot displace them.
             ContactSample introduced = new ContactSample(self);

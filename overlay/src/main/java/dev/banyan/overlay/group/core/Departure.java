@@ -50,7 +50,7 @@ final class Departure {
     void publishersClosed() {
         if (step == Step.PUBLISHERS) {
             step = Step.STREAMS;
-            group.tellStreams(LiveCore::leave);
+            group.tellStreamsIfCreated(LiveCore::leave);
         }
     }
 
@@ -77,10 +77,10 @@ final class Departure {
         group.leaveTransfers();
     }
 
-    /** @param unanswered the transfers whose sources have not acknowledged this node's results */
-    void transfersLeft(List<TransferId> unanswered) {
-        if (!unanswered.isEmpty()) {
-            actions.resultsTimedOut(unanswered);
+    /** @param unacknowledged the transfers whose sources have not acknowledged this node's results */
+    void transfersLeft(List<TransferId> unacknowledged) {
+        if (!unacknowledged.isEmpty()) {
+            actions.resultsTimedOut(unacknowledged);
         }
         step = Step.TREE;
         group.deregister();

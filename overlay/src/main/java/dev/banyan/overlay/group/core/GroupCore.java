@@ -65,12 +65,12 @@ public final class GroupCore {
     /**
      * The settings of the components.
      *
-     * @param directory the settings of the {@link TransferCoordinator}
+     * @param coordinator the settings of the {@link TransferCoordinator}
      * @param leaveTimeout how long a leaving node waits for its published messages to be acknowledged
      * @param buildVersion the version of Banyan that the node states in the member table
      */
     public record Settings(
-            CoordinatorSettings directory,
+            CoordinatorSettings coordinator,
             TransferSettings transfer,
             LiveSettings live,
             StateSettings state,
@@ -119,17 +119,17 @@ public final class GroupCore {
     private long stateWakeNanos;
     private boolean stateWakeCached;
     private boolean handlingInput;
-    private boolean root;
-    private boolean movesHeld;
-    private long flowBytes;
-    private long upLimitBitsPerSecond;
+    private boolean selfIsRoot;
+    private boolean parentChangesPostponed;
+    private long lastTrafficBytes;
+    private long uploadLimitBitsPerSecond;
 
     public GroupCore(Member self, Attachment attachment, Settings settings, Host host) {
         this.self = self.id();
 
         this.settings = settings;
         this.attachment = attachment;
-        this.coordinator = new TransferCoordinator(self, settings.directory(), view);
+        this.coordinator = new TransferCoordinator(self, settings.coordinator(), view);
         this.actions = host.group();
         this.stateActions = host.state();
         this.streamHost = host.streams();
@@ -164,7 +164,7 @@ public final class GroupCore {
     }
 
     /** Returns an epoch for a new lease to download this key from its origin, higher than that of any lease that this node knows. */
-    public long nextGrant(String key) {
+    public long nextLeaseEpoch(String key) {
         return coordinator.nextLeaseEpoch(key);
     }
 
@@ -272,7 +272,7 @@ public final class GroupCore {
                 current.add(
                         (core, at) -> core.treeRootChanged(at, treeRoot.get().id()));
             }
-            boolean isRoot = root;
+            boolean isRoot = selfIsRoot;
             current.addAndRun(now, (core, at) -> core.rootChanged(at, isRoot));
         }
         return current;
@@ -331,7 +331,7 @@ public final class GroupCore {
 
     private void updateContacts() {
         Optional<List<NodeId>> changed = contacts.update(nowNanos);
-        execute(coordinator.group(nowNanos, contacts.expectedMembers()));
+        executeCoordinatorEffects(coordinator.setGroupMembers(nowNanos, contacts.expectedMembers()));
         changed.map(Input.ContactsChanged::new).ifPresent(this::tellBuilderAndTree);
     }
 
@@ -371,16 +371,16 @@ public final class GroupCore {
         finishInput();
     }
 
-    public void linkOpened(long now, int number) {
-        TreeLink link = links.get(number);
+    public void linkOpened(long now, int linkNumber) {
+        TreeLink link = links.get(linkNumber);
         if (link == null || link.open) {
             return;
         }
         beginInput(now);
         link.open = true;
-        execute(coordinator.neighbourUp(now, link.peer, link.peerRole));
-        tellStreams((core, at) -> core.linkOpened(at, number, link.peer, link.peerRole));
-        tellState(core -> core.linkOpened(now, number, link.peerRole == LinkRole.PARENT));
+        executeCoordinatorEffects(coordinator.neighbourUp(now, link.peer, link.peerRole));
+        tellStreamsIfCreated((core, at) -> core.linkOpened(at, linkNumber, link.peer, link.peerRole));
+        tellStateIfCreated(core -> core.linkOpened(now, linkNumber, link.peerRole == LinkRole.PARENT));
         if (link.peerRole == LinkRole.PARENT) {
             tellTree(new Input.LinkOpened(link.peer));
         }
@@ -388,43 +388,43 @@ public final class GroupCore {
     }
 
     /** A tree link has closed, or its dial has failed. {@code processGone} says that the peer is known to be dead. */
-    public void linkClosed(long now, int number, String cause, boolean processGone) {
-        TreeLink link = links.get(number);
+    public void linkClosed(long now, int linkNumber, String cause, boolean processGone) {
+        TreeLink link = links.get(linkNumber);
         if (link == null) {
             return;
         }
         beginInput(now);
-        linkRemoved(link, processGone);
+        removeLink(link, processGone);
         tellBuilderAndTree(new Input.LinkClosed(link.peer, cause, processGone));
         finishInput();
     }
 
-    void linkRemoved(TreeLink link, boolean processGone) {
+    void removeLink(TreeLink link, boolean processGone) {
         links.remove(link);
         if (link.open) {
             if (processGone) {
                 coordinator.neighbourExited(link.peer);
             }
-            execute(coordinator.neighbourDown(nowNanos, link.peer));
-            tellStreams((core, at) -> core.linkClosed(at, link.number, processGone));
-            tellState(core -> core.linkClosed(nowNanos, link.number));
+            executeCoordinatorEffects(coordinator.neighbourDown(nowNanos, link.peer));
+            tellStreamsIfCreated((core, at) -> core.linkClosed(at, link.number, processGone));
+            tellStateIfCreated(core -> core.linkClosed(nowNanos, link.number));
         }
     }
 
     /** A tree link has been silent for longer than a healthy one can be, or has recovered. */
-    public void linkSuspected(long now, int number, boolean suspected) {
-        TreeLink link = links.get(number);
+    public void linkSuspected(long now, int linkNumber, boolean suspected) {
+        TreeLink link = links.get(linkNumber);
         if (link == null) {
             return;
         }
         beginInput(now);
-        tellStreams((core, at) -> core.linkSuspected(at, number, suspected));
+        tellStreamsIfCreated((core, at) -> core.linkSuspected(at, linkNumber, suspected));
         tellTree(suspected ? new Input.LinkSuspected(link.peer) : new Input.LinkRecovered(link.peer));
         finishInput();
     }
 
-    public void rttMeasured(long now, int number, long rttNanos) {
-        TreeLink link = links.get(number);
+    public void rttMeasured(long now, int linkNumber, long rttNanos) {
+        TreeLink link = links.get(linkNumber);
         if (link == null) {
             return;
         }
@@ -433,8 +433,8 @@ public final class GroupCore {
         finishInput();
     }
 
-    public void received(long now, int number, TreeMessage message) {
-        TreeLink link = links.get(number);
+    public void received(long now, int linkNumber, TreeMessage message) {
+        TreeLink link = links.get(linkNumber);
         if (link != null) {
             if (link.peerRole == LinkRole.PARENT) {
                 pacing.onMessageToChild(link, message);
@@ -443,19 +443,19 @@ public final class GroupCore {
         }
     }
 
-    public void received(long now, int number, TransferMessage message) {
-        TreeLink link = links.get(number);
+    public void received(long now, int linkNumber, TransferMessage message) {
+        TreeLink link = links.get(linkNumber);
         if (link != null) {
             beginInput(now);
-            execute(coordinator.messageReceived(now, link.peer, message));
+            executeCoordinatorEffects(coordinator.messageReceived(now, link.peer, message));
             finishInput();
         }
     }
 
-    public void received(long now, int number, StateMessage message) {
-        if (links.get(number) != null) {
+    public void received(long now, int linkNumber, StateMessage message) {
+        if (links.get(linkNumber) != null) {
             beginInput(now);
-            stateForInput().received(now, number, message);
+            stateForInput().received(now, linkNumber, message);
             finishInput();
         }
     }
@@ -502,8 +502,8 @@ public final class GroupCore {
                     current.linkOpened(nowNanos, link.number, link.peerRole == LinkRole.PARENT);
                 }
             }
-            if (root) {
-                current.rootChanged(nowNanos, true, members());
+            if (selfIsRoot) {
+                current.rootChanged(nowNanos, true, selfAndDescendants());
             }
         }
         return current;
@@ -533,13 +533,13 @@ public final class GroupCore {
     /** Removes this node's entry from the member table while its tree links are still open. */
     void deregister() {
         ownEntry.remove();
-        tellState(core -> {
+        tellStateIfCreated(core -> {
             core.put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.empty());
             core.flushNow(nowNanos);
         });
     }
 
-    private void tellState(Consumer<StateCore> input) {
+    private void tellStateIfCreated(Consumer<StateCore> input) {
         if (state != null) {
             input.accept(stateForInput());
         }
@@ -554,7 +554,7 @@ public final class GroupCore {
         return stateWakeNanos;
     }
 
-    private List<NodeId> members() {
+    private List<NodeId> selfAndDescendants() {
         List<NodeId> members = new ArrayList<>();
         members.add(self);
         attachment.forEachInSubtree((member, _) -> members.add(member.id()));
@@ -566,14 +566,14 @@ public final class GroupCore {
     /** Passes an input to the transfer coordinator. */
     public void transfer(long now, TransferCoordinator.Call call) {
         beginInput(now);
-        execute(call.applyTo(coordinator, now));
+        executeCoordinatorEffects(call.applyTo(coordinator, now));
         finishInput();
     }
 
     /** Sets the node's upload limit for the plans of transfers; 0, the initial value, for no limit. */
     public void setUploadLimit(long now, long bitsPerSecond) {
-        if (bitsPerSecond != upLimitBitsPerSecond) {
-            upLimitBitsPerSecond = bitsPerSecond;
+        if (bitsPerSecond != uploadLimitBitsPerSecond) {
+            uploadLimitBitsPerSecond = bitsPerSecond;
             transfer(now, (transfers, at) -> transfers.setUploadLimit(at, bitsPerSecond));
         }
     }
@@ -607,7 +607,7 @@ public final class GroupCore {
             tellTree(new Input.Tick());
         }
         if (coordinatorWakeNanos <= now) {
-            execute(coordinator.tick(now));
+            executeCoordinatorEffects(coordinator.tick(now));
         }
         LiveFeed current = streams;
         if (current != null && current.core().nextWakeNanos() <= now) {
@@ -625,8 +625,8 @@ public final class GroupCore {
 
     /** Reports the streams' traffic to {@link Pacing}, and lets a departure proceed once they have drained. */
     private void afterStreamInput(long now) {
-        if (streams != null && streams.core().trafficBytes() != flowBytes) {
-            flowBytes = streams.core().trafficBytes();
+        if (streams != null && streams.core().trafficBytes() != lastTrafficBytes) {
+            lastTrafficBytes = streams.core().trafficBytes();
             pacing.recordTraffic(now);
         }
         if (!departure.awaitsStreams()) {
@@ -671,7 +671,7 @@ public final class GroupCore {
         if (input instanceof Input.Received received
                 && received.message() instanceof AttachMessage.Detached detached
                 && detached.leaving()) {
-            tellStreams((core, at) -> core.childLeaving(at, received.from()));
+            tellStreamsIfCreated((core, at) -> core.childLeaving(at, received.from()));
         }
         List<Effect> effects = attachment.handle(nowNanos, input);
         for (int i = 0; i < effects.size(); i++) {
@@ -684,22 +684,22 @@ public final class GroupCore {
     void onTreeEvent(TreeEvent event) {
         if (event instanceof TreeEvent.RootChanged changed) {
             rosterBatch.flush();
-            rootChanged(changed.root().equals(self));
-            tellStreams((core, at) -> core.treeRootChanged(at, changed.root()));
+            setRootRole(changed.root().equals(self));
+            tellStreamsIfCreated((core, at) -> core.treeRootChanged(at, changed.root()));
         } else if (event instanceof TreeEvent.ParentChanged) {
             contacts.parentChanged(nowNanos);
         } else if (event instanceof TreeEvent.SiteChanged changed) {
             siteChanged(changed.site());
-        } else if (root && event instanceof TreeEvent.MemberAttached attached) {
+        } else if (selfIsRoot && event instanceof TreeEvent.MemberAttached attached) {
             rosterBatch.attached(new RosterMember(attached.member(), Optional.of(attached.parent())));
-        } else if (root && event instanceof TreeEvent.MemberDetached detached) {
+        } else if (selfIsRoot && event instanceof TreeEvent.MemberDetached detached) {
             rosterBatch.detached(detached);
         }
         actions.treeChanged(event);
     }
 
     private void siteChanged(Site site) {
-        execute(coordinator.siteChanged(nowNanos, site));
+        executeCoordinatorEffects(coordinator.siteChanged(nowNanos, site));
         selfChanged();
     }
 
@@ -712,40 +712,40 @@ public final class GroupCore {
     }
 
     private void membersAttached(List<RosterMember> attached) {
-        execute(coordinator.membersAttached(nowNanos, attached));
-        tellState(core ->
+        executeCoordinatorEffects(coordinator.membersAttached(nowNanos, attached));
+        tellStateIfCreated(core ->
                 core.attached(nowNanos, attached.stream().map(RosterMember::id).toList()));
     }
 
     private void membersDetached(List<TreeEvent.MemberDetached> detached) {
-        execute(coordinator.membersDetached(nowNanos, detached));
-        tellState(core -> detached.forEach(gone -> core.detached(nowNanos, gone.member())));
+        executeCoordinatorEffects(coordinator.membersDetached(nowNanos, detached));
+        tellStateIfCreated(core -> detached.forEach(gone -> core.detached(nowNanos, gone.member())));
     }
 
     void leaveTransfers() {
-        execute(coordinator.leave(nowNanos));
+        executeCoordinatorEffects(coordinator.leave(nowNanos));
     }
 
     /** Lets the departure proceed. The sources of the given transfers have not confirmed this node's results. */
-    void transfersLeft(List<TransferId> unanswered) {
-        deferred.add(() -> departure.transfersLeft(unanswered));
+    void transfersLeft(List<TransferId> unacknowledged) {
+        deferred.add(() -> departure.transfersLeft(unacknowledged));
     }
 
     /** Fails the dial of a bulk link, because the peer's address is unknown. */
     void bulkLinkFailed(TransferId id, NodeId peer) {
-        deferred.add(() -> execute(
+        deferred.add(() -> executeCoordinatorEffects(
                 coordinator.bulkLinkClosed(nowNanos, id, peer, TransferCoordinator.BulkLinkCloseReason.ORDERLY)));
     }
 
-    private void execute(List<CoordinatorEffect> effects) {
+    private void executeCoordinatorEffects(List<CoordinatorEffect> effects) {
         for (CoordinatorEffect effect : effects) {
             transferEffects.execute(effect);
         }
         coordinatorWakeNanos = coordinator.nextWakeNanos();
-        updateMovesHeld();
+        postponeParentChanges();
     }
 
-    void tellStreams(LiveFeed.Call input) {
+    void tellStreamsIfCreated(LiveFeed.Call input) {
         if (streams != null) {
             streams.addAndRun(nowNanos, input);
         }
@@ -760,30 +760,30 @@ public final class GroupCore {
     }
 
     /** Postpones optional changes of parent during a transfer, because they delay the whole subtree and duplicate data. */
-    private void updateMovesHeld() {
-        boolean hold = coordinator.isUnderWay();
-        if (hold != movesHeld) {
-            movesHeld = hold;
-            pacing.transferring(nowNanos, hold);
-            deferred.add(() -> tellTree(new Input.MovesHeld(hold)));
+    private void postponeParentChanges() {
+        boolean postpone = coordinator.isUnderWay();
+        if (postpone != parentChangesPostponed) {
+            parentChangesPostponed = postpone;
+            pacing.setTransferring(nowNanos, postpone);
+            deferred.add(() -> tellTree(new Input.MovesHeld(postpone)));
         }
     }
 
-    private void rootChanged(boolean isRoot) {
-        if (isRoot == root) {
+    private void setRootRole(boolean isRoot) {
+        if (isRoot == selfIsRoot) {
             return;
         }
-        root = isRoot;
+        selfIsRoot = isRoot;
         contacts.rootChanged(isRoot, nowNanos);
         if (isRoot) {
-            execute(coordinator.group(nowNanos, contacts.expectedMembers()));
+            executeCoordinatorEffects(coordinator.setGroupMembers(nowNanos, contacts.expectedMembers()));
             List<RosterMember> members = new ArrayList<>();
             attachment.forEachInSubtree((member, parent) -> members.add(new RosterMember(member, Optional.of(parent))));
-            execute(coordinator.membersAttached(nowNanos, members));
+            executeCoordinatorEffects(coordinator.membersAttached(nowNanos, members));
         } else {
-            execute(coordinator.rootRoleLost(nowNanos));
+            executeCoordinatorEffects(coordinator.rootRoleLost(nowNanos));
         }
-        tellStreams((core, at) -> core.rootChanged(at, isRoot));
-        tellState(core -> core.rootChanged(nowNanos, isRoot, isRoot ? members() : List.of()));
+        tellStreamsIfCreated((core, at) -> core.rootChanged(at, isRoot));
+        tellStateIfCreated(core -> core.rootChanged(nowNanos, isRoot, isRoot ? selfAndDescendants() : List.of()));
     }
 }

@@ -30,7 +30,7 @@ public record MemberEntry(
     private static final int BUILD_VERSION_LENGTH_MAX = 64;
     private static final String LABELLED = "L";
     private static final String INFERRED = "I";
-    private static final String NONE = "-";
+    private static final String EMPTY_FIELD = "-";
     private static final String METERED = "metered";
     private static final String DEFAULT_BUILD_VERSION = "0.1.0";
 
@@ -40,13 +40,13 @@ public record MemberEntry(
 
     public Value encode() {
         String siteField = site.isNone()
-                ? NONE
+                ? EMPTY_FIELD
                 : (site.inferred() ? INFERRED : LABELLED) + URLEncoder.encode(site.path(), StandardCharsets.UTF_8);
         String text = id.incarnation() + " " + id.address() + " " + linkAddress + " " + version + " " + siteField + " "
                 + buildVersion;
         if (!connectivity.equals(Connectivity.DIRECT)) {
-            text += " " + (connectivity.isBehindNat() ? connectivity.publicAddress() : NONE) + " "
-                    + (connectivity.metered() ? METERED : NONE);
+            text += " " + (connectivity.isBehindNat() ? connectivity.publicAddress() : EMPTY_FIELD) + " "
+                    + (connectivity.metered() ? METERED : EMPTY_FIELD);
         }
         return new Value(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -101,8 +101,8 @@ public record MemberEntry(
     }
 
     private static Site siteOf(String field) {
-        boolean known = field.startsWith(LABELLED) || field.startsWith(INFERRED);
-        return known
+        boolean hasKnownPrefix = field.startsWith(LABELLED) || field.startsWith(INFERRED);
+        return hasKnownPrefix
                 ? new Site(URLDecoder.decode(field.substring(1), StandardCharsets.UTF_8), field.startsWith(INFERRED))
                 : Site.NONE;
     }

@@ -38,11 +38,11 @@ final class MemberTable {
     }
 
     /** Applies a change of this node's site or connectivity, and returns whether that may change the sample. */
-    boolean selfChanged(Member now) {
-        boolean matters = now.isBehindNat() || ownMember.isBehindNat();
-        ownMember = now;
-        samplesStale |= matters;
-        return matters;
+    boolean selfChanged(Member updated) {
+        boolean affectsSamples = updated.isBehindNat() || ownMember.isBehindNat();
+        ownMember = updated;
+        samplesStale |= affectsSamples;
+        return affectsSamples;
     }
 
     /** Sets the state machine that holds the table. Until then, the table counts as empty. */
@@ -87,10 +87,10 @@ final class MemberTable {
     }
 
     private boolean removeFromSamples(String name) {
-        ContactSample holder = natSample.get(name) == null ? sample : natSample;
-        NodeId held = holder.get(name);
+        ContactSample containingSample = natSample.get(name) == null ? sample : natSample;
+        NodeId held = containingSample.get(name);
         if (held != null) {
-            holder.remove(held);
+            containingSample.remove(held);
             samplesStale = true;
         }
         return held != null;
@@ -101,16 +101,16 @@ final class MemberTable {
         return edgeSeen;
     }
 
-    /** The sampled live members that can be contacts, except those behind NAT; see {@link ContactSample#held}. */
+    /** The sampled live members that can be contacts, except those behind NAT; see {@link ContactSample#membersByName}. */
     Collection<NodeId> candidates() {
         rebuildSamplesIfStale();
-        return sample.held();
+        return sample.members();
     }
 
     /** The contacts behind NAT that may be on this node's network; possibly including this node. */
     List<NodeId> natContacts() {
         rebuildSamplesIfStale();
-        return natSample.held().isEmpty() ? List.of() : natSample.contacts();
+        return natSample.members().isEmpty() ? List.of() : natSample.contacts();
     }
 
     private void rebuildSamplesIfStale() {

@@ -18,7 +18,7 @@ final class NameConflict {
     private final NodeId self;
     private long lastOverwriteNanos;
     private long conflictStartNanos;
-    private boolean overwritten;
+    private boolean wasOverwritten;
     private boolean reported;
 
     NameConflict(NodeId self) {
@@ -30,11 +30,11 @@ final class NameConflict {
         if (reported || other.compareTo(self) >= 0 || !(self.isEdge() || other.isEdge())) {
             return Optional.empty();
         }
-        if (!overwritten || nowNanos - lastOverwriteNanos > QUIET_NANOS) {
+        if (!wasOverwritten || nowNanos - lastOverwriteNanos > QUIET_NANOS) {
             conflictStartNanos = nowNanos;
         }
         lastOverwriteNanos = nowNanos;
-        overwritten = true;
+        wasOverwritten = true;
         reported = nowNanos - conflictStartNanos >= TOLERATED_NANOS;
         if (!reported) {
             return Optional.empty();

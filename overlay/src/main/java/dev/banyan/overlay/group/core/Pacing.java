@@ -18,7 +18,7 @@ final class Pacing {
     private static final int KEEP_ALIVES_PER_HEARTBEAT = 2;
 
     private final GroupActions actions;
-    private long dueNanos = TreeProtocol.NEVER;
+    private long reportDueNanos = TreeProtocol.NEVER;
     private long nextTrafficReportNanos = Long.MIN_VALUE;
     private boolean transferring;
     private boolean idle;
@@ -31,26 +31,26 @@ final class Pacing {
     void recordTraffic(long nowNanos) {
         if (nowNanos >= nextTrafficReportNanos) {
             nextTrafficReportNanos = nowNanos + TRAFFIC_REPORT_INTERVAL_NANOS;
-            dueNanos = nowNanos;
+            reportDueNanos = nowNanos;
         }
     }
 
     /** A transfer has begun on this node, or the last one has ended. */
-    void transferring(long nowNanos, boolean underWay) {
+    void setTransferring(long nowNanos, boolean underWay) {
         transferring = underWay;
-        dueNanos = nowNanos;
+        reportDueNanos = nowNanos;
     }
 
     long nextWakeNanos() {
-        return dueNanos;
+        return reportDueNanos;
     }
 
     /** Returns and clears the pending activity report, from which the attachment decides whether it needs heartbeats at the full rate. */
     Optional<Input> takeActivity() {
-        if (dueNanos == TreeProtocol.NEVER) {
+        if (reportDueNanos == TreeProtocol.NEVER) {
             return Optional.empty();
         }
-        dueNanos = TreeProtocol.NEVER;
+        reportDueNanos = TreeProtocol.NEVER;
         return Optional.of(new Input.Activity(transferring));
     }
 

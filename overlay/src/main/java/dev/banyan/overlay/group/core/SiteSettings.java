@@ -17,11 +17,11 @@ public record SiteSettings(String name) {
     /** The reserved state table in which each member writes its labels, one per line as {@code role=web}. */
     public static final String TABLE = "banyan.labels";
 
-    /** Reads the settings from the section {@code banyan}. */
-    public static SiteSettings from(Section banyan) {
-        String name = banyan.optionalText("site-label").strip();
+    /** Reads the settings from the section {@code banyanSection}. */
+    public static SiteSettings from(Section banyanSection) {
+        String name = banyanSection.optionalText("site-label").strip();
         if (name.contains("=") || name.contains(",")) {
-            throw banyan.invalid(
+            throw banyanSection.invalid(
                     "site-label",
                     "must be the name of a label, such as site or zone, was '" + name
                             + "'; set the site itself in banyan.labels");
@@ -52,12 +52,13 @@ public record SiteSettings(String name) {
      * The site of a member according to the state tables; empty if neither its labels nor its {@link MemberEntry} has
      * arrived.
      *
-     * @param tables given a table's name, returns the member's value in that table
+     * @param valueInTable given a table's name, returns the member's value in that table
      */
-    public Optional<Site> of(String member, Function<String, Optional<Value>> tables) {
-        return tables.apply(MemberEntry.TABLE)
+    public Optional<Site> of(String member, Function<String, Optional<Value>> valueInTable) {
+        return valueInTable
+                .apply(MemberEntry.TABLE)
                 .flatMap(value -> MemberEntry.decode(member, value))
                 .map(MemberEntry::site)
-                .or(() -> tables.apply(TABLE).map(this::of));
+                .or(() -> valueInTable.apply(TABLE).map(this::of));
     }
 }

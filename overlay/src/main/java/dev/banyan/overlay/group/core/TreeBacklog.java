@@ -42,7 +42,7 @@ public final class TreeBacklog {
     static final int PLANS_MAX = 512;
 
     /** Queued parts per plan; enough for the routes of 100,000 members. A member requests a dropped route. */
-    private static final int PIECES_MAX = 16_384;
+    private static final int PLAN_PARTS_MAX = 16_384;
 
     /** How many bytes of responses may be written to a link that is already full. A quarter of what the link tolerates by default. */
     static final int RESPONSE_OVERFILL_BYTES = 512 << 10;
@@ -120,7 +120,7 @@ public final class TreeBacklog {
             PlanPiece queued = parts.element();
             if (queued.id().equals(part.id())) {
                 int order = part.version().compareTo(queued.version());
-                if (order == 0 && parts.size() < PIECES_MAX && !isQueued(part, parts)) {
+                if (order == 0 && parts.size() < PLAN_PARTS_MAX && !isQueued(part, parts)) {
                     parts.add(part);
                 }
                 if (order <= 0) {

@@ -55,7 +55,7 @@ final class TreeEffects {
         TreeLink link = links.linkTo(peer);
         if (link != null) {
             actions.close(link.number, reason);
-            group.linkRemoved(link, false);
+            group.removeLink(link, false);
         }
     }
 }

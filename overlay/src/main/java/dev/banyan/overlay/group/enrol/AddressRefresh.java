@@ -31,20 +31,22 @@ final class AddressRefresh {
     static Config apply(Config config, IdentityDirectory identity, Function<List<String>, Optional<String>> detector)
             throws IOException {
         List<String> seeds = identity.enrolmentSettings().getStringList("edge-seeds");
-        List<String> issuer = identity.issuer().map(IssuerLocation::addresses).orElse(List.of());
-        List<String> peers =
-                Stream.concat(issuer.stream(), seeds.stream()).distinct().toList();
-        boolean hasIssuerMoved =
-                !seeds.containsAll(issuer) && config.getAnyRef(EDGE_SEEDS).equals(seeds);
+        List<String> issuerAddresses =
+                identity.issuer().map(IssuerLocation::addresses).orElse(List.of());
+        List<String> peers = Stream.concat(issuerAddresses.stream(), seeds.stream())
+                .distinct()
+                .toList();
+        boolean hasIssuerMoved = !seeds.containsAll(issuerAddresses)
+                && config.getAnyRef(EDGE_SEEDS).equals(seeds);
         Config current = hasIssuerMoved ? with(config, EDGE_SEEDS, peers) : config;
         return identity.address()
                 .filter(address -> address.detected() && Hosts.isUnassignedAddress(address.host()))
-                .flatMap(lost -> detector.apply(peers).map(found -> moved(current, lost.host(), found)))
+                .flatMap(lost -> detector.apply(peers).map(found -> replaceHost(current, lost.host(), found)))
                 .orElse(current);
     }
 
     /** Replaces a host in the listen settings and in this node's own entry among the seed nodes. */
-    private static Config moved(Config config, String from, String to) {
+    private static Config replaceHost(Config config, String from, String to) {
         Config moved = config;
         for (String key : HOST_KEYS) {
             moved = config.getAnyRef(key).equals(from) ? with(moved, key, to) : moved;

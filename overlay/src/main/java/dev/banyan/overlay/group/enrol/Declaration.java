@@ -35,7 +35,7 @@ public record Declaration(String linkAddress, List<String> senders) {
     /** Derives the declaration from the configuration section {@code banyan}. */
     public static Declaration of(String linkAddress, Section banyan) {
         Section receive = banyan.section("receive");
-        List<String> forTopics = Stream.of("from", "stores", "purge-from")
+        List<String> topicSenders = Stream.of("from", "stores", "purge-from")
                 .filter(key -> banyan.has("topic." + key))
                 .flatMap(key -> banyan.section("topic").listsByName(key).values().stream())
                 .flatMap(List::stream)
@@ -45,27 +45,27 @@ public record Declaration(String linkAddress, List<String> senders) {
                 receive.texts("hook-from"),
                 receive.texts("from"),
                 banyan.has("deploy.from") ? banyan.texts("deploy.from") : List.of(),
-                forTopics);
+                topicSenders);
     }
 
     /**
      * Returns the declaration of a node that accepts hooks, files and deployments from these nodes.
      *
-     * @param forTopics the names and patterns in its topic permissions, which are omitted first if there are too many senders
+     * @param topicSenders the names and patterns in its topic permissions, which are omitted first if there are too many senders
      */
     public static Declaration of(
             String linkAddress,
             List<String> hooksFrom,
             List<String> filesFrom,
             List<String> deploymentsFrom,
-            List<String> forTopics) {
+            List<String> topicSenders) {
         return new Declaration(
                 linkAddress,
                 Stream.concat(
                                 Stream.of(hooksFrom, filesFrom, deploymentsFrom)
                                         .flatMap(List::stream)
                                         .sorted(),
-                                forTopics.stream().sorted())
+                                topicSenders.stream().sorted())
                         .toList());
     }
 

@@ -54,7 +54,7 @@ public record EnrolRequest(
      *
      * @param nextKey the key that is to replace the node's current key; the request is signed with both
      */
-    public record Received(EnrolRequest request, Optional<PublicKey> nextKey, BooleanSupplier isSigned) {
+    public record Received(EnrolRequest request, Optional<PublicKey> nextKey, BooleanSupplier hasValidSignatures) {
         /** Whether the sender claims to have the key with this ID. */
         public boolean claimsKey(String keyId) {
             return Stream.concat(Stream.of(request.key()), nextKey.stream())
@@ -92,7 +92,7 @@ public record EnrolRequest(
     }
 
     /** Signs and encodes the request. {@code next} is the replacement key, if any; earlier releases ignore it. */
-    public byte[] encode(PrivateKey signer, Optional<KeyPair> next) {
+    public byte[] encode(PrivateKey signingKey, Optional<KeyPair> next) {
         FieldWriter fields = declaration.write(new FieldWriter()
                 .text(FORMAT_TAG)
                 .text(purpose.name())
@@ -104,7 +104,7 @@ public record EnrolRequest(
                 .text(secret));
         next.ifPresent(keys -> fields.bytes(keys.getPublic().getEncoded()));
         byte[] statement = fields.toBytes();
-        FieldWriter signed = new FieldWriter().bytes(statement).bytes(Signer.sign(signer, statement));
+        FieldWriter signed = new FieldWriter().bytes(statement).bytes(Signer.sign(signingKey, statement));
         next.ifPresent(keys -> signed.bytes(Signer.sign(keys.getPrivate(), statement)));
         return signed.toBytes();
     }

@@ -63,11 +63,11 @@ public sealed interface EnrolResponse {
         FieldWriter out = new FieldWriter();
         switch (this) {
             case Granted granted -> {
-                BiConsumer<FieldWriter, X509Certificate> certificate =
+                BiConsumer<FieldWriter, X509Certificate> certificateWriter =
                         (fields, one) -> fields.bytes(Certificates.encode(one));
                 out.flag(true)
-                        .list(granted.chain(), certificate)
-                        .list(granted.trusted(), certificate)
+                        .list(granted.chain(), certificateWriter)
+                        .list(granted.trusted(), certificateWriter)
                         .text(granted.cluster())
                         .texts(granted.seedNodes())
                         .texts(granted.edgeSeeds())
@@ -82,17 +82,17 @@ public sealed interface EnrolResponse {
     /** Parses the result of {@link #encode}, or throws {@link IllegalArgumentException}. */
     static EnrolResponse decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes);
-        Function<FieldReader, X509Certificate> certificate = fields -> Certificates.decode(fields.bytes());
-        int max = 1024;
+        Function<FieldReader, X509Certificate> certificateReader = fields -> Certificates.decode(fields.bytes());
+        int listSizeMax = 1024;
         return in.flag()
                 ? new Granted(
-                        in.list(max, certificate),
-                        in.list(max, certificate),
+                        in.list(listSizeMax, certificateReader),
+                        in.list(listSizeMax, certificateReader),
                         in.text(),
-                        in.texts(max),
-                        in.texts(max),
+                        in.texts(listSizeMax),
+                        in.texts(listSizeMax),
                         Instant.ofEpochMilli(in.number()),
-                        in.hasMore() ? in.texts(max) : List.of())
+                        in.hasMore() ? in.texts(listSizeMax) : List.of())
                 : new Refused(Cause.valueOf(in.text()), in.text());
     }
 }

@@ -262,8 +262,8 @@ public final class Enrolment {
     /** The facts to report to the issuer. The link port is not bound yet, so only a configured port is reported. */
     private static Declaration declaration(Section banyan) {
         ListenSettings link = ListenSettings.from(banyan.section("link"));
-        boolean isKnown = banyan.section("link").flag("inbound") && link.port() + link.advertisedPort() > 0;
-        return Declaration.of(isKnown ? link.advertisedAddress(link.port()) : "", banyan);
+        boolean isAddressKnown = banyan.section("link").flag("inbound") && link.port() + link.advertisedPort() > 0;
+        return Declaration.of(isAddressKnown ? link.advertisedAddress(link.port()) : "", banyan);
     }
 
     /** Checks only non-CA certificates. Returns false for an unreadable file, which is reported when TLS starts. */

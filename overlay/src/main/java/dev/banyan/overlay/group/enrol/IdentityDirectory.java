@@ -83,7 +83,7 @@ public record IdentityDirectory(Path path) {
 
     /** The key of an unfinished renewal. If the issuer's response was lost, the issuer knows the node only by this key. */
     private Optional<KeyPair> pendingKeys() throws IOException {
-        return KeyReplacement.pending(files().key(), chain());
+        return KeyReplacement.readPendingKey(files().key(), chain());
     }
 
     private List<X509Certificate> chain() throws IOException {
@@ -126,16 +126,16 @@ public record IdentityDirectory(Path path) {
      */
     public boolean redeclare(IssuerLocation issuer, ProxySettings proxySettings, Declaration declaration)
             throws IOException {
-        Signer own = Signer.read(files().key(), files().certificate());
+        Signer signer = Signer.read(files().key(), files().certificate());
         try {
             new IssuerClient(issuer, proxySettings)
                     .request(EnrolRequest.of(
                                     EnrolRequest.Purpose.DECLARE,
                                     issuer.keyId(),
                                     enrolmentSettings().getString("name"),
-                                    own,
+                                    signer,
                                     declaration)
-                            .encode(own.key(), pendingKeys()));
+                            .encode(signer.key(), pendingKeys()));
             remember(issuer, declaration);
             // The issuer may have moved while this node was off.
             remember(issuer);
@@ -231,9 +231,9 @@ public record IdentityDirectory(Path path) {
         }
         List<String> patterns = new ArrayList<>(proxySettings.noProxy().patterns());
         patterns.removeAll(new HostPatterns(noProxy).patterns());
-        Content open =
+        Content rendered =
                 configFile(PROXY, Map.of("url", proxySettings.proxy().get().urlWithPassword(), "no-proxy", patterns));
-        SecretFiles.write(Content.secret(open.file(), open.text()));
+        SecretFiles.write(Content.secret(rendered.file(), rendered.text()));
     }
 
     /** The issuer, if this node knows one. */

@@ -31,7 +31,7 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
     /** Stores a new key, or reuses that of an unfinished replacement, which the issuer may have registered. */
     public static KeyReplacement begin(SecuritySettings.Files files) throws IOException {
         Signer current = Signer.read(files.key(), files.certificate());
-        Optional<KeyPair> pending = pending(files.key(), current.chain());
+        Optional<KeyPair> pending = readPendingKey(files.key(), current.chain());
         if (pending.isPresent()) {
             return new KeyReplacement(files, current, pending);
         }
@@ -46,8 +46,8 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
     }
 
     /** The next key of an unfinished replacement. */
-    static Optional<KeyPair> pending(Path keyFile, List<X509Certificate> current) throws IOException {
-        List<PemFile> keys = PemFile.read(keyFile).keyCandidates(current);
+    static Optional<KeyPair> readPendingKey(Path keyFile, List<X509Certificate> currentChain) throws IOException {
+        List<PemFile> keys = PemFile.read(keyFile).keyCandidates(currentChain);
         return keys.size() > 1 ? Optional.of(keys.get(1).keyPair()) : Optional.empty();
     }
 
@@ -80,7 +80,8 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
             SecretFiles.write(Content.of(file, chain));
             return;
         }
-        String text = keys.stream().map(one -> Content.of(file, one).text()).collect(Collectors.joining());
+        String text =
+                keys.stream().map(keyPair -> Content.of(file, keyPair).text()).collect(Collectors.joining());
         SecretFiles.write(Content.secret(
                 file,
                 before.certificates().isEmpty()

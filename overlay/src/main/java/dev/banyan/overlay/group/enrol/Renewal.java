@@ -57,7 +57,7 @@ public final class Renewal {
     private volatile boolean stopped;
 
     // Guarded by this object, except for the volatile field.
-    private Optional<Declaration> declared = Optional.empty();
+    private Optional<Declaration> lastDeclaration = Optional.empty();
     private volatile long nextAttemptNanos = System.nanoTime();
     private long nextWarningNanos = System.nanoTime();
 
@@ -148,7 +148,7 @@ public final class Renewal {
         boolean isDue = clock.instant().isAfter(dueAt(own.certificate()));
         if (location == null
                 || System.nanoTime() - nextAttemptNanos < 0
-                || (!isDue && declared.equals(Optional.of(declaration)))) {
+                || (!isDue && lastDeclaration.equals(Optional.of(declaration)))) {
             return false;
         }
         try {
@@ -158,18 +158,23 @@ public final class Renewal {
                 nextAttemptNanos =
                         System.nanoTime() + lifetime(renewed).dividedBy(4).toNanos();
             } else if (!identity.hasDeclared(location, declaration)) {
-                send(location, Purpose.DECLARE, own, KeyReplacement.pending(files.key(), own.chain()), declaration);
+                send(
+                        location,
+                        Purpose.DECLARE,
+                        own,
+                        KeyReplacement.readPendingKey(files.key(), own.chain()),
+                        declaration);
             }
-            declared = Optional.of(declaration);
+            lastDeclaration = Optional.of(declaration);
             problem = Optional.empty();
             return isDue;
         } catch (IOException e) {
-            failed(String.valueOf(e.getMessage()), own.certificate(), isDue);
+            recordFailureAndDelayRetry(String.valueOf(e.getMessage()), own.certificate(), isDue);
             return false;
         }
     }
 
-    private void failed(String reason, X509Certificate own, boolean isDue) {
+    private void recordFailureAndDelayRetry(String reason, X509Certificate own, boolean isDue) {
         long now = System.nanoTime();
         long retryNanos = Math.max(
                 2,
@@ -224,10 +229,10 @@ public final class Renewal {
     }
 
     private EnrolResponse.Granted send(
-            IssuerLocation location, Purpose purpose, Signer own, Optional<KeyPair> next, Declaration declaration)
+            IssuerLocation location, Purpose purpose, Signer own, Optional<KeyPair> nextKey, Declaration declaration)
             throws IOException {
         byte[] request = EnrolRequest.of(purpose, location.keyId(), nodeName, own, declaration)
-                .encode(own.key(), next);
+                .encode(own.key(), nextKey);
         Function<byte[], EnrolResponse> handler = localIssuer;
         EnrolResponse.Granted granted = handler == null
                 ? new IssuerClient(location, proxySettings).request(request)

@@ -56,12 +56,12 @@ public final class EventConverter {
                 reason.other().map(NodeId::name),
                 Duration.ofNanos(reason.costNanos()),
                 reason.turnedDown().stream()
-                        .map(o -> new PlaceReason.Option(
-                                o.node().name(),
-                                o.verdict().name(),
-                                Duration.ofNanos(o.rttNanos()),
-                                Duration.ofNanos(o.delayNanos()),
-                                Duration.ofNanos(o.costNanos())))
+                        .map(rejected -> new PlaceReason.Option(
+                                rejected.node().name(),
+                                rejected.verdict().name(),
+                                Duration.ofNanos(rejected.rttNanos()),
+                                Duration.ofNanos(rejected.delayNanos()),
+                                Duration.ofNanos(rejected.costNanos())))
                         .toList());
     }
 
@@ -127,17 +127,17 @@ public final class EventConverter {
     }
 
     private static String stalledSearchAdvice(TreeEvent.SearchStalled stalled) {
-        String start = stalled.node().name() + " has no parent and continues to search: ";
+        String prefix = stalled.node().name() + " has no parent and continues to search: ";
         if (stalled.fullMembers() == 0) {
-            return start
+            return prefix
                     + "no member of the tree responds; check that a member which accepts connections is running, and that"
                     + " this node can reach its link port";
         }
         String full = "the members that responded (" + stalled.fullMembers() + ") have no free slot";
         return stalled.node().isDialable()
-                ? start + full
+                ? prefix + full
                         + ", and their children do not respond; open the link ports of those children, or raise banyan.tree.attach.outbound-slots (nat-slots if this node is behind NAT) on the members that responded"
-                : start + full
+                : prefix + full
                         + " for nodes with banyan.link.inbound = off; raise banyan.tree.attach.outbound-slots on the"
                         + " members that accept connections, or add such members";
     }

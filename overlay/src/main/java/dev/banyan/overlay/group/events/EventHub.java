@@ -33,8 +33,8 @@ public final class EventHub<T> {
     private final int bufferMax;
     private final @Nullable LongFunction<T> placeholderFactory;
     private final LongConsumer onMissed;
-    private final List<StreamConsumer<T>> consumers = new ArrayList<>();
-    private final Set<Buffer> buffers = new LinkedHashSet<>();
+    private final List<StreamConsumer<T>> streamConsumers = new ArrayList<>();
+    private final Set<Buffer> listenerBuffers = new LinkedHashSet<>();
     private boolean closed;
 
     /**
@@ -66,7 +66,7 @@ public final class EventHub<T> {
 
     private synchronized Feed<T> open(Runnable wake) {
         Buffer buffer = new Buffer(wake);
-        buffers.add(buffer);
+        listenerBuffers.add(buffer);
         return buffer;
     }
 
@@ -75,15 +75,15 @@ public final class EventHub<T> {
             queue.complete();
         } else {
             // Publishing also removes completed queues, but they would accumulate while there are no events.
-            consumers.removeIf(consumer -> consumer.queue.isCompleted());
-            consumers.add(new StreamConsumer<>(queue));
+            streamConsumers.removeIf(consumer -> consumer.queue.isCompleted());
+            streamConsumers.add(new StreamConsumer<>(queue));
         }
     }
 
     public synchronized void publish(T event) {
-        consumers.removeIf(consumer -> !offer(consumer, event));
+        streamConsumers.removeIf(consumer -> !offer(consumer, event));
         if (!closed) {
-            buffers.forEach(buffer -> buffer.offer(event));
+            listenerBuffers.forEach(buffer -> buffer.offer(event));
         }
     }
 
@@ -110,13 +110,13 @@ public final class EventHub<T> {
 
     public synchronized void close() {
         closed = true;
-        for (StreamConsumer<T> consumer : consumers) {
+        for (StreamConsumer<T> consumer : streamConsumers) {
             if (!consumer.queue.isCompleted()) {
                 consumer.queue.complete();
             }
         }
-        consumers.clear();
-        buffers.forEach(buffer -> buffer.wake.run());
+        streamConsumers.clear();
+        listenerBuffers.forEach(buffer -> buffer.wake.run());
     }
 
     /** The pending events of one listener. Guarded by the hub's lock, which is never held while the listener runs. */
@@ -169,7 +169,7 @@ public final class EventHub<T> {
         @Override
         public void close() {
             synchronized (EventHub.this) {
-                buffers.remove(this);
+                listenerBuffers.remove(this);
                 pending.clear();
             }
         }

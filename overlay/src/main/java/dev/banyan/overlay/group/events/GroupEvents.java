@@ -22,13 +22,13 @@ public final class GroupEvents {
     private static final int SLOW_RECEIVERS_MAX = 100;
 
     private final Journal journal = new Journal(JOURNAL_SIZE);
-    private final SlowReceivers slow;
+    private final SlowReceivers slowReceivers;
     private final EventHub<OverlayEvent> hub;
     private final List<Consumer<OverlayEvent>> listeners = new CopyOnWriteArrayList<>();
 
     /** @param bufferSize the number of events that are buffered for each stream or listener */
     public GroupEvents(String self, int bufferSize) {
-        this.slow = new SlowReceivers(self, SLOW_RECEIVERS_MAX);
+        this.slowReceivers = new SlowReceivers(self, SLOW_RECEIVERS_MAX);
         this.hub = new EventHub<>(bufferSize, count -> new OverlayEvent.Missed(Instant.now(), count), _ -> {});
     }
 
@@ -38,7 +38,7 @@ public final class GroupEvents {
             LOG.warn("{}", impaired.detail());
         }
         journal.add(event);
-        slow.countIfSlow(event);
+        slowReceivers.countIfSlow(event);
         hub.publish(event);
         listeners.forEach(listener -> listener.accept(event));
     }
@@ -65,7 +65,7 @@ public final class GroupEvents {
 
     /** See {@link dev.banyan.overlay.Group#slowReceivers}. */
     public synchronized List<SlowReceiver> slowReceivers() {
-        return slow.all();
+        return slowReceivers.all();
     }
 
     /** Completes the streams. */

@@ -36,9 +36,9 @@ public final class Journal {
 
     /** Oldest first. */
     public List<OverlayEvent> events() {
-        List<NumberedEvent> lines = new ArrayList<>(ownEvents.size() + memberEvents.size());
-        Stream.of(ownEvents, memberEvents).forEach(lines::addAll);
-        lines.sort(Comparator.comparingLong(NumberedEvent::number));
-        return lines.stream().map(NumberedEvent::event).toList();
+        List<NumberedEvent> merged = new ArrayList<>(ownEvents.size() + memberEvents.size());
+        Stream.of(ownEvents, memberEvents).forEach(merged::addAll);
+        merged.sort(Comparator.comparingLong(NumberedEvent::number));
+        return merged.stream().map(NumberedEvent::event).toList();
     }
 }

@@ -34,15 +34,15 @@ public final class EdgeSeedCheck {
     }
 
     private static CompletableFuture<Diagnosis> ask(LinkService service, String seed) {
-        ResponseReceiver response = new ResponseReceiver(seed, new CompletableFuture<>());
-        MailLinks links = new MailLinks(service, 1, System::nanoTime, response);
+        ResponseReceiver receiver = new ResponseReceiver(seed, new CompletableFuture<>());
+        MailLinks links = new MailLinks(service, 1, System::nanoTime, receiver);
         links.later(() -> links.send(seed, MailCodec.encode(new SeedMessage.Check(0))));
-        return response.result()
-                .completeOnTimeout(response.observation(Outcome.MUTE, ""), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return receiver.result()
+                .completeOnTimeout(receiver.diagnosis(Outcome.MUTE, ""), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private record ResponseReceiver(String seed, CompletableFuture<Diagnosis> result) implements MailLinks.Receiver {
-        Diagnosis observation(Outcome outcome, String detail) {
+        Diagnosis diagnosis(Outcome outcome, String detail) {
             return new Diagnosis(seed, outcome, detail, Optional.empty());
         }
 
@@ -51,8 +51,8 @@ public final class EdgeSeedCheck {
             if (type == MailCodec.SEED) {
                 result.complete(
                         MailCodec.decodeSeedMessage(payload) instanceof SeedMessage.RetryLater refusal
-                                ? observation(Outcome.UNFIT, refusal.reason())
-                                : observation(Outcome.ANSWERS, ""));
+                                ? diagnosis(Outcome.UNFIT, refusal.reason())
+                                : diagnosis(Outcome.ANSWERS, ""));
             }
             return true;
         }
@@ -62,7 +62,7 @@ public final class EdgeSeedCheck {
 
         @Override
         public void unreachable(String address, LinkEnd end) {
-            result.complete(observation(outcome(end.reason()), end.cause()));
+            result.complete(diagnosis(outcome(end.reason()), end.cause()));
         }
 
         private static Outcome outcome(LinkReason reason) {

@@ -48,11 +48,11 @@ final class MailCodec {
     private MailCodec() {}
 
     static Encoded encode(String group, TreeMail mail) {
-        byte[] name = group.getBytes(StandardCharsets.US_ASCII);
+        byte[] groupName = group.getBytes(StandardCharsets.US_ASCII);
         byte[] message = TREE_MESSAGES.encode(mail.message());
-        ByteBuffer payload = ByteBuffer.allocate(1 + name.length + 2 * Long.BYTES + message.length)
-                .put((byte) name.length)
-                .put(name)
+        ByteBuffer payload = ByteBuffer.allocate(1 + groupName.length + 2 * Long.BYTES + message.length)
+                .put((byte) groupName.length)
+                .put(groupName)
                 .putLong(mail.from().incarnation())
                 .putLong(mail.to().incarnation())
                 .put(message);
@@ -65,12 +65,12 @@ final class MailCodec {
 
     /** @throws IOException if the payload is malformed, or of an unknown kind */
     static Envelope decodeEnvelope(byte[] payload) throws IOException {
-        int nameBytes = payload.length == 0 ? 0 : Byte.toUnsignedInt(payload[0]);
-        if (payload.length <= 1 + nameBytes + 2 * Long.BYTES) {
+        int groupNameLength = payload.length == 0 ? 0 : Byte.toUnsignedInt(payload[0]);
+        if (payload.length <= 1 + groupNameLength + 2 * Long.BYTES) {
             throw new IOException("truncated tree message of " + payload.length + " bytes");
         }
-        String group = new String(payload, 1, nameBytes, StandardCharsets.US_ASCII);
-        ByteBuffer rest = ByteBuffer.wrap(payload).position(1 + nameBytes);
+        String group = new String(payload, 1, groupNameLength, StandardCharsets.US_ASCII);
+        ByteBuffer rest = ByteBuffer.wrap(payload).position(1 + groupNameLength);
         long from = rest.getLong();
         long to = rest.getLong();
         if (from < 0 || to < 0) {

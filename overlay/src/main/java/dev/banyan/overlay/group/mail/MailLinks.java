@@ -63,9 +63,9 @@ final class MailLinks {
     private final LongSupplier clock;
     private final Receiver receiver;
     private final MailPool<MailCodec.Encoded> pool;
-    private final Alarm wake;
-    private final MailScreen screen;
-    private final Map<Integer, Link> open = new HashMap<>();
+    private final Alarm wakeAlarm;
+    private final MailScreen releaseScreen;
+    private final Map<Integer, Link> openLinks = new HashMap<>();
     private boolean oversizeLogged;
     private boolean stopped;
 
@@ -75,9 +75,9 @@ final class MailLinks {
         this.loop = service.randomFileLoop();
         this.clock = clock;
         this.receiver = receiver;
-        this.pool = new MailPool<>(limit, new SplittableRandom(), new Effects());
-        this.wake = new Alarm(loop, clock, this::tick);
-        this.screen = new MailScreen(loop, new ReleaseCheck());
+        this.pool = new MailPool<>(limit, new SplittableRandom(), new PoolActions());
+        this.wakeAlarm = new Alarm(loop, clock, this::tick);
+        this.releaseScreen = new MailScreen(loop, new ReleaseCheck());
     }
 
     /** May be called on any thread. */
@@ -97,20 +97,20 @@ final class MailLinks {
     /** See {@link MailPool#send(long, NodeId, Supplier, Object)}. */
     void send(NodeId to, Supplier<Optional<String>> address, MailCodec.Encoded frame) {
         pool.send(clock.getAsLong(), to, address, frame);
-        wake.fireBy(pool.nextWakeNanos());
+        wakeAlarm.fireBy(pool.nextWakeNanos());
     }
 
     /** See {@link MailPool#send(long, String, Object)}. */
     void send(String address, MailCodec.Encoded frame) {
         pool.send(clock.getAsLong(), address, frame);
-        wake.fireBy(pool.nextWakeNanos());
+        wakeAlarm.fireBy(pool.nextWakeNanos());
     }
 
     /** Accepts or refuses a mail link that a peer has dialled. */
     void offered(OfferedLink offered) {
-        OptionalInt number = pool.offered(clock.getAsLong(), offered.hello().from());
-        if (number.isPresent()) {
-            offered.accept(screen.wrap(new MailLinkListener(number.getAsInt(), Optional.empty())));
+        OptionalInt linkNumber = pool.offered(clock.getAsLong(), offered.hello().from());
+        if (linkNumber.isPresent()) {
+            offered.accept(releaseScreen.wrap(new MailLinkListener(linkNumber.getAsInt(), Optional.empty())));
         } else {
             offered.refuse(LinkReason.BUSY, "all mail links are in use; retry later", List.of());
         }
@@ -119,12 +119,12 @@ final class MailLinks {
     /** Cancels the timer. The link service closes the links. */
     void stop() {
         stopped = true;
-        wake.cancel();
+        wakeAlarm.cancel();
     }
 
     private void tick() {
         pool.tick(clock.getAsLong());
-        wake.fireBy(pool.nextWakeNanos());
+        wakeAlarm.fireBy(pool.nextWakeNanos());
     }
 
     private static void send(Link link, MailCodec.Encoded frame) {
@@ -163,16 +163,16 @@ final class MailLinks {
         }
     }
 
-    private final class Effects implements MailPool.Actions<MailCodec.Encoded> {
+    private final class PoolActions implements MailPool.Actions<MailCodec.Encoded> {
         @Override
-        public void dial(int link, String address, Optional<NodeId> peer) {
-            MailLinkListener port =
-                    new MailLinkListener(link, peer.isEmpty() ? Optional.of(address) : Optional.empty());
+        public void dial(int linkNumber, String address, Optional<NodeId> peer) {
+            MailLinkListener listener =
+                    new MailLinkListener(linkNumber, peer.isEmpty() ? Optional.of(address) : Optional.empty());
             InetSocketAddress parsed;
             try {
                 parsed = DataAddress.parse(address);
             } catch (IllegalArgumentException e) {
-                port.closed(LinkEnd.of(LinkReason.CONNECT_FAILED, "invalid address", false));
+                listener.closed(LinkEnd.of(LinkReason.CONNECT_FAILED, "invalid address", false));
                 return;
             }
             service.dial(
@@ -180,12 +180,12 @@ final class MailLinks {
                     peer.orElse(LinkKind.Mail.ANY_NODE),
                     LinkKind.Mail.NO_GROUP,
                     new LinkKind.Mail(),
-                    screen.wrap(port));
+                    releaseScreen.wrap(listener));
         }
 
         @Override
-        public void write(int link, MailCodec.Encoded frame) {
-            Link to = open.get(link);
+        public void write(int linkNumber, MailCodec.Encoded frame) {
+            Link to = openLinks.get(linkNumber);
             if (frame.payload().length > service.controlFrameLimit()) {
                 logOversize(frame);
             } else if (to != null && to.writable()) {
@@ -205,8 +205,8 @@ final class MailLinks {
         }
 
         @Override
-        public void close(int link, String reason) {
-            Link closing = open.remove(link);
+        public void close(int linkNumber, String reason) {
+            Link closing = openLinks.remove(linkNumber);
             if (closing != null) {
                 closing.close(reason);
             }
@@ -215,13 +215,13 @@ final class MailLinks {
 
     /** The listener of one link. */
     private final class MailLinkListener implements LinkListener {
-        private final int number;
+        private final int linkNumber;
 
         /** The dialled address, if the node there is unknown; empty once the link has opened. */
         private Optional<String> address;
 
-        MailLinkListener(int number, Optional<String> address) {
-            this.number = number;
+        MailLinkListener(int linkNumber, Optional<String> address) {
+            this.linkNumber = linkNumber;
             this.address = address;
         }
 
@@ -233,9 +233,9 @@ final class MailLinks {
         @Override
         public void opened(Link link) {
             address = Optional.empty();
-            open.put(number, link);
-            pool.opened(clock.getAsLong(), number, link.peer());
-            wake.fireBy(pool.nextWakeNanos());
+            openLinks.put(linkNumber, link);
+            pool.opened(clock.getAsLong(), linkNumber, link.peer());
+            wakeAlarm.fireBy(pool.nextWakeNanos());
             if (link.dialled()) {
                 receiver.connected(link.peer());
             }
@@ -245,7 +245,7 @@ final class MailLinks {
         public void received(Link link, Frame frame) {
             byte[] payload = ByteBufUtil.getBytes(frame.payload());
             frame.release();
-            pool.received(clock.getAsLong(), number);
+            pool.received(clock.getAsLong(), linkNumber);
             try {
                 if (!receiver.received(link, frame.type(), payload)) {
                     link.countIgnoredMessage();
@@ -261,13 +261,13 @@ final class MailLinks {
         @Override
         public void closed(LinkEnd end) {
             later(() -> {
-                open.remove(number);
+                openLinks.remove(linkNumber);
                 if (stopped) {
                     return;
                 }
-                pool.closed(clock.getAsLong(), number);
-                wake.fireBy(pool.nextWakeNanos());
-                address.ifPresent(asked -> receiver.unreachable(asked, end));
+                pool.closed(clock.getAsLong(), linkNumber);
+                wakeAlarm.fireBy(pool.nextWakeNanos());
+                address.ifPresent(dialledAddress -> receiver.unreachable(dialledAddress, end));
             });
         }
     }

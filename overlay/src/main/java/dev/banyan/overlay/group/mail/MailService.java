@@ -70,9 +70,9 @@ public final class MailService {
 
     private final Wiring wiring;
     private final MailLinks links;
-    private final SeedCore seeds;
+    private final SeedCore seedCore;
     private final DialBacks dialBacks;
-    private final Alarm wake;
+    private final Alarm seedCoreTimer;
     private final Map<String, Session> sessions = new HashMap<>();
 
     /** When a keep-alive was last sent to each address of the latest {@link #keepOpen} call. */
@@ -84,9 +84,9 @@ public final class MailService {
         this.wiring = wiring;
         this.links = new MailLinks(wiring.links(), wiring.linksMax(), wiring.nanoClock(), new Incoming());
         this.dialBacks = new DialBacks(wiring.links(), links);
-        this.seeds = new SeedCore(wiring.start(), new SplittableRandom(), new SeedEffects());
-        wiring.links().setBehindNat(!seeds.publicAddress().isEmpty());
-        this.wake = new Alarm(links.loop(), wiring.nanoClock(), () -> tellSeedCore(seeds::tick));
+        this.seedCore = new SeedCore(wiring.start(), new SplittableRandom(), new SeedEffects());
+        wiring.links().setBehindNat(!seedCore.publicAddress().isEmpty());
+        this.seedCoreTimer = new Alarm(links.loop(), wiring.nanoClock(), () -> tellSeedCore(seedCore::tick));
     }
 
     /**
@@ -102,8 +102,8 @@ public final class MailService {
     public void offered(OfferedLink offered) {
         if (offered.hello().group().equals(LinkKind.Mail.DIAL_BACK)) {
             offered.refuse(LinkReason.OTHER, "the test is complete", List.of());
-            links.later(() ->
-                    tellSeedCore(now -> seeds.dialledBack(now, offered.hello().from())));
+            links.later(() -> tellSeedCore(
+                    now -> seedCore.dialledBack(now, offered.hello().from())));
         } else {
             links.later(() -> links.offered(offered));
         }
@@ -126,20 +126,20 @@ public final class MailService {
     /** Returns the status; never completes if the node's event loops have stopped. */
     public CompletableFuture<Status> status() {
         CompletableFuture<Status> status = new CompletableFuture<>();
-        links.later(() ->
-                status.complete(new Status(seeds.describeWait(wiring.nanoClock().getAsLong()), seeds.refusal())));
+        links.later(() -> status.complete(
+                new Status(seedCore.describeWait(wiring.nanoClock().getAsLong()), seedCore.refusal())));
         return status;
     }
 
     /** Tells the seed core that this edge node has started; see {@link SeedCore#started}. */
     public void edgeStarted() {
-        links.later(() -> tellSeedCore(seeds::started));
+        links.later(() -> tellSeedCore(seedCore::started));
     }
 
     /** See {@link SeedCore#hasRespondingSeed}; never completes if the node's event loops have stopped. */
     public CompletableFuture<Boolean> hasSeed() {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        links.later(() -> result.complete(seeds.hasRespondingSeed()));
+        links.later(() -> result.complete(seedCore.hasRespondingSeed()));
         return result;
     }
 
@@ -147,7 +147,7 @@ public final class MailService {
     public void stop() {
         stopped = true;
         links.later(() -> {
-            wake.cancel();
+            seedCoreTimer.cancel();
             links.stop();
         });
     }
@@ -156,7 +156,7 @@ public final class MailService {
     private void tellSeedCore(LongConsumer input) {
         if (!stopped) {
             input.accept(wiring.nanoClock().getAsLong());
-            wake.fireBy(seeds.nextWakeNanos());
+            seedCoreTimer.fireBy(seedCore.nextWakeNanos());
         }
     }
 
@@ -173,10 +173,10 @@ public final class MailService {
         public void open(NodeId self, Inbox inbox) {
             links.later(() -> {
                 sessions.put(group, new Session(self, inbox));
-                if (!seeds.publicAddress().isEmpty()) {
-                    inbox.natTested(seeds.publicAddress());
+                if (!seedCore.publicAddress().isEmpty()) {
+                    inbox.natTested(seedCore.publicAddress());
                 }
-                tellSeedCore(now -> seeds.joined(now, group, self));
+                tellSeedCore(now -> seedCore.joined(now, group, self));
             });
         }
 
@@ -194,7 +194,7 @@ public final class MailService {
             if (node.isEdge()) {
                 return node.isDialable() ? Optional.of(node.displayAddress()) : Optional.empty();
             }
-            return linkAddresses.apply(node).or(() -> seeds.linkAddressOf(node));
+            return linkAddresses.apply(node).or(() -> seedCore.linkAddressOf(node));
         }
 
         @Override
@@ -209,14 +209,14 @@ public final class MailService {
                     if (left) {
                         sessions.remove(group);
                     }
-                    tellSeedCore(now -> seeds.treeChanged(now, group, event));
+                    tellSeedCore(now -> seedCore.treeChanged(now, group, event));
                 });
             }
         }
 
         @Override
         public void contactsChanged(List<NodeId> contacts) {
-            links.later(() -> tellSeedCore(now -> seeds.contactsChanged(now, group, contacts)));
+            links.later(() -> tellSeedCore(now -> seedCore.contactsChanged(now, group, contacts)));
         }
     }
 
@@ -227,7 +227,7 @@ public final class MailService {
             if (type == MailCodec.SEED) {
                 SeedMessage message = MailCodec.decodeSeedMessage(payload);
                 SeedCore.Endpoints endpoints = new SeedCore.Endpoints(link.localHost(), link.remoteHost());
-                tellSeedCore(now -> seeds.received(now, from, endpoints, message));
+                tellSeedCore(now -> seedCore.received(now, from, endpoints, message));
             } else if (type == MailCodec.TREE) {
                 deliver(from, MailCodec.decodeEnvelope(payload));
             }
@@ -236,14 +236,14 @@ public final class MailService {
 
         private void deliver(NodeId peer, MailCodec.Envelope envelope) {
             Session session = sessions.get(envelope.group());
-            if (session != null && session.self().incarnation() == envelope.toIncarnation() && isAdmitted(peer)) {
+            if (session != null && session.self().incarnation() == envelope.toIncarnation() && tryAdmit(peer)) {
                 NodeId from = new NodeId(peer.name(), envelope.fromIncarnation(), peer.address());
                 session.inbox().mail(new TreeMail(from, session.self(), envelope.message()));
             }
         }
 
         /** Applies a seed's admission check to an edge node, which may have learnt of this core node elsewhere. */
-        private boolean isAdmitted(NodeId peer) {
+        private boolean tryAdmit(NodeId peer) {
             return !peer.isEdge()
                     || wiring.start()
                             .cluster()
@@ -260,10 +260,10 @@ public final class MailService {
         @Override
         public void unreachable(String address, LinkEnd end) {
             if (end.reason() == LinkReason.CONNECTION_REFUSED) {
-                tellSeedCore(now -> seeds.unreachable(now, address, "connection refused", SeedFailure.DOWN));
+                tellSeedCore(now -> seedCore.unreachable(now, address, "connection refused", SeedFailure.DOWN));
             } else {
                 SeedFailure failure = isIncompatibility(end.reason()) ? SeedFailure.REJECTED : SeedFailure.SLOW;
-                tellSeedCore(now -> seeds.unreachable(now, address, end.cause(), failure));
+                tellSeedCore(now -> seedCore.unreachable(now, address, end.cause(), failure));
             }
         }
     }
@@ -283,7 +283,7 @@ public final class MailService {
             String address = seed.address();
             seed.name()
                     .ifPresentOrElse(
-                            name -> links.send(seeds.nodeAt(name, address), () -> Optional.of(address), frame),
+                            name -> links.send(seedCore.nodeAt(name, address), () -> Optional.of(address), frame),
                             () -> links.send(address, frame));
         }
 

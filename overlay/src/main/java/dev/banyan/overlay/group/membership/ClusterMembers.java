@@ -27,7 +27,7 @@ import scala.jdk.javaapi.CollectionConverters;
 final class ClusterMembers {
     private final TreeMap<UniqueAddress, Member> members = new TreeMap<>();
     private final TreeSet<UniqueAddress> unreachable = new TreeSet<>();
-    private List<Observation> observations = List.of();
+    private List<Observation> unreachableObservations = List.of();
     private Set<String> seenBy = Set.of();
     private Optional<Address> leader = Optional.empty();
 
@@ -45,7 +45,9 @@ final class ClusterMembers {
         } else if (event instanceof ClusterEvent.LeaderChanged changed) {
             leader = Optional.ofNullable(changed.getLeader());
         } else if (event instanceof ClusterEvent.ReachabilityChanged changed) {
-            observations = CollectionConverters.asJava(changed.reachability().records()).stream()
+            unreachableObservations = CollectionConverters.asJava(
+                            changed.reachability().records())
+                    .stream()
                     .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))
                     .map(record -> new Observation(
                             hostPort(record.observer().address()),
@@ -60,16 +62,20 @@ final class ClusterMembers {
 
     /** Returns a snapshot of which members cannot reach which others; empty if all members reach each other. */
     Optional<ReachabilitySnapshot> reachability(Address self) {
-        if (observations.isEmpty()) {
+        if (unreachableObservations.isEmpty()) {
             return Optional.empty();
         }
-        Map<String, DowningStatus> standings = new TreeMap<>();
-        members.values().forEach(member -> standings.put(hostPort(member.address()), standingOf(member)));
+        Map<String, DowningStatus> downingStatuses = new TreeMap<>();
+        members.values().forEach(member -> downingStatuses.put(hostPort(member.address()), downingStatusOf(member)));
         return Optional.of(new ReachabilitySnapshot(
-                hostPort(self), leader.filter(self::equals).isPresent(), standings, observations, seenBy));
+                hostPort(self),
+                leader.filter(self::equals).isPresent(),
+                downingStatuses,
+                unreachableObservations,
+                seenBy));
     }
 
-    private static DowningStatus standingOf(Member member) {
+    private static DowningStatus downingStatusOf(Member member) {
         MemberStatus status = member.status();
         if (status.equals(MemberStatus.joining())) {
             return DowningStatus.JOINING;

@@ -26,7 +26,7 @@ public final class ControlChannel implements TreePost {
     private final EdgeChannel edges;
     private final Predicate<NodeId> isRefused;
     private volatile @Nullable SystemWithRefs activeSystem;
-    private volatile boolean cut;
+    private volatile boolean isCut;
 
     /**
      * Creates a channel that has no ActorSystem yet.
@@ -66,7 +66,7 @@ public final class ControlChannel implements TreePost {
     @SuppressWarnings("FutureReturnValueIgnored")
     public void send(TreeMail mail) {
         if (mail.from().isEdge() || mail.to().isEdge()) {
-            if (!cut) {
+            if (!isCut) {
                 edges.send(mail);
             }
             return;
@@ -86,12 +86,12 @@ public final class ControlChannel implements TreePost {
 
     /** Drops all outgoing messages from now on, so that peers see this node as dead. */
     public void cut() {
-        cut = true;
+        isCut = true;
     }
 
     private void deliver(TreeMail mail) {
         SystemWithRefs current = activeSystem;
-        if (!cut && current != null) {
+        if (!isCut && current != null) {
             refOf(current, mail.to()).tell(mail);
         }
     }

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLEngine;
  */
 final class ControlPort {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final int PROXY_CLOSE_MILLIS = 100;
+    private static final int PROXY_CLOSE_WAIT_MILLIS = 100;
 
     /** The TLS record types with which a server can respond to a ClientHello. */
     private static final int TLS_HANDSHAKE = 22;
@@ -36,15 +36,15 @@ final class ControlPort {
             return staysOpen(socket) ? PortState.OPEN : PortState.UNCERTAIN;
         } catch (IOException | IllegalArgumentException e) {
             String host = address.substring(0, address.lastIndexOf(':'));
-            boolean literal = NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
-            return literal || e instanceof ConnectException ? PortState.CLOSED : PortState.UNCERTAIN;
+            boolean isIpLiteral = NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+            return isIpLiteral || e instanceof ConnectException ? PortState.CLOSED : PortState.UNCERTAIN;
         }
     }
 
     /** A node waits for the client's first bytes, whereas a proxy without a backend closes the connection. */
     private static boolean staysOpen(Socket socket) {
         try {
-            socket.setSoTimeout(PROXY_CLOSE_MILLIS);
+            socket.setSoTimeout(PROXY_CLOSE_WAIT_MILLIS);
             var _ = socket.getInputStream().read();
             return false;
         } catch (IOException e) {
@@ -78,12 +78,12 @@ final class ControlPort {
         try {
             // A stopping node closes the connection just like a node without TLS, so a second attempt must confirm the
             // absence of TLS.
-            boolean answered = answersTls(address) || (encrypted && answersTls(address));
-            if (answered == encrypted) {
+            boolean peerUsesTls = answersTls(address) || (encrypted && answersTls(address));
+            if (peerUsesTls == encrypted) {
                 return Optional.empty();
             }
             return Optional.of(
-                    answered
+                    peerUsesTls
                             ? address + " uses TLS and this node does not: set banyan.security.certificate,"
                                     + " key and trusted on this node, with a certificate from a CA that the"
                                     + " cluster trusts"

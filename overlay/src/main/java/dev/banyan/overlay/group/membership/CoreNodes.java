@@ -13,7 +13,7 @@ public final class CoreNodes implements CoreCluster {
     private final CoreDirectory directory;
     private final LongConsumer epochListener;
     private long reportedEpoch;
-    private boolean advised;
+    private boolean sizeAdviceGiven;
 
     /** @param epochListener receives each new {@link CoreGreeting#edgeEpoch}, in order and under a lock, so it must not block */
     public CoreNodes(CoreDirectory directory, LongConsumer epochListener) {
@@ -44,9 +44,9 @@ public final class CoreNodes implements CoreCluster {
 
     @Override
     public synchronized Optional<String> admitEdge() {
-        Optional<String> obstacle = directory.admitEdge();
+        Optional<String> refusalReason = directory.admitEdge();
         notifyIfEpochChanged();
-        return obstacle;
+        return refusalReason;
     }
 
     private void notifyIfEpochChanged() {
@@ -68,8 +68,8 @@ public final class CoreNodes implements CoreCluster {
 
     /** Returns, at most once, the advice to use edge nodes because the cluster has many core nodes. */
     synchronized Optional<String> takeSizeAdvice(int coreNodes) {
-        Optional<String> advice = advised ? Optional.empty() : CoreDirectory.sizeAdvice(coreNodes);
-        advised |= advice.isPresent();
+        Optional<String> advice = sizeAdviceGiven ? Optional.empty() : CoreDirectory.sizeAdvice(coreNodes);
+        sizeAdviceGiven |= advice.isPresent();
         return advice;
     }
 

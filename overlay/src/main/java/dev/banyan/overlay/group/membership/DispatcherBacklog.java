@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
  */
 final class DispatcherBacklog {
     /** A task that waits this long is evidence of a backlog. */
-    private static final long WAIT_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+    private static final long BACKLOG_THRESHOLD_NANOS = Duration.ofSeconds(2).toNanos();
 
     /**
      * A backlog is still reported for this long after it was last seen, because peers on the same machine may still be behind.
@@ -31,7 +31,7 @@ final class DispatcherBacklog {
             probeTaskPending = true;
             submittedNanos = nowNanos;
             dispatcher.execute(() -> probeTaskPending = false);
-        } else if (nowNanos - submittedNanos >= WAIT_NANOS_MAX) {
+        } else if (nowNanos - submittedNanos >= BACKLOG_THRESHOLD_NANOS) {
             backlogUntilNanos = nowNanos + HOLD_NANOS;
         }
         return nowNanos < backlogUntilNanos;

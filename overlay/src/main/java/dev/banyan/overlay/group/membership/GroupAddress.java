@@ -68,11 +68,11 @@ public final class GroupAddress {
             return Optional.empty();
         }
         Address address = ref.path().address();
-        String at = address.hasGlobalScope()
+        String controlAddress = address.hasGlobalScope()
                 ? address.getHost().get() + ":" + address.getPort().get()
                 : self;
         try {
-            return Optional.of(new NodeId(parts[3], Long.parseLong(parts[2]), at));
+            return Optional.of(new NodeId(parts[3], Long.parseLong(parts[2]), controlAddress));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

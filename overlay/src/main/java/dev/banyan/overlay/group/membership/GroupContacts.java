@@ -31,15 +31,15 @@ import org.apache.pekko.cluster.typed.Subscribe;
 public final class GroupContacts extends AbstractBehavior<GroupContacts.Command> {
     public sealed interface Command {}
 
-    private record Listed(Receptionist.Listing listing) implements Command {}
+    private record ReceptionistListed(Receptionist.Listing listing) implements Command {}
 
     private record MemberChanged(ClusterEvent.MemberEvent event) implements Command {}
 
     private record Unreachable(Member member) implements Command {}
 
-    private record AgesChanged() implements Command {}
+    private record ReorderDue() implements Command {}
 
-    private record Settled() implements Command {}
+    private record SettleTimeout() implements Command {}
 
     private record AskAgain() implements Command {}
 
@@ -87,11 +87,12 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     private final Wiring wiring;
     private final TimerScheduler<Command> timers;
     private final ClusterMembers members = new ClusterMembers();
-    private final ServiceKey<TreeBuilder.Command> key;
+    private final ServiceKey<TreeBuilder.Command> serviceKey;
     private final MemberSearch search;
-    private List<NodeId> reported = List.of();
+    private List<NodeId> lastReported = List.of();
     /** Whether a list without other nodes may be reported; see {@link Wiring#settle}. */
     private boolean mayReportAlone;
+
     private boolean reorderScheduled;
     /**
      * Whether the cluster has admitted this node, as shown by a processed cluster event. Until then, the node asks each new
@@ -103,27 +104,28 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         super(context);
         this.wiring = wiring;
         this.timers = timers;
-        this.key = ServiceKey.create(TreeBuilder.Command.class, "banyan-tree-" + wiring.group());
+        this.serviceKey = ServiceKey.create(TreeBuilder.Command.class, "banyan-tree-" + wiring.group());
         this.search = new MemberSearch(wiring.self());
         this.mayReportAlone = wiring.settle().filter(Duration::isZero).isPresent();
         this.wasAdmitted = mayReportAlone;
         context.watch(wiring.tree());
-        ActorRef<Receptionist.Listing> listings = context.messageAdapter(Receptionist.Listing.class, Listed::new);
+        ActorRef<Receptionist.Listing> listings =
+                context.messageAdapter(Receptionist.Listing.class, ReceptionistListed::new);
         var receptionist = context.getSystem().receptionist();
-        receptionist.tell(Receptionist.register(key, wiring.tree()));
-        receptionist.tell(Receptionist.subscribe(key, listings));
-        ActorRef<ClusterEvent.MemberEvent> changes =
+        receptionist.tell(Receptionist.register(serviceKey, wiring.tree()));
+        receptionist.tell(Receptionist.subscribe(serviceKey, listings));
+        ActorRef<ClusterEvent.MemberEvent> memberEvents =
                 context.messageAdapter(ClusterEvent.MemberEvent.class, MemberChanged::new);
         Cluster.get(context.getSystem())
                 .subscriptions()
-                .tell(Subscribe.create(changes, ClusterEvent.MemberEvent.class));
-        ActorRef<ClusterEvent.UnreachableMember> losses =
+                .tell(Subscribe.create(memberEvents, ClusterEvent.MemberEvent.class));
+        ActorRef<ClusterEvent.UnreachableMember> unreachableEvents =
                 context.messageAdapter(ClusterEvent.UnreachableMember.class, event -> new Unreachable(event.member()));
         Cluster.get(context.getSystem())
                 .subscriptions()
-                .tell(Subscribe.create(losses, ClusterEvent.UnreachableMember.class));
+                .tell(Subscribe.create(unreachableEvents, ClusterEvent.UnreachableMember.class));
         if (!mayReportAlone) {
-            wiring.settle().ifPresent(settle -> timers.startSingleTimer(new Settled(), settle));
+            wiring.settle().ifPresent(settle -> timers.startSingleTimer(new SettleTimeout(), settle));
             timers.startTimerWithFixedDelay(new AskAgain(), ASK_INTERVAL);
         }
     }
@@ -135,11 +137,11 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Listed.class, this::onListed)
+                .onMessage(ReceptionistListed.class, this::onListed)
                 .onMessage(MemberChanged.class, this::onMemberChanged)
                 .onMessage(Unreachable.class, this::onUnreachable)
-                .onMessage(AgesChanged.class, _ -> onAgesChanged())
-                .onMessage(Settled.class, _ -> onSettleTimeout())
+                .onMessage(ReorderDue.class, _ -> onReorderDue())
+                .onMessage(SettleTimeout.class, _ -> onSettleTimeout())
                 .onMessage(AskAgain.class, _ -> onAskAgain())
                 .onMessage(MembersAsked.class, this::onMembersAsked)
                 .onMessage(MembersTold.class, this::onMembersTold)
@@ -147,8 +149,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
                 .build();
     }
 
-    private Behavior<Command> onListed(Listed listed) {
-        search.listed(listed.listing().getServiceInstances(key).stream()
+    private Behavior<Command> onListed(ReceptionistListed listed) {
+        search.listingReceived(listed.listing().getServiceInstances(serviceKey).stream()
                 .flatMap(ref -> GroupAddress.nodeOf(ref, wiring.self().address()).stream())
                 .toList());
         return reportIfChanged();
@@ -165,7 +167,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         }
         if (!reorderScheduled) {
             reorderScheduled = true;
-            timers.startSingleTimer(new AgesChanged(), REORDER_DEBOUNCE);
+            timers.startSingleTimer(new ReorderDue(), REORDER_DEBOUNCE);
         }
         return this;
     }
@@ -176,7 +178,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     }
 
     /** Ends a burst of cluster events. The events prove that this node is admitted, and may have changed the order. */
-    private Behavior<Command> onAgesChanged() {
+    private Behavior<Command> onReorderDue() {
         reorderScheduled = false;
         wasAdmitted = true;
         mayReportAlone |= wiring.settle().isPresent() && isAloneInCluster();
@@ -194,11 +196,11 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     }
 
     private Behavior<Command> onAskAgain() {
-        List<String> cluster = members.all().stream()
+        List<String> addresses = members.all().stream()
                 .sorted(Member.ageOrdering())
                 .map(GroupContacts::addressOf)
                 .toList();
-        search.nextRound(cluster).forEach(this::ask);
+        search.nextRound(addresses).forEach(this::ask);
         if (search.isFinished()) {
             timers.cancel(new AskAgain());
         }
@@ -232,8 +234,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
             return this;
         }
         List<NodeId> contacts = oldestFirst(known);
-        if ((mayReportAlone || knowsOthers) && !contacts.equals(reported)) {
-            reported = contacts;
+        if ((mayReportAlone || knowsOthers) && !contacts.equals(lastReported)) {
+            lastReported = contacts;
             wiring.listener().accept(contacts);
         }
         return this;

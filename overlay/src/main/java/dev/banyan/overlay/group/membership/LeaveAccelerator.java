@@ -37,12 +37,12 @@ final class LeaveAccelerator {
     /** Call after {@link ClusterMembers#onEvent}. */
     void onEvent(ClusterEvent.ClusterDomainEvent event) {
         if (event instanceof ClusterEvent.SeenChanged changed) {
-            Set<Address> now = CollectionConverters.asJava(changed.seenBy());
-            if (!now.containsAll(seenBy)) {
+            Set<Address> newSeenBy = CollectionConverters.asJava(changed.seenBy());
+            if (!newSeenBy.containsAll(seenBy)) {
                 // The seen set shrinks only when the gossip has a new version.
                 informed.clear();
             }
-            seenBy = now;
+            seenBy = newSeenBy;
             converged = changed.convergence();
         } else if (event instanceof ClusterEvent.MemberEvent) {
             informed.clear();
@@ -81,17 +81,17 @@ final class LeaveAccelerator {
         if (converged
                 && members.leader().filter(cluster.selfAddress()::equals).isPresent()
                 && members.all().stream().anyMatch(ClusterMembers::isLeaving)) {
-            tell(InternalClusterAction.LeaderActionsTick$.MODULE$);
+            tellClusterCore(InternalClusterAction.LeaderActionsTick$.MODULE$);
         }
     }
 
     private void gossipTo(Address member) {
         if (!member.equals(cluster.selfAddress())) {
-            tell(new InternalClusterAction.SendGossipTo(member));
+            tellClusterCore(new InternalClusterAction.SendGossipTo(member));
         }
     }
 
-    private void tell(Object action) {
+    private void tellClusterCore(Object action) {
         cluster.clusterCore().tell(action, null);
     }
 }

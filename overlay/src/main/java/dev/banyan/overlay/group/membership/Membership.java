@@ -159,21 +159,21 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** The result of {@link MembershipEffect.Diagnose}: why that node cannot admit this one, if known. */
     private record Diagnosed(String address, Optional<String> obstacle) implements Command {}
 
-    private record Changed(ClusterEvent.ClusterDomainEvent event) implements Command {}
+    private record ClusterChanged(ClusterEvent.ClusterDomainEvent event) implements Command {}
 
     /** Queued behind the cluster events that have arrived, so that a burst of them is processed once. */
     private record FlushChanges() implements Command {}
 
     private record PortChecked(String address, PortState state) implements Command {}
 
-    private record VersionChecked(String address, boolean outdated) implements Command {}
+    private record ReleaseTested(String address, boolean outdated) implements Command {}
 
-    private record Removed() implements Command {}
+    private record RemovedFromCluster() implements Command {}
 
     private record Quarantined(Address address) implements Command {}
 
     /** The ActorSystem at this address has shut down. */
-    private record Stopped(Address address) implements Command {}
+    private record PeerStopped(Address address) implements Command {}
 
     private record Tick() implements Command {}
 
@@ -223,7 +223,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final Set<UniqueAddress> changedMembers = new HashSet<>();
 
     /** Defers probe and response handlers until a release test shows whether the sender is older than 0.3.0. */
-    private final ProbeScreen<Consumer<Boolean>> releaseChecks = new ProbeScreen<>();
+    private final ProbeScreen<Consumer<Boolean>> releaseTests = new ProbeScreen<>();
 
     private final StoppedPeers stoppedPeers;
     private final DispatcherBacklog backlog;
@@ -243,9 +243,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 new LeaveAccelerator(org.apache.pekko.cluster.Cluster.get(context.getSystem()), members);
         context.setLoggerName(Membership.class);
         ActorRef<ClusterEvent.ClusterDomainEvent> changes =
-                context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, Changed::new);
+                context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, ClusterChanged::new);
         cluster.subscriptions().tell(Subscribe.create(changes, ClusterEvent.ClusterDomainEvent.class));
-        ActorRef<SelfRemoved> removed = context.messageAdapter(SelfRemoved.class, _ -> new Removed());
+        ActorRef<SelfRemoved> removed = context.messageAdapter(SelfRemoved.class, _ -> new RemovedFromCluster());
         cluster.subscriptions().tell(Subscribe.create(removed, SelfRemoved.class));
         subscribe(
                 QuarantinedEvent.class,
@@ -255,7 +255,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 event -> new Quarantined(event.remoteAddress().address()));
         subscribe(
                 GracefulShutdownQuarantinedEvent.class,
-                event -> new Stopped(event.uniqueAddress().address()));
+                event -> new PeerStopped(event.uniqueAddress().address()));
         this.timers = timers;
         timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK_INTERVAL);
         wiring.coreNodes().systemStarted();
@@ -279,11 +279,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Changed.class, this::onChanged)
+                .onMessage(ClusterChanged.class, this::onClusterChanged)
                 .onMessage(FlushChanges.class, _ -> flushChanges())
-                .onMessage(Removed.class, _ -> onRemoved())
+                .onMessage(RemovedFromCluster.class, _ -> onRemoved())
                 .onMessage(Quarantined.class, this::onQuarantined)
-                .onMessage(Stopped.class, this::onStopped)
+                .onMessage(PeerStopped.class, this::onPeerStopped)
                 .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.state())))
                 .onMessage(Synchronise.class, _ -> probeUnsynchronisedPeers())
                 .onMessage(Tick.class, _ -> onTick())
@@ -292,9 +292,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(Leaving.class, this::onLeaving)
                 .onMessage(
                         Hailed.class,
-                        m -> afterVersionCheck(m.address(), m.greeting(), outdated -> onProbe(m, outdated)))
+                        m -> afterReleaseTest(m.address(), m.greeting(), outdated -> onProbe(m, outdated)))
                 .onMessage(HailAnswered.class, this::onProbeResponse)
-                .onMessage(VersionChecked.class, m -> onVersionChecked(m.address(), m.outdated()))
+                .onMessage(ReleaseTested.class, m -> onReleaseTested(m.address(), m.outdated()))
                 .onMessage(GroupsAsked.class, this::onGroupsAsked)
                 .onMessage(GroupsTold.class, this::onGroupsTold)
                 .onMessage(Diagnosed.class, m -> run(wiring.core().diagnosed(m.address(), m.obstacle())))
@@ -306,8 +306,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return wiring.nanoClock().getAsLong();
     }
 
-    private Behavior<Command> run(List<MembershipEffect> due) {
-        due.forEach(this::execute);
+    private Behavior<Command> run(List<MembershipEffect> pendingEffects) {
+        pendingEffects.forEach(this::execute);
         return this;
     }
 
@@ -349,9 +349,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> probeUnsynchronisedPeers() {
-        List<String> behind = wiring.coreNodes().membersToProbe();
-        if (!behind.isEmpty()) {
-            sendProbes(behind);
+        List<String> unsynchronised = wiring.coreNodes().membersToProbe();
+        if (!unsynchronised.isEmpty()) {
+            sendProbes(unsynchronised);
         }
         return this;
     }
@@ -361,7 +361,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return this;
     }
 
-    private Behavior<Command> onStopped(Stopped event) {
+    private Behavior<Command> onPeerStopped(PeerStopped event) {
         leaveAccelerator.peerStopped();
         stoppedPeers.stopped(ClusterMembers.hostPort(event.address()));
         return this;
@@ -373,26 +373,26 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     /** Runs {@code handler} as soon as it is known whether the sender of a probe or response runs a release before 0.3.0. */
-    private Behavior<Command> afterVersionCheck(
-            String address, Optional<Greeting> greeting, Consumer<Boolean> handler) {
+    private Behavior<Command> afterReleaseTest(String address, Optional<Greeting> greeting, Consumer<Boolean> handler) {
         int version = versionsOf(greeting).newest();
-        Optional<CoreGreeting> core = greeting.flatMap(Greeting::core);
-        if (core.isPresent() && !Baseline.needsTest(version)) {
-            onVersionChecked(address, false);
+        Optional<CoreGreeting> coreGreeting = greeting.flatMap(Greeting::core);
+        if (coreGreeting.isPresent() && !Baseline.needsTest(version)) {
+            onReleaseTested(address, false);
         }
-        if (core.isEmpty() || releaseChecks.passedRecentTest(now(), address)) {
+        if (coreGreeting.isEmpty() || releaseTests.passedRecentTest(now(), address)) {
             handler.accept(false);
-        } else if (releaseChecks.hold(address, handler)) {
+        } else if (releaseTests.hold(address, handler)) {
             getContext()
                     .pipeToSelf(
-                            wiring.predatesBaseline().apply(address, core.get().linkAddress()),
-                            (outdated, failure) -> new VersionChecked(address, failure == null && outdated));
+                            wiring.predatesBaseline()
+                                    .apply(address, coreGreeting.get().linkAddress()),
+                            (outdated, failure) -> new ReleaseTested(address, failure == null && outdated));
         }
         return this;
     }
 
-    private Behavior<Command> onVersionChecked(String address, boolean outdated) {
-        releaseChecks.completeTest(now(), address, outdated).forEach(handler -> handler.accept(outdated));
+    private Behavior<Command> onReleaseTested(String address, boolean outdated) {
+        releaseTests.completeTest(now(), address, outdated).forEach(handler -> handler.accept(outdated));
         return this;
     }
 
@@ -400,22 +400,22 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return greeting.map(Greeting::versions).orElse(WireVersions.UNANNOUNCED);
     }
 
-    private void onProbe(Hailed probed, boolean outdated) {
+    private void onProbe(Hailed probe, boolean outdated) {
         Greeting own = outdated
-                ? greeting(Baseline.VERSIONS_FOR_OLDER_NODES, noCluster())
+                ? greeting(Baseline.VERSIONS_FOR_OLDER_NODES, placeholderCluster())
                 : greeting(WireVersions.OWN, wiring.core().size());
-        probed.replyTo()
+        probe.replyTo()
                 .tell(new HailAnswered(
-                        address(), noCluster(), Optional.of(own), Optional.of(System.currentTimeMillis())));
-        onGreeting(probed.address(), probed.greeting(), outdated, false);
+                        address(), placeholderCluster(), Optional.of(own), Optional.of(System.currentTimeMillis())));
+        onGreeting(probe.address(), probe.greeting(), outdated, false);
     }
 
-    private Behavior<Command> onProbeResponse(HailAnswered answer) {
-        String address = answer.address();
-        boolean hadPassed = releaseChecks.passedRecentTest(now(), address);
-        return afterVersionCheck(address, answer.greeting(), outdated -> {
-            onGreeting(address, answer.greeting(), outdated, true);
-            if (!hadPassed && releaseChecks.passedRecentTest(now(), address) && isOutsideOwnCluster(address)) {
+    private Behavior<Command> onProbeResponse(HailAnswered response) {
+        String address = response.address();
+        boolean hadPassed = releaseTests.passedRecentTest(now(), address);
+        return afterReleaseTest(address, response.greeting(), outdated -> {
+            onGreeting(address, response.greeting(), outdated, true);
+            if (!hadPassed && releaseTests.passedRecentTest(now(), address) && isOutsideOwnCluster(address)) {
                 // Probe again: the previous probe preceded the release test, and so did not state this node's cluster.
                 sendProbes(List.of(address));
             }
@@ -432,25 +432,28 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private void onGreeting(String address, Optional<Greeting> greeting, boolean outdated, boolean isResponse) {
         stoppedPeers.responded(address);
         String peer = "the node at " + address;
-        Optional<String> obstacle = outdated
+        Optional<String> incompatibility = outdated
                 ? Optional.of(Baseline.refusalMessage(peer))
                 : WireVersions.OWN.incompatibility("this node at " + address(), versionsOf(greeting), peer);
         MembershipCore core = wiring.core();
-        if (obstacle.isPresent()) {
-            run(core.incompatible(address, obstacle.get()));
+        if (incompatibility.isPresent()) {
+            run(core.incompatible(address, incompatibility.get()));
             return;
         }
         greeting.flatMap(Greeting::core)
                 .ifPresent(coreGreeting -> wiring.coreNodes().greetingReceived(address, coreGreeting));
-        ClusterSize other = greeting.orElseThrow().cluster();
-        run(isResponse ? core.probeAnswered(now(), address, other) : core.probedBy(now(), address, other));
+        ClusterSize otherCluster = greeting.orElseThrow().cluster();
+        run(
+                isResponse
+                        ? core.probeAnswered(now(), address, otherCluster)
+                        : core.probedBy(now(), address, otherCluster));
     }
 
     private Greeting greeting(WireVersions versions, ClusterSize size) {
         return new Greeting(versions, size, Optional.of(wiring.coreNodes().greeting()));
     }
 
-    private ClusterSize noCluster() {
+    private ClusterSize placeholderCluster() {
         return new ClusterSize(0, address());
     }
 
@@ -491,7 +494,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return this;
     }
 
-    private Behavior<Command> onChanged(Changed changed) {
+    private Behavior<Command> onClusterChanged(ClusterChanged changed) {
         ClusterEvent.ClusterDomainEvent event = changed.event();
         if (event instanceof ClusterEvent.MemberRemoved removed) {
             if (changedMembers.contains(removed.member().uniqueAddress())) {
@@ -546,7 +549,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** @param self this node, if it is active */
     private static ClusterPeer peerOf(Member member, boolean reachable, Optional<Member> self) {
         return new ClusterPeer(
-                role(member, NAME_ROLE_PREFIX).orElse("?"),
+                roleAfterPrefix(member, NAME_ROLE_PREFIX).orElse("?"),
                 ClusterMembers.hostPort(member.address()),
                 member.status().toString(),
                 isActive(member),
@@ -555,7 +558,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 isActive(member) && self.filter(member::isOlderThan).isPresent(),
                 member.appVersion().version(),
                 Baseline.isOlderMember(
-                        role(member, PROTOCOL_ROLE_PREFIX)
+                        roleAfterPrefix(member, PROTOCOL_ROLE_PREFIX)
                                 .filter(number -> number.matches("[0-9]{1,9}"))
                                 .map(Integer::valueOf)
                                 .orElse(0),
@@ -566,7 +569,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return member.status().equals(MemberStatus.up()) || member.status().equals(MemberStatus.weaklyUp());
     }
 
-    private static Optional<String> role(Member member, String prefix) {
+    private static Optional<String> roleAfterPrefix(Member member, String prefix) {
         return StreamSupport.stream(member.getRoles().spliterator(), false)
                 .filter(role -> role.startsWith(prefix))
                 .findFirst()
@@ -575,7 +578,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private void join(MembershipEffect.Join effect) {
         // Avoid JoinSeedNodes: it compares configurations at each attempt and ignores a late Welcome, so it never
-            // completes when a hundred nodes ask one seed. The probe has already compared the versions.
+        // completes when a hundred nodes ask one seed. The probe has already compared the versions.
         cluster.manager().tell(new Join(addressOf(effect.address())));
         joinRequested = true;
     }
@@ -596,12 +599,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private void sendProbes(List<String> addresses) {
         ClusterSize size = wiring.core().size();
         for (String address : addresses) {
-            if (!releaseChecks.failedRecentTest(now(), address)) {
+            if (!releaseTests.failedRecentTest(now(), address)) {
                 // State the cluster's size only after the release test, because an outdated node would leave its
                 // cluster for a larger one.
-                Greeting own =
-                        greeting(WireVersions.OWN, releaseChecks.passedRecentTest(now(), address) ? size : noCluster());
-                send(List.of(address), new Hailed(getContext().getSelf(), address(), noCluster(), Optional.of(own)));
+                Greeting own = greeting(
+                        WireVersions.OWN, releaseTests.passedRecentTest(now(), address) ? size : placeholderCluster());
+                send(
+                        List.of(address),
+                        new Hailed(getContext().getSelf(), address(), placeholderCluster(), Optional.of(own)));
             }
         }
     }

@@ -65,7 +65,7 @@ public final class SeedCheck {
     private final ControlSystem system;
     private final String self;
     private final InstantSource clock;
-    private final Map<String, Diagnosis> answers = new ConcurrentHashMap<>();
+    private final Map<String, Diagnosis> diagnoses = new ConcurrentHashMap<>();
 
     private SeedCheck(ControlSystem system, String self, InstantSource clock) {
         this.system = system;
@@ -78,14 +78,14 @@ public final class SeedCheck {
      *
      * @param system an ActorSystem that has the cluster's name, but has not joined the cluster
      * @param self the control address of that system
-     * @param tls performs a handshake over a socket, closes it, and returns why a certificate is rejected; empty without
+     * @param tlsHandshake performs a handshake over a socket, closes it, and returns why a certificate is rejected; empty without
      *     TLS
      */
     public static List<Diagnosis> diagnose(
             ControlSystem system,
             String self,
             List<String> addresses,
-            Optional<Function<Socket, Optional<String>>> tls,
+            Optional<Function<Socket, Optional<String>>> tlsHandshake,
             InstantSource clock) {
         List<String> checked = addresses.stream().limit(ADDRESSES_MAX).toList();
         SeedCheck check = new SeedCheck(system, self, clock);
@@ -101,7 +101,8 @@ public final class SeedCheck {
         ExecutorService threads = Executors.newFixedThreadPool(Math.max(1, checked.size()));
         try {
             List<CompletableFuture<Diagnosis>> all = checked.stream()
-                    .map(address -> CompletableFuture.supplyAsync(() -> check.diagnose(address, replyTo, tls), threads))
+                    .map(address -> CompletableFuture.supplyAsync(
+                            () -> check.diagnose(address, replyTo, tlsHandshake), threads))
                     .toList();
             return all.stream().map(CompletableFuture::join).toList();
         } finally {
@@ -112,26 +113,28 @@ public final class SeedCheck {
     private void recordResponse(Membership.HailAnswered answer) {
         WireVersions versions =
                 answer.greeting().map(Membership.Greeting::versions).orElse(WireVersions.UNANNOUNCED);
-        Optional<String> obstacle =
+        Optional<String> incompatibility =
                 WireVersions.OWN.incompatibility("this node at " + self, versions, "the node at " + answer.address());
-        answers.put(
+        diagnoses.put(
                 answer.address(),
                 new Diagnosis(
                         answer.address(),
-                        obstacle.isPresent() ? Outcome.UNFIT : Outcome.ANSWERS,
-                        obstacle.orElse(""),
+                        incompatibility.isPresent() ? Outcome.UNFIT : Outcome.ANSWERS,
+                        incompatibility.orElse(""),
                         answer.clockMillis().map(remote -> Duration.ofMillis(remote - clock.millis()))));
     }
 
     private Diagnosis diagnose(
-            String address, ActorRef<Membership.Command> replyTo, Optional<Function<Socket, Optional<String>>> tls) {
+            String address,
+            ActorRef<Membership.Command> replyTo,
+            Optional<Function<Socket, Optional<String>>> tlsHandshake) {
         Optional<Diagnosis> failure = connectionFailure(address);
         if (failure.isPresent()) {
             return failure.get();
         }
-        Optional<String> obstacle = ControlPort.tlsMismatch(address, tls.isPresent());
-        if (obstacle.isPresent()) {
-            return Diagnosis.of(address, Outcome.UNFIT, obstacle.get());
+        Optional<String> incompatibility = ControlPort.tlsMismatch(address, tlsHandshake.isPresent());
+        if (incompatibility.isPresent()) {
+            return Diagnosis.of(address, Outcome.UNFIT, incompatibility.get());
         }
         ClusterSize noCluster = new ClusterSize(0, self);
         Membership.Hailed probe = new Membership.Hailed(
@@ -142,15 +145,15 @@ public final class SeedCheck {
         ActorRef<Membership.Command> remote =
                 system.resolve("pekko://" + system.system().name() + "@" + address + "/user/" + Membership.ACTOR_NAME);
         long attempts = TIMEOUT.dividedBy(PROBE_INTERVAL);
-        for (int attempt = 0; attempt < attempts && !answers.containsKey(address); attempt++) {
+        for (int attempt = 0; attempt < attempts && !diagnoses.containsKey(address); attempt++) {
             remote.tell(probe);
-            Optional<String> distrust = attempt == CERTIFICATE_CHECK_ATTEMPT
-                    ? tls.flatMap(handshake -> ControlPort.certificateRejection(address, handshake))
+            Optional<String> rejection = attempt == CERTIFICATE_CHECK_ATTEMPT
+                    ? tlsHandshake.flatMap(handshake -> ControlPort.certificateRejection(address, handshake))
                     : Optional.empty();
-            distrust.ifPresent(why -> answers.putIfAbsent(address, Diagnosis.of(address, Outcome.DISTRUSTED, why)));
+            rejection.ifPresent(why -> diagnoses.putIfAbsent(address, Diagnosis.of(address, Outcome.DISTRUSTED, why)));
             LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
         }
-        return answers.getOrDefault(address, Diagnosis.of(address, Outcome.MUTE, ""));
+        return diagnoses.getOrDefault(address, Diagnosis.of(address, Outcome.MUTE, ""));
     }
 
     private static Optional<Diagnosis> connectionFailure(String address) {

@@ -104,24 +104,24 @@ public final class Endorsements {
     private static List<DurableRecord> signMissing(
             Collection<DurableRecord> known, Signer authority, Instant nextCutoff) {
         String self = RecordSignatures.authorOf(authority.certificate());
-        Map<String, DurableRecord> own = new HashMap<>();
+        Map<String, DurableRecord> ownByKey = new HashMap<>();
         known.stream()
                 .filter(record -> record.id().author().equals(self))
-                .forEach(record -> own.put(record.id().key(), record));
+                .forEach(record -> ownByKey.put(record.id().key(), record));
         Map<String, DurableRecord> missing = new LinkedHashMap<>();
         for (DurableRecord record : known) {
-            if (!own.containsKey(record.id().key())) {
+            if (!ownByKey.containsKey(record.id().key())) {
                 RecordSignatures.revocationIn(record)
                         .ifPresent(revocation -> missing.computeIfAbsent(
                                 record.id().key(), _ -> RecordSignatures.signRevocation(revocation, authority)));
             }
         }
-        Instant cutoff = Optional.ofNullable(own.get(CUTOFF_KEY))
+        Instant cutoff = Optional.ofNullable(ownByKey.get(CUTOFF_KEY))
                 .map(Endorsements::cutoffIn)
                 .filter(nextCutoff::isBefore)
                 .orElse(nextCutoff);
         requiredEntriesByKey(known, authority.certificate(), cutoff).forEach((key, needed) -> {
-            Optional<DurableRecord> last = Optional.ofNullable(own.get(key));
+            Optional<DurableRecord> last = Optional.ofNullable(ownByKey.get(key));
             List<String> listed = last.map(Endorsements::entries).orElse(List.of());
             if (!listed.containsAll(needed)) {
                 // Keep the earlier entries too: an issuer restored from a backup may still lack their records.

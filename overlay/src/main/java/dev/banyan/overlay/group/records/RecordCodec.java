@@ -41,11 +41,11 @@ public final class RecordCodec {
                 switch (in.text()) {
                     case SUMMARY -> new RecordMessage.Summary(in.text());
                     case OFFER ->
-                        new RecordMessage.Offer(in.list(RecordMessage.OFFER_MAX, RecordCodec::stamp), in.flag());
+                        new RecordMessage.Offer(in.list(RecordMessage.OFFER_MAX, RecordCodec::readStamp), in.flag());
                     case ANSWER ->
                         new RecordMessage.Answer(in.list(
                                 RecordMessage.OFFER_MAX, fields -> RecordMessage.Verdict.valueOf(fields.text())));
-                    case DELIVERY -> new RecordMessage.Delivery(record(in));
+                    case DELIVERY -> new RecordMessage.Delivery(readRecord(in));
                     default -> null;
                 });
     }
@@ -79,7 +79,7 @@ public final class RecordCodec {
     private static DurableRecord decodeChecksummed(byte[] bytes) {
         try {
             FieldReader in = new FieldReader(Checksum.verifyAndStrip(bytes));
-            DurableRecord record = record(in);
+            DurableRecord record = readRecord(in);
             // Leftover bytes mean that the checksum was not recognised. A lost Base64 digit causes that, and garbles
             // the proof too.
             if (in.hasMore()) {
@@ -98,7 +98,7 @@ public final class RecordCodec {
                 .text(stamp.digest());
     }
 
-    private static RecordStamp stamp(FieldReader in) {
+    private static RecordStamp readStamp(FieldReader in) {
         return new RecordStamp(new RecordId(in.text(), in.text()), in.number(), in.text());
     }
 
@@ -110,7 +110,7 @@ public final class RecordCodec {
                 .bytes(record.proof());
     }
 
-    private static DurableRecord record(FieldReader in) {
+    private static DurableRecord readRecord(FieldReader in) {
         return new DurableRecord(new RecordId(in.text(), in.text()), in.number(), in.bytes(), in.bytes());
     }
 }

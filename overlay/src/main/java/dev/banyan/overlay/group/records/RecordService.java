@@ -77,11 +77,11 @@ public final class RecordService implements SideChannel {
     private static final int BACKLOG_MAX = 4 * RecordMessage.OFFER_MAX;
 
     private static final Duration THREAD_IDLE_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration WRITE_RETRY = Duration.ofSeconds(2);
+    private static final Duration WRITE_RETRY_DELAY = Duration.ofSeconds(2);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     /** How long a node waits for peers to replace its damaged records. Bounded, because perhaps no peer has a copy. */
-    private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration REPAIR_TIMEOUT = Duration.ofMinutes(2);
 
     private record LinkState(int number, Link link, AtomicInteger backlog) {}
 
@@ -90,16 +90,16 @@ public final class RecordService implements SideChannel {
     private final Optional<RecordFiles> files;
     private final LinkService links;
     private final ThreadPoolExecutor thread;
-    private final AtomicInteger lastNumber = new AtomicInteger();
-    private final Map<Link, LinkState> byLink = new ConcurrentHashMap<>();
+    private final AtomicInteger lastLinkNumber = new AtomicInteger();
+    private final Map<Link, LinkState> linkStates = new ConcurrentHashMap<>();
 
     private final CompletableFuture<Boolean> damageRepaired = new CompletableFuture<>();
-    private final CompletableFuture<Boolean> received = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> firstReconciliation = new CompletableFuture<>();
 
     // Confined to the thread.
-    private final Set<Path> damaged = new HashSet<>();
+    private final Set<Path> damagedFiles = new HashSet<>();
     private final RecordCore core;
-    private final Map<Integer, Link> byNumber = new HashMap<>();
+    private final Map<Integer, Link> linksByNumber = new HashMap<>();
     private final Queue<String> authorsToReview = new ArrayDeque<>();
     private final Optional<RecordWriter> writer;
     private boolean tickScheduled;
@@ -131,19 +131,19 @@ public final class RecordService implements SideChannel {
                 LibraryThreads.factory("banyan-" + self + "-records", true),
                 new ThreadPoolExecutor.DiscardPolicy());
         thread.allowCoreThreadTimeOut(true);
-        files.ifPresent(disk -> damaged.addAll(disk.findDamaged(stored)));
-        if (damaged.isEmpty()) {
+        files.ifPresent(disk -> damagedFiles.addAll(disk.findDamaged(stored)));
+        if (damagedFiles.isEmpty()) {
             damageRepaired.complete(true);
         } else {
-            CompletableFuture.delayedExecutor(RESTORE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, thread)
+            CompletableFuture.delayedExecutor(REPAIR_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, thread)
                     .execute(this::abandonDamaged);
         }
     }
 
     /** Sets aside the damaged files that no peer has replaced, so that later starts do not wait for them again. */
     private void abandonDamaged() {
-        damaged.forEach(RecordFiles::setAside);
-        damaged.clear();
+        damagedFiles.forEach(RecordFiles::setAside);
+        damagedFiles.clear();
         damageRepaired.complete(false);
     }
 
@@ -175,7 +175,7 @@ public final class RecordService implements SideChannel {
 
     /** Completes when this node first finishes reconciling its records with a peer. May never complete on a node without certificates. */
     public CompletableFuture<?> received() {
-        return received;
+        return firstReconciliation;
     }
 
     /** Adds a receiver of all later changes, with an empty record for a deletion. It is called on the service's thread and must not block. */
@@ -262,27 +262,29 @@ public final class RecordService implements SideChannel {
 
     @Override
     public void opened(Link link) {
-        LinkState port = new LinkState(lastNumber.incrementAndGet(), link, new AtomicInteger());
-        byLink.put(link, port);
+        LinkState linkState = new LinkState(lastLinkNumber.incrementAndGet(), link, new AtomicInteger());
+        linkStates.put(link, linkState);
         runOnThread(() -> {
-            byNumber.put(port.number(), link);
-            core.linkOpened(port.number(), RecordVisits.isVisit(link) || (tls.isPresent() && !received.isDone()));
+            linksByNumber.put(linkState.number(), link);
+            core.linkOpened(
+                    linkState.number(),
+                    RecordVisits.isVisit(link) || (tls.isPresent() && !firstReconciliation.isDone()));
         });
     }
 
     @Override
     public void received(Link link, byte[] payload) {
-        LinkState port = byLink.get(link);
-        if (port == null) {
+        LinkState linkState = linkStates.get(link);
+        if (linkState == null) {
             return;
         }
-        if (port.backlog().incrementAndGet() > BACKLOG_MAX) {
+        if (linkState.backlog().incrementAndGet() > BACKLOG_MAX) {
             link.fail(LinkReason.PROTOCOL_ERROR, "more than " + BACKLOG_MAX + " messages about records are pending");
             return;
         }
         runOnThread(() -> {
-            port.backlog().decrementAndGet();
-            decode(link, payload).ifPresent(message -> core.received(System.nanoTime(), port.number(), message));
+            linkState.backlog().decrementAndGet();
+            decode(link, payload).ifPresent(message -> core.received(System.nanoTime(), linkState.number(), message));
         });
     }
 
@@ -301,11 +303,11 @@ public final class RecordService implements SideChannel {
 
     @Override
     public void closed(Link link) {
-        LinkState port = byLink.remove(link);
-        if (port != null) {
+        LinkState linkState = linkStates.remove(link);
+        if (linkState != null) {
             runOnThread(() -> {
-                byNumber.remove(port.number());
-                core.linkClosed(port.number());
+                linksByNumber.remove(linkState.number());
+                core.linkClosed(linkState.number());
             });
         }
     }
@@ -329,7 +331,7 @@ public final class RecordService implements SideChannel {
     private void scheduleRetry(RecordWriter disk) {
         if (!retryScheduled) {
             retryScheduled = true;
-            CompletableFuture.delayedExecutor(WRITE_RETRY.toMillis(), TimeUnit.MILLISECONDS, this::runOnThread)
+            CompletableFuture.delayedExecutor(WRITE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, this::runOnThread)
                     .execute(() -> {
                         retryScheduled = false;
                         disk.flush();
@@ -369,7 +371,7 @@ public final class RecordService implements SideChannel {
     private final class Effects implements RecordCore.Actions {
         @Override
         public void send(int number, RecordMessage message) {
-            Link link = byNumber.get(number);
+            Link link = linksByNumber.get(number);
             byte[] payload = RecordCodec.encode(message);
             if (payload.length > links.controlFrameLimit()) {
                 LOG.error(
@@ -389,11 +391,13 @@ public final class RecordService implements SideChannel {
                             !tls.orElseThrow().trust().revocationsOf(one.name()).contains(one));
             boolean cutsTree = revocation.filter(one -> hasChild(one.name())).isPresent();
             // Apply the revocation before the write, so that a slow disk does not delay it.
-            revocation.ifPresent(this::apply);
+            revocation.ifPresent(this::applyRevocation);
             Endorsements.endorsedNodeOf(record).ifPresent(authorsToReview::add);
             writer.ifPresent(disk -> disk.change(record.id(), Optional.of(record)));
             watcher.accept(record.id(), Optional.of(record));
-            if (!damaged.isEmpty() && damaged.remove(files.orElseThrow().file(record.id())) && damaged.isEmpty()) {
+            if (!damagedFiles.isEmpty()
+                    && damagedFiles.remove(files.orElseThrow().file(record.id()))
+                    && damagedFiles.isEmpty()) {
                 damageRepaired.complete(true);
             }
             Optional.ofNullable(listener).ifPresent(events -> {
@@ -408,13 +412,13 @@ public final class RecordService implements SideChannel {
         }
 
         private boolean hasChild(String name) {
-            return byNumber.values().stream()
+            return linksByNumber.values().stream()
                     .anyMatch(link -> link.kind() instanceof LinkKind.Tree
                             && !link.dialled()
                             && link.peer().name().equalsIgnoreCase(name));
         }
 
-        private void apply(Revocation revocation) {
+        private void applyRevocation(Revocation revocation) {
             LOG.info("node {}: the certificates of {} were revoked at {}", self, revocation.name(), revocation.at());
             tls.orElseThrow().trust().revoke(revocation);
             authorsToReview.add(revocation.name());
@@ -428,7 +432,7 @@ public final class RecordService implements SideChannel {
 
         @Override
         public void peerHolds(int number, Predicate<RecordStamp> isHeld) {
-            Link link = byNumber.get(number);
+            Link link = linksByNumber.get(number);
             Listener events = listener;
             if (link != null && events != null) {
                 events.peerHolds(link.peer().name(), isHeld);
@@ -437,8 +441,8 @@ public final class RecordService implements SideChannel {
 
         @Override
         public void reconciled(int number) {
-            received.complete(true);
-            Link link = byNumber.get(number);
+            firstReconciliation.complete(true);
+            Link link = linksByNumber.get(number);
             if (link != null && link.dialled() && RecordVisits.isVisit(link)) {
                 link.close("the records are reconciled");
             }

@@ -31,7 +31,7 @@ public final class RecordVisits {
     /** The group name in the handshake of a visit; no real group can have this name. */
     private static final String VISIT_GROUP = "*records";
 
-    private static final int DIALS_MAX = 32;
+    private static final int OUTGOING_MAX = 32;
     private static final int QUEUED_MAX = 100_000;
     private static final int ACCEPTED_MAX = 128;
 
@@ -48,7 +48,7 @@ public final class RecordVisits {
      * @param busy whether the visit is worth retrying: this node's queue was full, or the handshake was refused as busy, timed out or broke off
      */
     public record Outcome(Optional<String> peer, boolean busy) {
-        private static final Outcome NOBODY = new Outcome(Optional.empty(), false);
+        private static final Outcome NOT_DIALLED = new Outcome(Optional.empty(), false);
     }
 
     private record Visit(String address, CompletableFuture<Outcome> ended) {}
@@ -58,7 +58,7 @@ public final class RecordVisits {
     // Guarded by this object.
     private final Queue<Visit> queued = new ArrayDeque<>();
     private final List<String> visitors = new ArrayList<>();
-    private int dials;
+    private int outgoingVisits;
 
     public RecordVisits(LinkService links) {
         this.links = links;
@@ -109,11 +109,11 @@ public final class RecordVisits {
     private void dialNext() {
         Visit visit;
         synchronized (this) {
-            visit = dials < DIALS_MAX ? queued.poll() : null;
+            visit = outgoingVisits < OUTGOING_MAX ? queued.poll() : null;
             if (visit == null) {
                 return;
             }
-            dials++;
+            outgoingVisits++;
         }
         try {
             links.dial(
@@ -124,13 +124,13 @@ public final class RecordVisits {
                     new VisitListener(outcome -> ended(visit, outcome)));
         } catch (IllegalArgumentException | RejectedExecutionException e) {
             // A peer has reported an invalid address, or the node has stopped.
-            ended(visit, Outcome.NOBODY);
+            ended(visit, Outcome.NOT_DIALLED);
         }
     }
 
     private void ended(Visit visit, Outcome outcome) {
         synchronized (this) {
-            dials--;
+            outgoingVisits--;
         }
         visit.ended().complete(outcome);
         // Dials that fail immediately would otherwise recurse through the whole queue.
@@ -138,12 +138,12 @@ public final class RecordVisits {
     }
 
     private static final class VisitListener implements LinkListener {
-        private final Consumer<Outcome> ended;
+        private final Consumer<Outcome> onEnd;
         private Optional<String> peer = Optional.empty();
         private @Nullable Future<?> timeout;
 
-        VisitListener(Consumer<Outcome> ended) {
-            this.ended = ended;
+        VisitListener(Consumer<Outcome> onEnd) {
+            this.onEnd = onEnd;
         }
 
         @Override
@@ -169,7 +169,7 @@ public final class RecordVisits {
                     peer.isEmpty();
                 default -> false;
             };
-            ended.accept(new Outcome(peer, busy));
+            onEnd.accept(new Outcome(peer, busy));
         }
     }
 }

@@ -25,7 +25,7 @@ final class RecordWriter {
     private static final String SPARE_FILE_NAME = "spare";
 
     private static final int SPARE_BYTES = 4 * DurableRecord.BYTES_MAX;
-    private static final long SPARE_FREE_BYTES_MIN = 1 << 20;
+    private static final long FREE_BYTES_TO_CREATE_SPARE = 1 << 20;
 
     private final RecordFiles files;
 
@@ -94,7 +94,7 @@ final class RecordWriter {
             }
             files.write(record);
         }
-        if (Files.notExists(spare) && FreeSpace.of(files.directory().toFile()).orElse(0) > SPARE_FREE_BYTES_MIN) {
+        if (Files.notExists(spare) && FreeSpace.of(files.directory().toFile()).orElse(0) > FREE_BYTES_TO_CREATE_SPARE) {
             // Random, so that a file system cannot compress it.
             byte[] content = new byte[SPARE_BYTES];
             ThreadLocalRandom.current().nextBytes(content);

@@ -65,19 +65,21 @@ public final class RevocationSweep {
     /** Visits the nodes that have not confirmed: running nodes first and in every call, the others only once. Does not block. */
     public Progress advance(
             Collection<Target> targets, Function<String, CompletableFuture<RecordVisits.Outcome>> visit) {
-        Map<String, Boolean> visited = Map.copyOf(seemsRunning);
+        Map<String, Boolean> seemsRunningSnapshot = Map.copyOf(seemsRunning);
         List<Target> remaining = targets.stream()
                 .filter(target -> !confirmed.contains(target.name()))
                 .map(target -> new Target(
-                        target.name(), target.address(), target.live() || visited.getOrDefault(target.name(), false)))
+                        target.name(),
+                        target.address(),
+                        target.live() || seemsRunningSnapshot.getOrDefault(target.name(), false)))
                 .sorted(Comparator.comparing((Target target) -> !target.live()).thenComparing(Target::name))
                 .toList();
         boolean attempted = true;
         for (Target target : remaining) {
             String name = target.name();
-            boolean isNew = target.address().isPresent() && !visited.containsKey(name);
-            attempted &= !isNew;
-            if ((isNew || (target.live() && target.address().isPresent())) && visiting.add(name)) {
+            boolean needsFirstVisit = target.address().isPresent() && !seemsRunningSnapshot.containsKey(name);
+            attempted &= !needsFirstVisit;
+            if ((needsFirstVisit || (target.live() && target.address().isPresent())) && visiting.add(name)) {
                 var _ = visit.apply(target.address().get()).thenAccept(outcome -> {
                     seemsRunning.put(
                             name,

@@ -11,15 +11,15 @@ import java.util.TreeMap;
 
 /** Collects metrics in insertion order. Values that are added under the same name are merged into one metric. */
 final class MetricList {
-    private final Map<String, Metric> all = new LinkedHashMap<>();
+    private final Map<String, Metric> metricsByName = new LinkedHashMap<>();
     private SortedMap<String, String> commonLabels = new TreeMap<>();
 
     List<Metric> all() {
-        return List.copyOf(all.values());
+        return List.copyOf(metricsByName.values());
     }
 
     /** Sets the label that all values added from now on will carry, replacing the previous one. */
-    void label(String name, String value) {
+    void setCommonLabel(String name, String value) {
         commonLabels = new TreeMap<>(Map.of(name, value));
     }
 
@@ -53,18 +53,18 @@ final class MetricList {
 
     private static Map<Map<String, String>, Number> labelled(String label, Map<String, ? extends Number> values) {
         Map<Map<String, String>, Number> labelled = new LinkedHashMap<>();
-        values.forEach((of, value) -> labelled.put(Map.of(label, of), value));
+        values.forEach((labelValue, value) -> labelled.put(Map.of(label, labelValue), value));
         return labelled;
     }
 
     private void add(Kind kind, String name, String help, Map<Map<String, String>, ? extends Number> values) {
-        Metric known = all.get(name);
+        Metric known = metricsByName.get(name);
         List<Metric.Value> merged = new ArrayList<>(known == null ? List.of() : known.values());
         values.forEach((labels, value) -> {
             SortedMap<String, String> allLabels = new TreeMap<>(commonLabels);
             allLabels.putAll(labels);
             merged.add(new Metric.Value(allLabels, value.doubleValue()));
         });
-        all.put(name, new Metric(name, kind, help, merged));
+        metricsByName.put(name, new Metric(name, kind, help, merged));
     }
 }

@@ -35,7 +35,7 @@ public final class NodeMetrics {
         metrics.addUptime(uptimeSeconds);
         groups.stream().findFirst().ifPresent(metrics::addNode);
         groups.forEach(status -> {
-            metrics.list.label("group", status.group());
+            metrics.list.setCommonLabel("group", status.group());
             new GroupMetrics(metrics.list).add(status);
         });
         return metrics.list.all();

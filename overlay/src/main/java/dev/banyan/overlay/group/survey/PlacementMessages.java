@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class PlacementMessages {
     /** The detail of an {@code Orphaned} event is truncated to this length. */
-    private static final int DETAIL_MAX = 500;
+    private static final int DETAIL_CHARS_MAX = 500;
 
     private PlacementMessages() {}
 
@@ -37,8 +37,8 @@ final class PlacementMessages {
                     e.detached().toNanos(),
                     e.reason().map(PlacementMessages::convertReason)));
         } else if (event instanceof OverlayEvent.Orphaned e) {
-            String detail =
-                    e.detail().substring(0, Math.min(DETAIL_MAX, e.detail().length()));
+            String detail = e.detail()
+                    .substring(0, Math.min(DETAIL_CHARS_MAX, e.detail().length()));
             return Optional.of(new SurveyMail.Change(
                     e.at().toEpochMilli(),
                     true,
@@ -61,12 +61,12 @@ final class PlacementMessages {
                 reason.other(),
                 reason.cost().toNanos(),
                 reason.turnedDown().stream()
-                        .map(o -> new SurveyMail.Option(
-                                o.member(),
-                                o.verdict(),
-                                o.rtt().toNanos(),
-                                o.delayToRoot().toNanos(),
-                                o.cost().toNanos()))
+                        .map(option -> new SurveyMail.Option(
+                                option.member(),
+                                option.verdict(),
+                                option.rtt().toNanos(),
+                                option.delayToRoot().toNanos(),
+                                option.cost().toNanos()))
                         .toList());
     }
 
@@ -93,12 +93,12 @@ final class PlacementMessages {
 
     private static PlaceReason convertReason(SurveyMail.Reason reason) {
         List<PlaceReason.Option> turnedDown = reason.turnedDown().stream()
-                .map(o -> new PlaceReason.Option(
-                        o.member(),
-                        o.verdict(),
-                        Duration.ofNanos(o.rttNanos()),
-                        Duration.ofNanos(o.delayNanos()),
-                        Duration.ofNanos(o.costNanos())))
+                .map(option -> new PlaceReason.Option(
+                        option.member(),
+                        option.verdict(),
+                        Duration.ofNanos(option.rttNanos()),
+                        Duration.ofNanos(option.delayNanos()),
+                        Duration.ofNanos(option.costNanos())))
                 .toList();
         return new PlaceReason(reason.basis(), reason.other(), Duration.ofNanos(reason.costNanos()), turnedDown);
     }

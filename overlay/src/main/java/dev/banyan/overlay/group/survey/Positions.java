@@ -23,10 +23,10 @@ public final class Positions {
 
     /** As {@link #of(NodeId, Attachment, LinkCounters)}, but as a message for the control channel. */
     public static SurveyMail.Description describe(NodeId self, Attachment tree, LinkCounters counters) {
-        Map<String, LinkCounters.PeerBytes> bytes = counters.peers();
+        Map<String, LinkCounters.PeerBytes> trafficByPeer = counters.peers();
         List<SurveyMail.Neighbour> neighbours = new ArrayList<>();
-        tree.parent().ifPresent(parent -> neighbours.add(neighbour(parent, false, tree, bytes)));
-        tree.children().forEach(child -> neighbours.add(neighbour(child, true, tree, bytes)));
+        tree.parent().ifPresent(parent -> neighbours.add(neighbour(parent, false, tree, trafficByPeer)));
+        tree.children().forEach(child -> neighbours.add(neighbour(child, true, tree, trafficByPeer)));
         return new SurveyMail.Description(
                 self,
                 tree.parent(),
@@ -38,24 +38,24 @@ public final class Positions {
     }
 
     private static SurveyMail.Neighbour neighbour(
-            NodeId node, boolean child, Attachment tree, Map<String, LinkCounters.PeerBytes> bytes) {
-        LinkCounters.PeerBytes traffic = bytes.getOrDefault(node.name(), NO_TRAFFIC);
+            NodeId node, boolean child, Attachment tree, Map<String, LinkCounters.PeerBytes> trafficByPeer) {
+        LinkCounters.PeerBytes traffic = trafficByPeer.getOrDefault(node.name(), NO_TRAFFIC);
         return new SurveyMail.Neighbour(node, child, tree.rttNanos(node), traffic.bytesSent(), traffic.bytesReceived());
     }
 
-    static TreeSurvey.Member of(SurveyMail.Description d) {
-        List<TreeSurvey.Neighbour> neighbours = d.neighbours().stream()
+    static TreeSurvey.Member of(SurveyMail.Description description) {
+        List<TreeSurvey.Neighbour> neighbours = description.neighbours().stream()
                 .sorted(Comparator.comparing(SurveyMail.Neighbour::child)
                         .thenComparing(n -> n.node().name()))
                 .map(n -> new TreeSurvey.Neighbour(
                         n.node().name(), n.child(), Duration.ofNanos(n.rttNanos()), n.bytesSent(), n.bytesReceived()))
                 .toList();
         return new TreeSurvey.Member(
-                d.self().name(),
-                d.parent().map(NodeId::name),
-                d.attached(),
-                d.coordinateErrorP50(),
-                d.fanOut(),
+                description.self().name(),
+                description.parent().map(NodeId::name),
+                description.attached(),
+                description.coordinateErrorP50(),
+                description.fanOut(),
                 neighbours);
     }
 }

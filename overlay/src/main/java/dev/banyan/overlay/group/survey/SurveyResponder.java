@@ -17,14 +17,16 @@ public final class SurveyResponder {
     /**
      * Creates the actor.
      *
-     * @param tree the tree builder
+     * @param treeBuilder the tree builder
      * @param position queries this node's position
-     * @param lastPlace why this node has its position
+     * @param lastPlacement why this node has its position
      */
     public static Behavior<SurveyMail> create(
-            ActorRef<?> tree, Supplier<CompletableFuture<SurveyMail.Description>> position, LastPlacement lastPlace) {
+            ActorRef<?> treeBuilder,
+            Supplier<CompletableFuture<SurveyMail.Description>> position,
+            LastPlacement lastPlacement) {
         return Behaviors.setup(context -> {
-            context.watch(tree);
+            context.watch(treeBuilder);
             return Behaviors.receive(SurveyMail.class)
                     .onMessage(SurveyMail.Describe.class, question -> {
                         // Completes on another thread, which only sends the reply.
@@ -32,7 +34,7 @@ public final class SurveyResponder {
                         return Behaviors.same();
                     })
                     .onMessage(SurveyMail.Explain.class, question -> {
-                        question.replyTo().tell(PlacementMessages.toMessage(lastPlace.event()));
+                        question.replyTo().tell(PlacementMessages.toMessage(lastPlacement.event()));
                         return Behaviors.same();
                     })
                     .onSignal(Terminated.class, _ -> Behaviors.stopped())

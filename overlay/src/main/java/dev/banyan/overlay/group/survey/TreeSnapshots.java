@@ -27,8 +27,8 @@ public final class TreeSnapshots {
                 view.slots(),
                 children,
                 view.subtree().stream()
-                        .map(b -> new TreeSnapshot.Node(
-                                b.node().name(), b.parent().name()))
+                        .map(descendant -> new TreeSnapshot.Node(
+                                descendant.node().name(), descendant.parent().name()))
                         .toList());
     }
 }

@@ -51,7 +51,7 @@ final class GatedConnection extends AbstractActorWithTimers {
     /** Registers as the socket's handler, with the options that a Pekko stream would use. */
     @Override
     public void preStart() {
-        gate.opened(addresses.remoteAddress());
+        gate.connectionOpened(addresses.remoteAddress());
         getContext().watch(socket);
         socket.tell(TcpMessage.register(getSelf(), true, false), getSelf());
         socket.tell(TcpMessage.resumeReading(), getSelf());
@@ -59,13 +59,13 @@ final class GatedConnection extends AbstractActorWithTimers {
 
     @Override
     public void postStop() {
-        gate.closed(addresses.remoteAddress());
+        gate.connectionClosed(addresses.remoteAddress());
     }
 
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .match(Tcp.Received.class, received -> hold(received.data()))
+                .match(Tcp.Received.class, received -> bufferAndCheckFirstBytes(received.data()))
                 .match(
                         Tcp.Register.class,
                         register -> getContext().become(relaying(getContext().watch(register.handler()))))
@@ -73,7 +73,7 @@ final class GatedConnection extends AbstractActorWithTimers {
                 .build();
     }
 
-    private void hold(ByteString data) {
+    private void bufferAndCheckFirstBytes(ByteString data) {
         buffered = buffered.concat(data);
         tellListener(new GatedListener.DataArrived());
         FirstFrame frame = gate.handshake() == PortGate.Handshake.ARTERY_FRAME

@@ -44,12 +44,12 @@ final class GatedListener extends AbstractActorWithTimers {
     /** A connection has received enough to be handed to the server. */
     record Ready(ActorRef connection, Tcp.Connected addresses) {}
 
-    record Requested(InetSocketAddress peer) {}
+    record RequestReceived(InetSocketAddress peer) {}
 
     record Authenticated(InetSocketAddress peer) {}
 
     /** See {@link PortGate#markAuthenticatedUpToQuota}. */
-    record AuthenticatedWithin(InetSocketAddress peer, int quota) {}
+    record AuthenticatedUpToQuota(InetSocketAddress peer, int quota) {}
 
     record EngineCreated(SSLEngine engine) {}
 
@@ -64,9 +64,9 @@ final class GatedListener extends AbstractActorWithTimers {
 
     private final PortGate gate;
     private final Tcp.Bind bind;
-    private final ActorRef manager;
+    private final ActorRef tcpManager;
     private final ActorRef server;
-    private final PendingConnections<ActorRef> slots;
+    private final PendingConnections<ActorRef> evictionPolicy;
     private final Map<ActorRef, InetSocketAddress> pending = new HashMap<>();
     private final Map<ActorRef, SSLEngine> engines = new HashMap<>();
     private final Set<ActorRef> exemptedByQuota = new HashSet<>();
@@ -80,27 +80,27 @@ final class GatedListener extends AbstractActorWithTimers {
     private boolean unbinding;
     private boolean unbound;
 
-    private GatedListener(PortGate gate, Tcp.Bind bind, ActorRef manager) {
+    private GatedListener(PortGate gate, Tcp.Bind bind, ActorRef tcpManager) {
         this.gate = gate;
         this.bind = bind;
-        this.manager = manager;
+        this.tcpManager = tcpManager;
         this.server = bind.handler();
-        this.slots = new PendingConnections<>(
+        this.evictionPolicy = new PendingConnections<>(
                 PendingConnections.LIMIT,
                 gate.handshake() == PortGate.Handshake.TLS ? PendingConnections.TLS_GRACE : Duration.ZERO,
                 new SplittableRandom());
     }
 
     /** As in Pekko Streams, {@code bind} must use pull mode and have been sent by its {@code handler()}. */
-    static Props props(PortGate gate, Tcp.Bind bind, ActorRef manager) {
-        return Props.create(GatedListener.class, () -> new GatedListener(gate, bind, manager))
+    static Props props(PortGate gate, Tcp.Bind bind, ActorRef tcpManager) {
+        return Props.create(GatedListener.class, () -> new GatedListener(gate, bind, tcpManager))
                 .withDispatcher(DISPATCHER);
     }
 
     @Override
     public void preStart() {
         getContext().watch(server);
-        manager.tell(
+        tcpManager.tell(
                 new Tcp.Bind(getSelf(), bind.localAddress(), BACKLOG, KeepAlive.addedTo(bind.options()), true),
                 getSelf());
     }
@@ -116,22 +116,22 @@ final class GatedListener extends AbstractActorWithTimers {
                 .match(Tcp.Bound.class, this::bound)
                 .match(Tcp.CommandFailed.class, this::bindFailed)
                 .match(Tcp.Connected.class, this::accepted)
-                .match(Tcp.ResumeAccepting.class, more -> {
-                    demand = more.batchSize();
+                .match(Tcp.ResumeAccepting.class, resume -> {
+                    demand = resume.batchSize();
                     handOver();
                 })
                 .matchEquals(TcpMessage.unbind(), unbind -> {
                     unbinding = true;
                     listener.forward(unbind, getContext());
                 })
-                .match(DataArrived.class, _ -> slots.markDataReceived(getSender()))
+                .match(DataArrived.class, _ -> evictionPolicy.markDataReceived(getSender()))
                 .match(Ready.class, this::ready)
-                .match(Requested.class, request -> forPeer(request.peer(), this::startTimeout))
-                .match(Authenticated.class, known -> forPeer(known.peer(), this::removePending))
-                .match(AuthenticatedWithin.class, this::exemptWithinQuota)
+                .match(RequestReceived.class, request -> forPeer(request.peer(), this::startTimeout))
+                .match(Authenticated.class, authenticated -> forPeer(authenticated.peer(), this::removePending))
+                .match(AuthenticatedUpToQuota.class, this::exemptWithinQuota)
                 .match(EngineCreated.class, created -> engineCreated(created.engine()))
                 .match(SessionVerified.class, verified -> sessionVerified(verified.session()))
-                .match(TimedOut.class, late -> timedOut(late.connection()))
+                .match(TimedOut.class, timeout -> timedOut(timeout.connection()))
                 .match(Timer.class, _ -> handOver())
                 .match(Terminated.class, end -> terminated(end.actor()))
                 .build();
@@ -155,7 +155,8 @@ final class GatedListener extends AbstractActorWithTimers {
         connectionCount++;
         pending.put(connection, addresses.remoteAddress());
         startTimeout(connection);
-        slots.add(connection, host(addresses.remoteAddress()), System.nanoTime())
+        evictionPolicy
+                .add(connection, host(addresses.remoteAddress()), System.nanoTime())
                 .ifPresent(evicted -> {
                     warnOfEviction(evicted);
                     close(evicted);
@@ -205,9 +206,9 @@ final class GatedListener extends AbstractActorWithTimers {
         keysOf(engines, engine -> engine.getSession().equals(session)).forEach(this::removePending);
     }
 
-    private void exemptWithinQuota(AuthenticatedWithin known) {
-        if (exemptedByQuota.size() < known.quota()) {
-            forPeer(known.peer(), connection -> {
+    private void exemptWithinQuota(AuthenticatedUpToQuota authenticated) {
+        if (exemptedByQuota.size() < authenticated.quota()) {
+            forPeer(authenticated.peer(), connection -> {
                 exemptedByQuota.add(connection);
                 removePending(connection);
             });
@@ -273,7 +274,7 @@ final class GatedListener extends AbstractActorWithTimers {
     private void removePending(ActorRef connection) {
         pending.remove(connection);
         engines.remove(connection);
-        slots.remove(connection);
+        evictionPolicy.remove(connection);
         getTimers().cancel(connection);
     }
 

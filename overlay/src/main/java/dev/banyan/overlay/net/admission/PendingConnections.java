@@ -32,12 +32,12 @@ public final class PendingConnections<C> {
     public static final Duration TLS_GRACE = Duration.ofSeconds(2);
 
     /** The key by which connections are grouped. */
-    private record Kind(String host, boolean silent) {}
+    private record GroupKey(String host, boolean silent) {}
 
     /** @param number the connection's position in the order of arrival */
-    private record Slot(Kind kind, long acceptedNanos, long number, double ageingRate) {
+    private record Slot(GroupKey group, long acceptedNanos, long number, double ageingRate) {
         Slot withData() {
-            return new Slot(new Kind(kind.host(), false), acceptedNanos, number, ageingRate);
+            return new Slot(new GroupKey(group.host(), false), acceptedNanos, number, ageingRate);
         }
     }
 
@@ -71,36 +71,38 @@ public final class PendingConnections<C> {
         Optional<C> evicted = slots.size() < limit
                 ? Optional.empty()
                 : Optional.of(chooseVictim(nowNanos).orElse(connection));
-        slots.put(connection, new Slot(new Kind(host, true), nowNanos, arrivalCount++, Math.sqrt(random.nextDouble())));
+        slots.put(
+                connection,
+                new Slot(new GroupKey(host, true), nowNanos, arrivalCount++, Math.sqrt(random.nextDouble())));
         evicted.ifPresent(slots::remove);
         return evicted;
     }
 
     private Optional<C> chooseVictim(long nowNanos) {
-        Map<Kind, Integer> sizes = new LinkedHashMap<>();
-        slots.values().forEach(slot -> sizes.merge(slot.kind(), 1, Integer::sum));
+        Map<GroupKey, Integer> sizes = new LinkedHashMap<>();
+        slots.values().forEach(slot -> sizes.merge(slot.group(), 1, Integer::sum));
         Optional<Map.Entry<C, Slot>> oldest = Optional.empty();
         int largest = 0;
         for (Map.Entry<C, Slot> entry : slots.entrySet()) {
             Slot slot = entry.getValue();
-            int size = sizes.getOrDefault(slot.kind(), 0);
+            int size = sizes.getOrDefault(slot.group(), 0);
             if ((size > limit / 2 || !isInGrace(slot, nowNanos)) && size > largest) {
                 oldest = Optional.of(entry);
                 largest = size;
             }
         }
         return oldest.map(entry -> isInGrace(entry.getValue(), nowNanos)
-                ? mostAged(entry.getValue().kind())
+                ? mostAged(entry.getValue().group())
                 : entry.getKey());
     }
 
     private boolean isInGrace(Slot slot, long nowNanos) {
-        return !slot.kind().silent() && nowNanos - slot.acceptedNanos() < graceNanos;
+        return !slot.group().silent() && nowNanos - slot.acceptedNanos() < graceNanos;
     }
 
-    private C mostAged(Kind kind) {
+    private C mostAged(GroupKey group) {
         return slots.entrySet().stream()
-                .filter(entry -> entry.getValue().kind().equals(kind))
+                .filter(entry -> entry.getValue().group().equals(group))
                 .max(Map.Entry.comparingByValue(
                         Comparator.comparingDouble(slot -> (arrivalCount - slot.number()) * slot.ageingRate())))
                 .orElseThrow()

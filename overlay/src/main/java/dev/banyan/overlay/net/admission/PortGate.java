@@ -33,7 +33,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
     private final Map<InetSocketAddress, BooleanSupplier> revocationChecks = new ConcurrentHashMap<>();
 
     private volatile @Nullable ActorRef listener;
-    private volatile boolean suspended;
+    private volatile boolean timeoutsSuspended;
 
     PortGate(String name, Handshake handshake, Duration timeout) {
         this.name = name;
@@ -55,7 +55,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
     /** Restarts this peer's timeout and clears its revocation check. The connection can still be evicted. */
     public void onRequest(InetSocketAddress peer) {
         setRevocationCheck(peer, () -> false);
-        tellListener(new GatedListener.Requested(peer));
+        tellListener(new GatedListener.RequestReceived(peer));
     }
 
     /** Exempts this peer's connection from the limit and the timeout for unauthenticated connections. */
@@ -65,7 +65,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
 
     /** As {@link #markAuthenticated}, unless this method has exempted {@code quota} open connections already. */
     public void markAuthenticatedUpToQuota(InetSocketAddress peer, int quota) {
-        tellListener(new GatedListener.AuthenticatedWithin(peer, quota));
+        tellListener(new GatedListener.AuthenticatedUpToQuota(peer, quota));
     }
 
     /** Lets the connection from this peer be silent until a stage completes. An unauthenticated connection still times out. */
@@ -79,11 +79,11 @@ public final class PortGate extends Inet.AbstractSocketOption {
         revocationChecks.replace(peer, isRevoked);
     }
 
-    void opened(InetSocketAddress peer) {
+    void connectionOpened(InetSocketAddress peer) {
         revocationChecks.put(peer, () -> false);
     }
 
-    void closed(InetSocketAddress peer) {
+    void connectionClosed(InetSocketAddress peer) {
         revocationChecks.remove(peer);
     }
 
@@ -93,15 +93,15 @@ public final class PortGate extends Inet.AbstractSocketOption {
 
     /** Suspends or resumes all timeouts. Suspend them while the server cannot read requests, as when it is loading. */
     public void setTimeoutsSuspended(boolean isSuspended) {
-        suspended = isSuspended;
+        timeoutsSuspended = isSuspended;
     }
 
     boolean areTimeoutsSuspended() {
-        return suspended;
+        return timeoutsSuspended;
     }
 
     boolean isIdleAllowed(InetSocketAddress peer) {
-        return suspended || idleAllowedUntil.containsKey(peer);
+        return timeoutsSuspended || idleAllowedUntil.containsKey(peer);
     }
 
     String name() {

@@ -50,7 +50,7 @@ public final class MailScreen {
 
     private final EventLoop loop;
     private final Question question;
-    private final Set<ScreenedLink> holding = new LinkedHashSet<>();
+    private final Set<ScreenedLink> heldLinks = new LinkedHashSet<>();
 
     /** Creates the screen for the links that run on {@code loop}. */
     public MailScreen(EventLoop loop, Question question) {
@@ -87,7 +87,7 @@ public final class MailScreen {
                         link,
                         new ArrayList<>(),
                         loop.schedule(this::releaseToListener, HOLD_MAX.toNanos(), TimeUnit.NANOSECONDS));
-                holding.add(this);
+                heldLinks.add(this);
                 question.ask(link);
             } else {
                 listener.opened(link);
@@ -96,15 +96,15 @@ public final class MailScreen {
 
         @Override
         public void received(Link link, Frame frame) {
-            Evidence sign = mayBeOlder ? question.classify(frame) : Evidence.NONE;
-            if (sign == Evidence.OLDER) {
+            Evidence evidence = mayBeOlder ? question.classify(frame) : Evidence.NONE;
+            if (evidence == Evidence.OLDER) {
                 frame.release();
                 heldLinksToSamePeer(link).forEach(ScreenedLink::refuse);
                 Baseline.refuse(link);
                 return;
             }
-            if (sign != Evidence.NONE) {
-                mayBeOlder = sign == Evidence.UNCLEAR;
+            if (evidence != Evidence.NONE) {
+                mayBeOlder = evidence == Evidence.UNCLEAR;
                 heldLinksToSamePeer(link).forEach(ScreenedLink::releaseToListener);
             } else if (hold != null && hold.frames().size() == FRAMES_MAX) {
                 releaseToListener();
@@ -118,8 +118,9 @@ public final class MailScreen {
 
         /** Two nodes that dial each other at once have two links, and may respond on either. */
         private List<ScreenedLink> heldLinksToSamePeer(Link link) {
-            return holding.stream()
-                    .filter(port -> port.hold != null && port.hold.link().peer().equals(link.peer()))
+            return heldLinks.stream()
+                    .filter(screened ->
+                            screened.hold != null && screened.hold.link().peer().equals(link.peer()))
                     .toList();
         }
 
@@ -142,7 +143,7 @@ public final class MailScreen {
             hold = null;
             ended.ifPresent(was -> {
                 was.timeout().cancel(false);
-                holding.remove(this);
+                heldLinks.remove(this);
             });
             return ended;
         }

@@ -24,7 +24,7 @@ public final class ProbeScreen<M> {
 
     private static final int RESULTS_MAX = 4096;
 
-    private record Result(boolean older, long nanos) {}
+    private record Result(boolean isOlderRelease, long nanos) {}
 
     private final Map<String, List<M>> held = new LinkedHashMap<>();
 
@@ -43,9 +43,11 @@ public final class ProbeScreen<M> {
         return hasResult(nowNanos, address, true);
     }
 
-    private boolean hasResult(long nowNanos, String address, boolean older) {
+    private boolean hasResult(long nowNanos, String address, boolean isOlderRelease) {
         Result result = results.get(address);
-        return result != null && result.older() == older && nowNanos - result.nanos() < VALID_FOR.toNanos();
+        return result != null
+                && result.isOlderRelease() == isOlderRelease
+                && nowNanos - result.nanos() < VALID_FOR.toNanos();
     }
 
     /** Holds a message until {@link #completeTest}, and returns whether the caller must start the test. */
@@ -62,9 +64,9 @@ public final class ProbeScreen<M> {
     }
 
     /** Records the result of a test, and returns the node's held messages in the order of their arrival. */
-    public List<M> completeTest(long nowNanos, String address, boolean older) {
+    public List<M> completeTest(long nowNanos, String address, boolean isOlderRelease) {
         results.remove(address);
-        results.put(address, new Result(older, nowNanos));
+        results.put(address, new Result(isOlderRelease, nowNanos));
         List<M> messages = held.remove(address);
         return messages == null ? List.of() : messages;
     }

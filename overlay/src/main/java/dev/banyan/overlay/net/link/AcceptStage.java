@@ -33,21 +33,22 @@ final class AcceptStage implements Stage, OfferedLink {
 
     private final LinkRuntime runtime;
     private final Connection connection;
-    private final Alarm timeout;
+    private final Alarm timeoutAlarm;
     /** This node's ID. The ID depends on the group, so it is provisional until the hello has named the group. */
     private NodeId self;
 
     private boolean finished;
     /** Whether the hello is for another node, as is expected where NAT reuses addresses. Not logged as a fault. */
     private boolean misdirected;
+
     private @Nullable Hello hello;
 
     AcceptStage(LinkRuntime runtime, Connection connection) {
         this.runtime = runtime;
         this.connection = connection;
         this.self = runtime.identity.node();
-        this.timeout = new Alarm(connection.loop(), runtime.nanoClock, this::timedOut);
-        timeout.fireBy(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
+        this.timeoutAlarm = new Alarm(connection.loop(), runtime.nanoClock, this::onTimeout);
+        timeoutAlarm.fireBy(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
         // maxPendingHandshakes limits the connections whose hello has not been validated. If such a
         // connection is refused, it counts towards that limit until its socket closes.
         connection.channel().closeFuture().addListener(_ -> runtime.endHandshake(this));
@@ -78,7 +79,7 @@ final class AcceptStage implements Stage, OfferedLink {
         } finally {
             frame.release();
         }
-        offer();
+        offerToAcceptor();
     }
 
     private void enrol(EnrolmentPort port, Frame frame) {
@@ -95,7 +96,7 @@ final class AcceptStage implements Stage, OfferedLink {
         }
     }
 
-    private void offer() {
+    private void offerToAcceptor() {
         if (finished) {
             return;
         }
@@ -109,11 +110,11 @@ final class AcceptStage implements Stage, OfferedLink {
 
     private void validateHello(Hello received) throws HandshakeException {
         connection.verifyPeerIdentity(received.from());
-        Optional<String> obstacle = WireVersions.OWN
+        Optional<String> incompatibility = WireVersions.OWN
                 .incompatibility(self, received.versions(), received.from())
                 .or(() -> runtime.refusedPeers.reasonFor(received.from()));
-        if (obstacle.isPresent()) {
-            throw new HandshakeException(LinkReason.VERSION_MISMATCH, obstacle.get());
+        if (incompatibility.isPresent()) {
+            throw new HandshakeException(LinkReason.VERSION_MISMATCH, incompatibility.get());
         }
         if (!received.cluster().equals(runtime.identity.cluster())) {
             throw new HandshakeException(
@@ -151,7 +152,7 @@ final class AcceptStage implements Stage, OfferedLink {
 
     @Override
     public void accept(LinkListener listener) {
-        connection.runOnLoop(() -> openOnListenerLoop(listener), () -> listener.closed(handshakeExpired()));
+        connection.runOnLoop(() -> openOnListenerLoop(listener), () -> listener.closed(expiredHandshakeEnd()));
     }
 
     @Override
@@ -168,7 +169,7 @@ final class AcceptStage implements Stage, OfferedLink {
         if (finished || target.equals(connection.loop())) {
             open(listener);
         } else {
-            timeout.cancel();
+            timeoutAlarm.cancel();
             connection.moveToLoop(target, () -> open(listener));
         }
     }
@@ -176,13 +177,13 @@ final class AcceptStage implements Stage, OfferedLink {
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
     private void open(LinkListener listener) {
         if (finished) {
-            listener.closed(handshakeExpired());
+            listener.closed(expiredHandshakeEnd());
             return;
         }
         finishHandshake();
         int version = WireVersions.OWN.newestCommon(hello().versions());
         HandshakeCodec.Welcome welcome = new HandshakeCodec.Welcome(version, self);
-        connection.rules(FrameRules.open(hello().kind(), runtime.settings));
+        connection.setFrameRules(FrameRules.open(hello().kind(), runtime.settings));
         connection
                 .channel()
                 .writeAndFlush(FrameEncoder.encode(
@@ -194,7 +195,7 @@ final class AcceptStage implements Stage, OfferedLink {
                 listener);
     }
 
-    private LinkEnd handshakeExpired() {
+    private LinkEnd expiredHandshakeEnd() {
         return LinkEnd.of(
                 LinkReason.HANDSHAKE_TIMEOUT,
                 "the handshake with " + hello().from() + " ended before the link was accepted",
@@ -266,8 +267,8 @@ final class AcceptStage implements Stage, OfferedLink {
         }
     }
 
-    private void timedOut() {
-        if (!finished && (hello != null || !connection.tryExtendHandshake(timeout))) {
+    private void onTimeout() {
+        if (!finished && (hello != null || !connection.tryExtendHandshake(timeoutAlarm))) {
             reject(
                     LinkReason.HANDSHAKE_TIMEOUT,
                     (hello == null ? "no handshake" : "the link was neither accepted nor rejected") + " within "
@@ -304,6 +305,6 @@ final class AcceptStage implements Stage, OfferedLink {
 
     private void finishHandshake() {
         finished = true;
-        timeout.cancel();
+        timeoutAlarm.cancel();
     }
 }

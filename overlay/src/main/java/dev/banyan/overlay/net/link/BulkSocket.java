@@ -24,16 +24,16 @@ final class BulkSocket {
             TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - System.nanoTime();
 
     private final Channel channel;
-    private final OneWayDelay delay;
+    private final OneWayDelay oneWayDelay;
     private final DelayBackoff backoff = new DelayBackoff();
     private final long unsentLimit;
-    private final SendAhead sendAhead;
+    private final SendAhead queueSizer;
     private final Alarm alarm;
     private final CongestionChoice congestion;
     private TcpInfo lastSample;
     private long kernelLimitBytes;
-    private long writtenNanos;
-    private long sampledNanos;
+    private long lastSampledWriteNanos;
+    private long lastSampleNanos;
     private long sentBytes;
     private long bytesAtLastReceipt = -DATA_BYTES_MIN;
 
@@ -48,29 +48,29 @@ final class BulkSocket {
 
     /**
      * @param paced whether a rate limit applies to the link
-     * @param sampled called after each sample that the timer triggers, because a sample may change {@link #roomBytes()}
+     * @param afterSample called after each sample that the timer triggers, because a sample may change {@link #roomBytes()}
      */
-    BulkSocket(LinkSettings settings, Channel channel, TcpInfo first, boolean paced, Runnable sampled) {
+    BulkSocket(LinkSettings settings, Channel channel, TcpInfo firstSample, boolean paced, Runnable afterSample) {
         this.channel = channel;
         this.unsentLimit = settings.unsentLimit();
-        this.sendAhead = new SendAhead(settings.ahead().toNanos(), unsentLimit, now());
-        if (first.isLocal() && !paced) {
-            sendAhead.startAtFastGrowthLimit();
+        this.queueSizer = new SendAhead(settings.ahead().toNanos(), unsentLimit, now());
+        if (firstSample.isLocal() && !paced) {
+            queueSizer.startAtFastGrowthLimit();
         }
-        this.delay = new OneWayDelay(now() - settings.handshakeTimeout().toNanos());
+        this.oneWayDelay = new OneWayDelay(now() - settings.handshakeTimeout().toNanos());
         this.alarm = new Alarm(channel.eventLoop(), BulkSocket::now, () -> {
             sample();
-            sampled.run();
+            afterSample.run();
         });
         this.congestion = new CongestionChoice(
                 settings.congestionControl(),
                 name -> TcpOptions.setCongestionControl(channel, name),
-                first.minRttNanos());
-        this.lastSample = first;
+                firstSample.minRttNanos());
+        this.lastSample = firstSample;
         this.kernelLimitBytes = unsentLimit;
-        this.roomBytes = Math.min(unsentLimit, sendAhead.limitBytes());
-        this.sentBytes = first.sentBytes();
-        delay.sent(now() - first.sinceSentNanos(), sentBytes);
+        this.roomBytes = Math.min(unsentLimit, queueSizer.limitBytes());
+        this.sentBytes = firstSample.sentBytes();
+        oneWayDelay.sent(now() - firstSample.sinceSentNanos(), sentBytes);
     }
 
     /**
@@ -104,9 +104,9 @@ final class BulkSocket {
     }
 
     /** Called when the kernel has accepted more bytes. */
-    void written() {
+    void onWritten() {
         if (!sampling || needsSmallQueue()) {
-            writtenNanos = now();
+            lastSampledWriteNanos = now();
             sample();
         }
     }
@@ -127,7 +127,7 @@ final class BulkSocket {
     /** Processes a receipt that the peer created with {@link #nextReceipt}. May change {@link #roomBytes()}. */
     void onReceipt(long receipt) {
         sample();
-        delay.onReceipt(receipt);
+        oneWayDelay.onReceipt(receipt);
     }
 
     void close() {
@@ -141,7 +141,7 @@ final class BulkSocket {
      * therefore deducted from {@link #roomBytes()} in this case.
      */
     private boolean needsSmallQueue() {
-        return sendAhead.limitBytes() < unsentLimit;
+        return queueSizer.limitBytes() < unsentLimit;
     }
 
     private void sample() {
@@ -155,18 +155,19 @@ final class BulkSocket {
             lastUnblockedNanos = now;
         }
         updateRateLimit(now, info);
-        congestion.sampled(
+        congestion.recordSample(
                 now,
                 info.minRttNanos(),
                 info.queueNanos(),
                 info.retransmittedBytes() > lastSample.retransmittedBytes());
         recordSent(now, info);
         lastSample = info;
-        sampledNanos = now;
+        lastSampleNanos = now;
         pathLimited = info.unsentBytes() > 0 && now - lastUnblockedNanos > 2 * SAMPLE_INTERVAL_NANOS;
         lossLimited = congestion.isLossLimited();
         resizeQueue(now);
-        sampling = info.unsentBytes() > 0 || info.unackedSegments() > 0 || now - writtenNanos < SAMPLE_NANOS_MIN;
+        sampling =
+                info.unsentBytes() > 0 || info.unackedSegments() > 0 || now - lastSampledWriteNanos < SAMPLE_NANOS_MIN;
         if (sampling) {
             // All links sample at the same instants, so that they share their wake-ups.
             alarm.fireBy(now + SAMPLE_INTERVAL_NANOS - Math.floorMod(now, SAMPLE_INTERVAL_NANOS));
@@ -174,7 +175,7 @@ final class BulkSocket {
         if (roomBytes <= 0) {
             // The send queue is full, so sample again sooner. On a fast network, the queue of a new link has room again
             // after one round trip.
-            alarm.fireBy(now + Math.max(SAMPLE_NANOS_MIN, Math.max(info.rttNanos(), now - writtenNanos)));
+            alarm.fireBy(now + Math.max(SAMPLE_NANOS_MIN, Math.max(info.rttNanos(), now - lastSampledWriteNanos)));
         }
     }
 
@@ -185,15 +186,16 @@ final class BulkSocket {
         long before = backoff.bytesPerSecond();
         // Use the lower of two estimates, because each can only overstate the queueing delay: packet loss inflates the
         // one-way delay, and queueing on the reverse path inflates the kernel's round-trip time.
-        long queueNanos = Math.min(delay.queueNanos(), info.queueNanos());
+        long queueNanos = Math.min(oneWayDelay.queueNanos(), info.queueNanos());
         // Determine the age of the estimate. The one-way delay can be stale, because the peer's receipts may be queued
         // behind the peer's own data. If the kernel's round-trip time already shows a short queue, no receipt is
         // needed, and the estimate is only one round trip old.
-        long ageNanos = info.queueNanos() < DelayBackoff.TARGET_NANOS ? info.rttNanos() : now - delay.measuredNanos();
+        long ageNanos =
+                info.queueNanos() < DelayBackoff.TARGET_NANOS ? info.rttNanos() : now - oneWayDelay.measuredNanos();
         backoff.add(
                 now,
                 new DelayBackoff.Sample(
-                        now - sampledNanos,
+                        now - lastSampleNanos,
                         info.deliveredBytes() - lastSample.deliveredBytes(),
                         info.retransmittedBytes() - lastSample.retransmittedBytes(),
                         queueNanos,
@@ -212,7 +214,7 @@ final class BulkSocket {
         long maxBytes = info.ackedBytes() + info.unackedSegments() * info.segmentBytes();
         sentBytes = Math.max(
                 info.ackedBytes() - 1, Math.min(maxBytes, sentBytes + info.sentBytes() - lastSample.sentBytes()));
-        delay.sent(now - info.sinceSentNanos(), sentBytes);
+        oneWayDelay.sent(now - info.sinceSentNanos(), sentBytes);
     }
 
     /**
@@ -226,9 +228,9 @@ final class BulkSocket {
     }
 
     private void resizeQueue(long now) {
-        sendAhead.acked(now, lastSample.ackedBytes());
-        roomBytes = needsSmallQueue() ? sendAhead.limitBytes() - lastSample.unsentBytes() : unsentLimit;
-        long wanted = Math.max(unsentLimit, sendAhead.limitBytes());
+        queueSizer.acked(now, lastSample.ackedBytes());
+        roomBytes = needsSmallQueue() ? queueSizer.limitBytes() - lastSample.unsentBytes() : unsentLimit;
+        long wanted = Math.max(unsentLimit, queueSizer.limitBytes());
         if (wanted != kernelLimitBytes) {
             kernelLimitBytes = wanted;
             TcpOptions.setUnsentLimit(channel, wanted);

@@ -21,7 +21,7 @@ final class CongestionChoice {
      */
     private static final int LOSSY_THRESHOLD = 3;
 
-    private final Predicate<String> select;
+    private final Predicate<String> trySelect;
     private Optional<String> pendingAlgorithm;
     private boolean usesBbr;
     private int randomLosses;
@@ -30,10 +30,10 @@ final class CongestionChoice {
     /**
      * Selects the algorithm at once, unless it is BBR and the round trip is short.
      *
-     * @param select selects an algorithm, and returns whether the kernel accepted it; called at most once
+     * @param trySelect selects an algorithm, and returns whether the kernel accepted it; called at most once
      */
-    CongestionChoice(Optional<String> algorithm, Predicate<String> select, long minRttNanos) {
-        this.select = select;
+    CongestionChoice(Optional<String> algorithm, Predicate<String> trySelect, long minRttNanos) {
+        this.trySelect = trySelect;
         this.pendingAlgorithm = algorithm;
         if (minRttNanos >= LONG_RTT_NANOS
                 || algorithm.filter(CongestionChoice::isBbr).isEmpty()) {
@@ -47,7 +47,7 @@ final class CongestionChoice {
      * @param queueNanos the current queueing delay
      * @param retransmitted whether anything was retransmitted since the previous measurement
      */
-    void sampled(long nowNanos, long minRttNanos, long queueNanos, boolean retransmitted) {
+    void recordSample(long nowNanos, long minRttNanos, long queueNanos, boolean retransmitted) {
         if (minRttNanos < LOSSY_RTT_NANOS_MIN || queueNanos > minRttNanos / 4) {
             randomLosses = 0;
         } else if (retransmitted && nowNanos - lastLossNanos > 2 * (minRttNanos + queueNanos)) {
@@ -65,8 +65,10 @@ final class CongestionChoice {
     }
 
     private void selectPending() {
-        usesBbr =
-                pendingAlgorithm.filter(select).filter(CongestionChoice::isBbr).isPresent();
+        usesBbr = pendingAlgorithm
+                .filter(trySelect)
+                .filter(CongestionChoice::isBbr)
+                .isPresent();
         pendingAlgorithm = Optional.empty();
     }
 

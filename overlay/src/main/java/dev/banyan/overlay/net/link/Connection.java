@@ -67,10 +67,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private @Nullable String emulatedPeer;
 
     private Stage stage;
-    private @Nullable String failure;
+    private @Nullable String failureMessage;
     private boolean networkFailure;
     private boolean slotReleased;
-    private boolean tlsFailed;
+    private boolean suppressTlsFailures;
     private final long createdNanos;
     private boolean handshakeExtended;
     private volatile long lastReadNanos;
@@ -95,17 +95,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.stage = new Draining(Outbound.direct(channel, (_, _) -> {}));
     }
 
-    /** Wraps an accepted socket. The caller has taken a slot with {@link LinkRuntime#tryReserveSlot}; closing the connection releases the slot. */
+    /** Wraps an accepted socket. The caller has taken a slot with {@link LinkRuntime#tryReserveConnectionSlot}; closing the connection releases the slot. */
     static Connection accepted(LinkRuntime runtime, Channel channel) {
-        SslHandler tls =
-                runtime.tls.map(own -> own.newServerHandler(channel.alloc())).orElse(null);
+        SslHandler tls = runtime.tls
+                .map(nodeTls -> nodeTls.newServerHandler(channel.alloc()))
+                .orElse(null);
         return new Connection(runtime, channel, FrameRules.AWAIT_HELLO, tls);
     }
 
     /** Like {@link #accepted}, for a socket that this node dials. */
     static Connection dialled(LinkRuntime runtime, Channel channel, LinkKind kind, String peerName) {
-        SslHandler tls =
-                runtime.tls.map(own -> own.newClientHandler(channel.alloc())).orElse(null);
+        SslHandler tls = runtime.tls
+                .map(nodeTls -> nodeTls.newClientHandler(channel.alloc()))
+                .orElse(null);
         Connection connection = new Connection(runtime, channel, FrameRules.awaitAnswer(kind, runtime.settings), tls);
         connection.emulateLatencyFrom(peerName);
         return connection;
@@ -128,7 +130,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         enrolment = port;
         // TLS failures are expected from clients that have no certificate yet, and the TLS handler that is replaced
         // below also reports a failure when it is removed.
-        tlsFailed = true;
+        suppressTlsFailures = true;
         SslHandler anonymous = port.context().newHandler(channel.alloc());
         anonymous.setHandshakeTimeoutMillis(0);
         channel.pipeline().replace(Objects.requireNonNull(tls), null, anonymous);
@@ -216,15 +218,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * Moves the connection to another event loop. Nothing may be received during the move, so call this only while the
      * peer is waiting for a response from this node.
      *
-     * @param then runs on the target loop, even if the connection has closed in the meantime
+     * @param afterMove runs on the target loop, even if the connection has closed in the meantime
      */
-    void moveToLoop(EventLoop target, Runnable then) {
+    void moveToLoop(EventLoop target, Runnable afterMove) {
         channel.deregister()
                 .addListener(_ -> target.register(channel).addListener(done -> {
                     if (!done.isSuccess()) {
                         closeSocket();
                     }
-                    target.execute(then);
+                    target.execute(afterMove);
                 }));
     }
 
@@ -250,7 +252,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         stage = next;
     }
 
-    void rules(FrameRules rules) {
+    void setFrameRules(FrameRules rules) {
         decoder.rules(rules);
     }
 
@@ -307,13 +309,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Closes the socket immediately, without a BYE. */
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     void closeSocket() {
-        ChannelHandlerContext encrypted =
+        ChannelHandlerContext tlsContext =
                 tls == null ? null : channel.pipeline().context(tls);
-        if (encrypted == null) {
+        if (tlsContext == null) {
             channel.close();
         } else {
             // Closing through the TLS handler would wait until all pending writes have completed.
-            encrypted.close();
+            tlsContext.close();
         }
     }
 
@@ -378,7 +380,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return false;
         }
         slotReleased = true;
-        runtime.releaseSlot();
+        runtime.releaseConnectionSlot();
         return true;
     }
 
@@ -467,7 +469,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         Optional<PeerTrust.Refusal> refusal = handler == null
                 ? Optional.empty()
                 : runtime.tls.flatMap(
-                        own -> own.trust().refusal(handler.engine().getSession()));
+                        nodeTls -> nodeTls.trust().refusal(handler.engine().getSession()));
         if (refusal.isPresent()) {
             throw new HandshakeException(
                     refusal.get().revoked() ? LinkReason.REVOKED : LinkReason.TLS_FAILED,
@@ -481,28 +483,29 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (event instanceof SslHandshakeCompletionEvent done
                 && !done.isSuccess()
                 && !(done.cause() instanceof ClosedChannelException)) {
-            tlsFailed(done.cause());
+            reportTlsFailure(done.cause());
         }
     }
 
     /**
      * Reports a TLS failure only once, because Netty signals a failed handshake both as an event and as an exception.
      */
-    private void tlsFailed(Throwable cause) {
-        if (tlsFailed) {
+    private void reportTlsFailure(Throwable cause) {
+        if (suppressTlsFailures) {
             return;
         }
-        tlsFailed = true;
+        suppressTlsFailures = true;
         if (tls != null && tls.handshakeFuture().isSuccess()) {
             stage.fault(LinkReason.TLS_FAILED, "TLS error: " + NodeTls.rootCauseMessage(cause));
         } else if (cause instanceof NotSslRecordException) {
             stage.fault(LinkReason.NOT_TLS, "the peer does not use TLS; " + FrameRules.TLS_ADVICE);
         } else {
             boolean dialled = tls != null && tls.engine().getUseClientMode();
-            Optional<String> foreign = runtime.tls.filter(_ -> dialled).flatMap(own -> own.explainUntrustedCa(cause));
+            Optional<String> untrustedCaMessage =
+                    runtime.tls.filter(_ -> dialled).flatMap(nodeTls -> nodeTls.explainUntrustedCa(cause));
             stage.fault(
                     LinkReason.TLS_FAILED,
-                    foreign.orElse(NodeTls.rootCauseMessage(cause)
+                    untrustedCaMessage.orElse(NodeTls.rootCauseMessage(cause)
                             + "; each node needs a valid certificate from a CA that the other node trusts"
                             + " (banyan.security)"));
         }
@@ -510,12 +513,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        failure = String.valueOf(cause.getMessage());
+        failureMessage = String.valueOf(cause.getMessage());
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException) {
             networkFailure = true;
-            tlsFailed(cause.getCause());
-        } else if (cause instanceof IOException broken) {
-            networkFailure = !SocketErrors.isEndByPeer(broken);
+            reportTlsFailure(cause.getCause());
+        } else if (cause instanceof IOException ioError) {
+            networkFailure = !SocketErrors.isEndByPeer(ioError);
         } else {
             networkFailure = true;
             runtime.reportFault(remoteHost(), LinkReason.INTERNAL_ERROR, String.valueOf(cause));
@@ -530,9 +533,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         // The end of a tunnelled connection does not prove that the peer closed it: a proxy also closes the tunnel when
         // the proxy restarts or loses its route to the peer.
-        boolean reset = !networkFailure && ProxyTunnel.of(channel) == null;
+        boolean closedByPeer = !networkFailure && ProxyTunnel.of(channel) == null;
         Stage.Loss loss = new Stage.Loss(
-                failure == null ? "the connection closed unexpectedly" : failure, reset, decoder.isMidFrame());
+                failureMessage == null ? "the connection closed unexpectedly" : failureMessage,
+                closedByPeer,
+                decoder.isMidFrame());
         decoder.stop();
         // An emulated delay also applies to the end of the connection. The connection stays in the runtime's set of
         // connections until the delay has passed, so that it can still be aborted in the meantime.

@@ -241,15 +241,15 @@ final class DelayBackoff {
     }
 
     private void growShare(long queueNanos, double deliveredRate) {
-        double roomNanos = targetNanos - queueNanos;
+        double belowTargetNanos = targetNanos - queueNanos;
         double seconds = roundNanos / 1e9;
         double gain = Math.min(
                 GROWTH_FACTOR_MAX,
-                1 + roomNanos * roundNanos / (2 * Math.pow((double) Math.max(roundNanos, APPROACH_NANOS), 2)));
-        double probe = Math.min(
+                1 + belowTargetNanos * roundNanos / (2 * Math.pow((double) Math.max(roundNanos, APPROACH_NANOS), 2)));
+        double emptyQueueGain = Math.min(
                 GROWTH_FACTOR_MAX, 1 + emptyRounds * Math.min(PROBE_PER_ROUND, PROBE_ACCELERATION * seconds * seconds));
-        share = Math.max(share * probe, deliveredRate * gain)
-                + STEP_BYTES_PER_SECOND * Math.min(1, seconds) * roomNanos / targetNanos;
+        share = Math.max(share * emptyQueueGain, deliveredRate * gain)
+                + STEP_BYTES_PER_SECOND * Math.min(1, seconds) * belowTargetNanos / targetNanos;
         if (emptyRounds > 0 && share > UNUSED_FACTOR * deliveredRate) {
             share = Double.POSITIVE_INFINITY;
         }

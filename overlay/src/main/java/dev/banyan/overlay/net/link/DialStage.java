@@ -26,11 +26,11 @@ final class DialStage implements Stage {
     private boolean finished;
 
     /** Starts the handshake timeout. Nothing is sent until {@link #sendHello} is called. */
-    DialStage(LinkRuntime runtime, Connection connection, Request call) {
+    DialStage(LinkRuntime runtime, Connection connection, Request request) {
         this.runtime = runtime;
         this.connection = connection;
-        this.hello = call.hello();
-        this.listener = call.listener();
+        this.hello = request.hello();
+        this.listener = request.listener();
         this.timeout = new Alarm(connection.loop(), runtime.nanoClock, this::timedOut);
         timeout.fireBy(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
     }
@@ -117,13 +117,13 @@ final class DialStage implements Stage {
             connection.closeGracefully(null);
             connection.closeSocket();
         } else if (runtime.mayBeMisdirected(hello) && isSignOfOtherMachine(reason)) {
-            runtime.countMisdirected(peer(), reason, detail);
+            runtime.countMisdirected(peerDescription(), reason, detail);
             connection.closeGracefully(null);
         } else {
-            runtime.reportFault(peer(), reason, detail);
+            runtime.reportFault(peerDescription(), reason, detail);
             connection.closeGracefully(null);
         }
-        fail(LinkEnd.of(reason, "handshake with " + peer() + ": " + detail, reason == LinkReason.REVOKED));
+        fail(LinkEnd.of(reason, "handshake with " + peerDescription() + ": " + detail, reason == LinkReason.REVOKED));
     }
 
     /**
@@ -138,7 +138,7 @@ final class DialStage implements Stage {
         };
     }
 
-    private String peer() {
+    private String peerDescription() {
         return hello.to().equals(LinkKind.Mail.ANY_NODE)
                 ? connection.remoteHost()
                 : hello.to().toString();
@@ -160,7 +160,8 @@ final class DialStage implements Stage {
         runtime.countQuietEnd(LinkReason.CONNECTION_LOST);
         fail(LinkEnd.of(
                 LinkReason.CONNECTION_LOST,
-                "handshake with " + peer() + ": " + loss.detail() + " (check that both nodes use TLS, or neither)",
+                "handshake with " + peerDescription() + ": " + loss.detail()
+                        + " (check that both nodes use TLS, or neither)",
                 false));
     }
 

@@ -25,11 +25,11 @@ public final class LinkCounters {
     private final LongAdder bytesReceived = new LongAdder();
     private final LongAdder treeBytesSent = new LongAdder();
     private final LongAdder bulkBytesSent = new LongAdder();
-    private final LongAdder ignored = new LongAdder();
+    private final LongAdder ignoredMessages = new LongAdder();
     private final AtomicInteger sockets = new AtomicInteger();
     private final AtomicInteger peakSockets = new AtomicInteger();
     private final AtomicInteger lanLinks = new AtomicInteger();
-    private final AtomicInteger otherLinks = new AtomicInteger();
+    private final AtomicInteger nonLanLinks = new AtomicInteger();
     private final LoopStalls stalls = new LoopStalls();
     private final PeerCounters peers;
 
@@ -114,12 +114,12 @@ public final class LinkCounters {
      * round-trip time that the kernel reports, so the result is false on systems that report none.
      */
     public boolean hasOnlyLanNeighbours() {
-        return lanLinks.get() > 0 && otherLinks.get() == 0;
+        return lanLinks.get() > 0 && nonLanLinks.get() == 0;
     }
 
     /** Counts a tree link until its socket is closed. */
     void countTreeLink(Channel channel, boolean isOnLan) {
-        AtomicInteger links = isOnLan ? lanLinks : otherLinks;
+        AtomicInteger links = isOnLan ? lanLinks : nonLanLinks;
         links.incrementAndGet();
         channel.closeFuture().addListener(_ -> links.decrementAndGet());
     }
@@ -151,7 +151,7 @@ public final class LinkCounters {
 
     /** Received messages that were ignored because this release does not know their type. */
     public long messagesIgnored() {
-        return ignored.sum();
+        return ignoredMessages.sum();
     }
 
     /** The byte counts by peer name, over all links and restarts. Disconnected peers may be evicted. */
@@ -189,7 +189,7 @@ public final class LinkCounters {
     }
 
     void countIgnored() {
-        ignored.increment();
+        ignoredMessages.increment();
     }
 
     private LongAdder adder(LinkReason reason) {

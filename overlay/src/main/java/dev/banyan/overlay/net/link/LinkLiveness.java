@@ -92,7 +92,7 @@ public final class LinkLiveness {
     private long keepAliveNanos;
 
     private long phaseNanos;
-    private long keepAlives;
+    private long keepAliveCount;
 
     /** The time added to the timeouts because the peer sends keep-alives instead of pings. */
     private long idleAllowanceNanos;
@@ -102,7 +102,7 @@ public final class LinkLiveness {
 
     private long nextReportNanos;
     private long lossCount;
-    private long congestionNanos;
+    private long congestionAllowanceNanos;
     private long otherLinkReadNanos;
 
     /** Creates the detector of a new link. The handshake counts as received bytes, and a ping is due at once. */
@@ -143,7 +143,7 @@ public final class LinkLiveness {
      * Sets whether this node is short of CPU time. If that changed, returns true, and the caller must send {@link #STARVED} or
      * {@link #RECOVERED}.
      */
-    public boolean starved(long nowNanos, boolean nowStarved) {
+    public boolean setStarved(long nowNanos, boolean nowStarved) {
         boolean changed = starved != nowStarved;
         if (changed && starved && !suspect) {
             // The timeout is about to shrink. Measure the peer's silence from now, because the silence so far was
@@ -196,9 +196,9 @@ public final class LinkLiveness {
      * @param totalLossCount grows with packet loss in either direction
      */
     void reportCongestion(long nowNanos, long queueNanos, long totalLossCount) {
-        long remainingNanos =
-                (long) (CONGESTION_DECAY * congestionNanos) + (totalLossCount > lossCount ? LOSS_ALLOWANCE_NANOS : 0);
-        congestionNanos = Math.min(
+        long remainingNanos = (long) (CONGESTION_DECAY * congestionAllowanceNanos)
+                + (totalLossCount > lossCount ? LOSS_ALLOWANCE_NANOS : 0);
+        congestionAllowanceNanos = Math.min(
                 congestionNanosMax(), Math.max(remainingNanos, QUEUE_FACTOR * (queueNanos - HEALTHY_QUEUE_NANOS)));
         lossCount = totalLossCount;
         nextReportNanos = nowNanos + REPORT_INTERVAL_NANOS;
@@ -273,7 +273,7 @@ public final class LinkLiveness {
         }
         if (nowNanos - nextPingNanos() >= 0) {
             lastPingNanos = nowNanos;
-            boolean keepAlive = keepAliveNanos > 0 && ++keepAlives % KEEP_ALIVES_PER_PING != 0;
+            boolean keepAlive = keepAliveNanos > 0 && ++keepAliveCount % KEEP_ALIVES_PER_PING != 0;
             actions.add(keepAlive ? Action.KEEP_ALIVE : Action.PING);
         }
         return List.copyOf(actions);
@@ -299,7 +299,7 @@ public final class LinkLiveness {
     }
 
     private long deadAfterNanos() {
-        long congestedNanos = congestionNanos + Math.max(0, otherLinkReadNanos - lastReceivedNanos);
+        long congestedNanos = congestionAllowanceNanos + Math.max(0, otherLinkReadNanos - lastReceivedNanos);
         return settings.deadAfterNanos() + extraTimeoutNanos() + Math.min(congestionNanosMax(), congestedNanos);
     }
 
@@ -318,8 +318,8 @@ public final class LinkLiveness {
      */
     private long suspectAfterNanos() {
         long byRoundTrips = rtt.minNanos() * settings.suspectRoundTrips();
-        long usual = Math.max(settings.suspectAfterNanos(), byRoundTrips);
-        return Math.min(settings.deadAfterNanos(), falseAlarms.factor() * usual) + extraTimeoutNanos();
+        long baseTimeoutNanos = Math.max(settings.suspectAfterNanos(), byRoundTrips);
+        return Math.min(settings.deadAfterNanos(), falseAlarms.factor() * baseTimeoutNanos) + extraTimeoutNanos();
     }
 
     private long nextPingNanos() {
@@ -332,9 +332,9 @@ public final class LinkLiveness {
         }
         long lastAny = later(lastSentNanos, lastPingNanos);
         int factor = starved ? STARVED_PING_FACTOR : 1;
-        long idle = lastAny + factor * settings.pingAfterNanos();
-        long latest = lastPingNanos + factor * settings.pingEveryNanos();
-        return later(timersRestartedNanos, idle - latest < 0 ? idle : latest);
+        long afterSilenceNanos = lastAny + factor * settings.pingAfterNanos();
+        long periodicNanos = lastPingNanos + factor * settings.pingEveryNanos();
+        return later(timersRestartedNanos, afterSilenceNanos - periodicNanos < 0 ? afterSilenceNanos : periodicNanos);
     }
 
     private static long later(long oneNanos, long otherNanos) {

@@ -72,8 +72,8 @@ public final class LinkLoops {
      * other.
      */
     public static void atEndOfTurn(EventLoop loop, Runnable task) {
-        if (loop instanceof SingleThreadEventLoop turning && !(loop instanceof DefaultEventLoop)) {
-            turning.executeAfterEventLoopIteration(task);
+        if (loop instanceof SingleThreadEventLoop iteratingLoop && !(loop instanceof DefaultEventLoop)) {
+            iteratingLoop.executeAfterEventLoopIteration(task);
         } else {
             loop.execute(task);
         }

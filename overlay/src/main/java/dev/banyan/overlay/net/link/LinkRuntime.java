@@ -59,6 +59,7 @@ final class LinkRuntime {
     volatile boolean behindNat;
     /** The message with which a peer has refused this node as revoked; cleared when a link opens. */
     volatile Optional<String> revocationNotice = Optional.empty();
+
     volatile @Nullable SideChannel sideChannel;
     volatile @Nullable EnrolmentPort enrolment;
 
@@ -164,7 +165,7 @@ final class LinkRuntime {
     }
 
     /** Reserves one of the {@code max-connections} connection slots; returns false if none is free. */
-    boolean tryReserveSlot() {
+    boolean tryReserveConnectionSlot() {
         if (connectionCount.incrementAndGet() <= settings.maxConnections()) {
             return true;
         }
@@ -172,7 +173,7 @@ final class LinkRuntime {
         return false;
     }
 
-    void releaseSlot() {
+    void releaseConnectionSlot() {
         connectionCount.decrementAndGet();
     }
 

@@ -83,7 +83,7 @@ public final class LinkService implements AutoCloseable {
         this.runtime = runtime;
         this.transport = transport;
         runtime.tls.ifPresent(
-                tls -> tls.trust().onTrustReduced(() -> tellConnections(runtime, Connection::trustChanged)));
+                tls -> tls.trust().onTrustReduced(() -> notifyConnections(runtime, Connection::trustChanged)));
         this.server = listens ? Optional.of(bind()) : Optional.empty();
     }
 
@@ -297,7 +297,7 @@ public final class LinkService implements AutoCloseable {
         }
         runtime.counters.countAccepted();
         LinkSettings settings = runtime.settings;
-        if (!runtime.tryReserveSlot()) {
+        if (!runtime.tryReserveConnectionSlot()) {
             reject(channel, LinkReason.TOO_MANY_CONNECTIONS, settings.maxConnections() + " connections");
         } else {
             accept(channel);
@@ -312,7 +312,7 @@ public final class LinkService implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("{} cannot accept a connection", runtime.identity.node(), e);
             runtime.countQuietEnd(LinkReason.INTERNAL_ERROR);
-            runtime.releaseSlot();
+            runtime.releaseConnectionSlot();
             channel.close();
             return;
         }
@@ -373,7 +373,7 @@ public final class LinkService implements AutoCloseable {
         runtime.enrolment = port;
     }
 
-    private static void tellConnections(LinkRuntime runtime, Consumer<Connection> event) {
+    private static void notifyConnections(LinkRuntime runtime, Consumer<Connection> event) {
         try {
             runtime.connections.forEach(event);
         } catch (RejectedExecutionException e) {
@@ -422,7 +422,7 @@ public final class LinkService implements AutoCloseable {
                     listener,
                     LinkReason.CONNECT_FAILED,
                     "cannot connect to " + peer + ": it is behind emulated NAT");
-        } else if (!runtime.tryReserveSlot()) {
+        } else if (!runtime.tryReserveConnectionSlot()) {
             failLater(
                     loop,
                     listener,
@@ -437,7 +437,7 @@ public final class LinkService implements AutoCloseable {
             } else {
                 loop.schedule(connect, delayNanos, TimeUnit.NANOSECONDS).addListener(done -> {
                     if (done.isCancelled()) {
-                        runtime.releaseSlot();
+                        runtime.releaseConnectionSlot();
                         fail(listener, LinkReason.ABORTED, "this node has stopped", false);
                     }
                 });
@@ -445,10 +445,10 @@ public final class LinkService implements AutoCloseable {
         }
     }
 
-    private void connect(EventLoop loop, InetSocketAddress address, DialStage.Request call) {
+    private void connect(EventLoop loop, InetSocketAddress address, DialStage.Request request) {
         if (stopped.get()) {
-            runtime.releaseSlot();
-            fail(call.listener(), LinkReason.ABORTED, "this node has stopped", false);
+            runtime.releaseConnectionSlot();
+            fail(request.listener(), LinkReason.ABORTED, "this node has stopped", false);
             return;
         }
         Optional<HttpProxy> proxy = runtime.settings.proxy().proxyFor(address);
@@ -456,16 +456,16 @@ public final class LinkService implements AutoCloseable {
                 .clientBootstrap()
                 .clone(loop)
                 .resolver(
-                        call.hello().to().equals(LinkKind.Mail.ANY_NODE)
+                        request.hello().to().equals(LinkKind.Mail.ANY_NODE)
                                 ? HostLookup.RANDOM_ADDRESS
                                 : HostLookup.INSTANCE)
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         runtime.counters.countSocket(channel);
-                        LinkKind kind = call.hello().kind();
+                        LinkKind kind = request.hello().kind();
                         Connection connection = Connection.dialled(
-                                runtime, channel, kind, call.hello().to().name());
+                                runtime, channel, kind, request.hello().to().name());
                         register(connection);
                         proxy.ifPresent(via -> ProxyTunnel.install(
                                 connection, new ConnectExchange(via, address), runtime.settings.handshakeTimeout()));
@@ -475,24 +475,24 @@ public final class LinkService implements AutoCloseable {
         if (dial.isDone()) {
             // Handle a completed future directly. If no socket could be created, the channel has no event loop, and
             // Netty would start a thread of its own to call a listener.
-            onConnectDone(dial, address, proxy, call);
+            onConnectDone(dial, address, proxy, request);
         } else {
-            dial.addListener((ChannelFutureListener) done -> onConnectDone(done, address, proxy, call));
+            dial.addListener((ChannelFutureListener) done -> onConnectDone(done, address, proxy, request));
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     private void onConnectDone(
-            ChannelFuture done, InetSocketAddress address, Optional<HttpProxy> proxy, DialStage.Request call) {
+            ChannelFuture done, InetSocketAddress address, Optional<HttpProxy> proxy, DialStage.Request request) {
         Connection connection = done.channel().pipeline().get(Connection.class);
         if (done.isSuccess() && connection != null && !stopped.get()) {
-            DialStage stage = new DialStage(runtime, connection, call);
+            DialStage stage = new DialStage(runtime, connection, request);
             connection.setStage(stage);
             stage.sendHello();
             return;
         }
         if (connection == null) {
-            runtime.releaseSlot();
+            runtime.releaseConnectionSlot();
         } else {
             connection.dialFailed();
         }
@@ -500,14 +500,14 @@ public final class LinkService implements AutoCloseable {
             done.channel().close();
         }
         Throwable cause = done.cause();
-        NodeId peer = call.hello().to();
+        NodeId peer = request.hello().to();
         // If the dial went through a proxy, a refusal comes from the proxy and does not show that the peer is dead.
         boolean refused = proxy.isEmpty() && SocketErrors.isRefusal(cause);
         LinkReason reason = stopped.get()
                 ? LinkReason.ABORTED
                 : refused ? LinkReason.CONNECTION_REFUSED : LinkReason.CONNECT_FAILED;
         fail(
-                call.listener(),
+                request.listener(),
                 reason,
                 "cannot connect to " + (peer.equals(LinkKind.Mail.ANY_NODE) ? "" : peer + " at ") + address + ": "
                         + (cause == null

@@ -38,11 +38,11 @@ final class LinkTransport {
     /** Starts this node's own event loops, or uses those of the JVM if the settings ask for shared loops. */
     LinkTransport(LinkSettings settings, String nodeName) {
         this.settings = settings;
-        this.epoll = epoll(settings);
+        this.epoll = shouldUseEpoll(settings);
         this.lease = settings.shared() ? Optional.of(Loops.shared(epoll).lease()) : Optional.empty();
         this.loops = lease.map(shared -> shared.get())
                 .orElseGet(() -> Loops.start(settings.threads(), 1, "banyan-" + nodeName, epoll));
-        this.groupLoop = loops.groups().next();
+        this.groupLoop = loops.groupLoops().next();
     }
 
     /**
@@ -50,15 +50,15 @@ final class LinkTransport {
      * short of CPU time. The protocols that maintain the distribution trees therefore run on separate loops, because a
      * node that is silent for a second is suspected of having failed.
      *
-     * @param links the loops that accept connections and carry file transfers
-     * @param groups the loops that run the protocols of groups, and carry their tree links
+     * @param fileLoops the loops that accept connections and carry file transfers
+     * @param groupLoops the loops that run the protocols of groups, and carry their tree links
      */
-    private record Loops(EventLoopGroup links, EventLoopGroup groups) {
+    private record Loops(EventLoopGroup fileLoops, EventLoopGroup groupLoops) {
         private static final Map<Boolean, Shared<Loops>> SHARED = new ConcurrentHashMap<>();
 
-        static Loops start(int linkThreads, int groupThreads, String name, boolean epoll) {
+        static Loops start(int fileThreads, int groupThreads, String name, boolean epoll) {
             return new Loops(
-                    LinkLoops.start(linkThreads, name + "-link", epoll),
+                    LinkLoops.start(fileThreads, name + "-link", epoll),
                     LinkLoops.start(groupThreads, name + "-group", epoll));
         }
 
@@ -66,14 +66,14 @@ final class LinkTransport {
             int processors = Runtime.getRuntime().availableProcessors();
             return SHARED.computeIfAbsent(
                     epoll,
-                    kind -> new Shared<>(
-                            () -> start(processors, processors, "banyan-shared", kind), loops -> loops.stop(0)));
+                    useEpoll -> new Shared<>(
+                            () -> start(processors, processors, "banyan-shared", useEpoll), loops -> loops.stop(0)));
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // a listener on these futures would start Netty's global executor
         void stop(long atMostMillis) {
-            links.shutdownGracefully(0, atMostMillis, TimeUnit.MILLISECONDS);
-            groups.shutdownGracefully(0, atMostMillis, TimeUnit.MILLISECONDS);
+            fileLoops.shutdownGracefully(0, atMostMillis, TimeUnit.MILLISECONDS);
+            groupLoops.shutdownGracefully(0, atMostMillis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -89,13 +89,13 @@ final class LinkTransport {
     void awaitStop(long atMostMillis) {
         if (lease.isEmpty()) {
             long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(atMostMillis);
-            for (EventLoopGroup group : List.of(loops.links(), loops.groups())) {
+            for (EventLoopGroup group : List.of(loops.fileLoops(), loops.groupLoops())) {
                 group.terminationFuture().awaitUninterruptibly(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             }
         }
     }
 
-    private static boolean epoll(LinkSettings settings) {
+    private static boolean shouldUseEpoll(LinkSettings settings) {
         if (settings.transport() == LinkSettings.Transport.EPOLL && EpollSupport.UNAVAILABILITY_CAUSE.isPresent()) {
             throw new LinkServiceException("banyan.link.transport is epoll, which cannot be loaded on this machine: "
                     + EpollSupport.UNAVAILABILITY_CAUSE.get()
@@ -105,7 +105,7 @@ final class LinkTransport {
     }
 
     EventLoopGroup fileLoops() {
-        return loops.links();
+        return loops.fileLoops();
     }
 
     EventLoop groupLoop() {
@@ -114,7 +114,7 @@ final class LinkTransport {
 
     /** Whether the calling thread is one of this node's event loops. */
     boolean isOwnThread() {
-        return Stream.of(loops.links(), loops.groups())
+        return Stream.of(loops.fileLoops(), loops.groupLoops())
                 .flatMap(group -> StreamSupport.stream(group.spliterator(), false))
                 .anyMatch(EventExecutor::inEventLoop);
     }
@@ -122,7 +122,7 @@ final class LinkTransport {
     @SuppressWarnings("deprecation") // Netty 4.1 lacks the new name of RCVBUF_ALLOCATOR
     ServerBootstrap serverBootstrap() {
         ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(loops.links())
+                .group(loops.fileLoops())
                 .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -139,7 +139,7 @@ final class LinkTransport {
     @SuppressWarnings("deprecation") // Netty 4.1 lacks the new name of RCVBUF_ALLOCATOR
     Bootstrap clientBootstrap() {
         Bootstrap bootstrap = new Bootstrap()
-                .group(loops.links())
+                .group(loops.fileLoops())
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         Math.min(Integer.MAX_VALUE, settings.handshakeTimeout().toMillis()))

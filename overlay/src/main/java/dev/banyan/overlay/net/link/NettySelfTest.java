@@ -20,10 +20,10 @@ public final class NettySelfTest {
      */
     public static void run() {
         ByteBuf direct = BufferPools.MESSAGES.directBuffer().writeInt(1);
-        ByteBuf both = Unpooled.wrappedBuffer(direct, Unpooled.buffer().writeInt(2));
+        ByteBuf composite = Unpooled.wrappedBuffer(direct, Unpooled.buffer().writeInt(2));
         EmbeddedChannel channel = new EmbeddedChannel(new FixedLengthFrameDecoder(Integer.BYTES));
-        channel.writeOutbound(both.retainedDuplicate());
-        channel.writeInbound(both);
+        channel.writeOutbound(composite.retainedDuplicate());
+        channel.writeInbound(composite);
         channel.finishAndReleaseAll();
     }
 }

@@ -24,7 +24,7 @@ final class OneWayDelay {
     private static final int BATCHES_MAX = 512;
 
     /** The base delay is raised by 1 ms per this interval, which compensates for a clock drift of up to 200 ppm. */
-    private static final long DRIFT_NANOS = 5_000_000_000L;
+    private static final long DRIFT_INTERVAL_NANOS = 5_000_000_000L;
 
     /**
      * The bytes sent between two calls of {@link #sent}: those after offset {@code fromBytes}, up to {@code toBytes}.
@@ -83,12 +83,12 @@ final class OneWayDelay {
         // earliest possible sending time, and the current delay from the latest, so that this uncertainty never looks
         // like queueing.
         long arrivedMillis = receipt >>> Integer.SIZE;
-        long longestMillis =
+        long longestDelayMillis =
                 arrivedMillis - (bytes == batch.toBytes() ? batch.toNanos() : batch.fromNanos()) / NANOS_PER_MILLI;
         measuredNanos = batch.toNanos();
-        if (!hasBase || millisAboveBase(longestMillis) < 0) {
+        if (!hasBase || millisAboveBase(longestDelayMillis) < 0) {
             hasBase = true;
-            baseMillis = longestMillis;
+            baseMillis = longestDelayMillis;
             baseMeasuredNanos = measuredNanos;
         }
         queueNanos = NANOS_PER_MILLI * Math.max(0, millisAboveBase(arrivedMillis - measuredNanos / NANOS_PER_MILLI));
@@ -105,7 +105,7 @@ final class OneWayDelay {
     }
 
     private long millisAboveBase(long delayMillis) {
-        long wrapped = delayMillis - baseMillis - (measuredNanos - baseMeasuredNanos) / DRIFT_NANOS;
+        long wrapped = delayMillis - baseMillis - (measuredNanos - baseMeasuredNanos) / DRIFT_INTERVAL_NANOS;
         return (wrapped << (Long.SIZE - TIME_BITS)) >> (Long.SIZE - TIME_BITS);
     }
 }

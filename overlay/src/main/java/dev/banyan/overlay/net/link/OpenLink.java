@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class OpenLink implements Link, Stage {
     private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
     /** Up to this payload size, copying the payload behind the frame header is cheaper than queueing two buffers. */
-    private static final int COPY_BYTES = 512;
+    private static final int COPY_BYTES_MAX = 512;
 
     /** The result of the handshake. */
     record Negotiated(NodeId peer, LinkKind kind, String group, int version, boolean dialled) {}
@@ -72,7 +72,7 @@ final class OpenLink implements Link, Stage {
     private volatile boolean writeFailed;
 
     /** Whether the link has been full since the last call of {@link LinkListener#drained}. */
-    private volatile boolean owesDrained;
+    private volatile boolean drainedCallbackDue;
 
     private final Alarm livenessTimer;
 
@@ -91,8 +91,9 @@ final class OpenLink implements Link, Stage {
         this.negotiated = negotiated;
         this.listener = listener;
         this.bulk = negotiated.kind() instanceof LinkKind.Bulk;
-        boolean hasSide = negotiated.kind() instanceof LinkKind.Tree || negotiated.kind() instanceof LinkKind.Mail;
-        this.sideChannel = hasSide ? runtime.sideChannel : null;
+        boolean carriesSideChannel =
+                negotiated.kind() instanceof LinkKind.Tree || negotiated.kind() instanceof LinkKind.Mail;
+        this.sideChannel = carriesSideChannel ? runtime.sideChannel : null;
         LinkSettings settings = runtime.settings;
         this.rules = FrameRules.open(negotiated.kind(), settings);
         this.outbound = bulk
@@ -137,7 +138,7 @@ final class OpenLink implements Link, Stage {
         connection.setStage(link);
         runtime.counters.countOpened();
         runtime.revocationNotice = Optional.empty();
-        link.countFullRate(!link.isMail());
+        link.setFullRate(!link.isMail());
         SideChannel sideChannel = link.sideChannel;
         if (sideChannel != null) {
             link.runCallback(() -> sideChannel.opened(link));
@@ -242,15 +243,15 @@ final class OpenLink implements Link, Stage {
         }
         // The caller will wait for drained(), so request that callback. Test again, because the event loop may have
         // drained the queue just before the request.
-        owesDrained = true;
+        drainedCallbackDue = true;
         return hasRoom();
     }
 
     private boolean hasRoom() {
-        return !ended && !writeFailed && unsent.get() < roomBytes();
+        return !ended && !writeFailed && unsent.get() < unsentSoftLimitBytes();
     }
 
-    private long roomBytes() {
+    private long unsentSoftLimitBytes() {
         return bulkSocket == null ? runtime.settings.unsentLimit() : bulkSocket.roomBytes();
     }
 
@@ -366,8 +367,8 @@ final class OpenLink implements Link, Stage {
             fail(LinkReason.PEER_DOES_NOT_READ, total + " bytes unsent; at most " + hardLimitBytes + " are allowed");
             return false;
         }
-        if (total >= roomBytes()) {
-            owesDrained = true;
+        if (total >= unsentSoftLimitBytes()) {
+            drainedCallbackDue = true;
         }
         return true;
     }
@@ -380,19 +381,19 @@ final class OpenLink implements Link, Stage {
             long phase = new SplittableRandom(runtime.identity.node().digest()).nextInt();
             liveness.received(connection.lastReadNanos());
             liveness.setKeepAlive(runtime.now(), keepAliveNanos, phase);
-            countFullRate(liveness.keepAliveNanos() == 0);
+            setFullRate(liveness.keepAliveNanos() == 0);
             livenessTimer.fireBy(liveness.nextWakeNanos());
         }
     }
 
-    private void countStarvedPeer(boolean isStarved) {
+    private void setStarvedPeer(boolean isStarved) {
         if (isStarved != starvedPeer) {
             starvedPeer = isStarved;
             runtime.starvedNeighbours.addAndGet(isStarved ? 1 : -1);
         }
     }
 
-    private void countFullRate(boolean isFullRate) {
+    private void setFullRate(boolean isFullRate) {
         if (isFullRate != fullRate) {
             fullRate = isFullRate;
             runtime.fullRateLinks.addAndGet(isFullRate ? 1 : -1);
@@ -432,14 +433,14 @@ final class OpenLink implements Link, Stage {
         }
     }
 
-    private void enqueue(int type, ByteBuf payload, long bytes) {
+    private void enqueue(int type, ByteBuf payload, long frameBytes) {
         if (ended) {
-            drop(List.of(payload), bytes);
+            drop(List.of(payload), frameBytes);
             return;
         }
         ByteBufAllocator allocator = connection.channel().alloc();
         int payloadBytes = payload.readableBytes();
-        if (payloadBytes <= COPY_BYTES) {
+        if (payloadBytes <= COPY_BYTES_MAX) {
             ByteBuf whole = FrameEncoder.copyOf(allocator, type, payload);
             payload.release();
             outbound.write(whole);
@@ -452,10 +453,10 @@ final class OpenLink implements Link, Stage {
         liveness.sent(runtime.now());
     }
 
-    private void enqueue(int type, int payloadBytes, ByteBuf head, List<ByteBuf> rest, long bytes) {
+    private void enqueue(int type, int payloadBytes, ByteBuf head, List<ByteBuf> rest, long frameBytes) {
         if (ended) {
             head.release();
-            drop(rest, bytes);
+            drop(rest, frameBytes);
             return;
         }
         FrameEncoder.prependHeader(head, type, payloadBytes);
@@ -480,7 +481,7 @@ final class OpenLink implements Link, Stage {
             runtime.counters.countBytesSent(bulk, bytes);
             peerBytes.countSent(bytes);
             if (bulkSocket != null) {
-                bulkSocket.written();
+                bulkSocket.onWritten();
             } else if (!bulk) {
                 runtime.upLimit.chargeUnpaced(bytes);
             }
@@ -489,19 +490,19 @@ final class OpenLink implements Link, Stage {
             // until the link is full would otherwise never yield the event loop.
             writeFailed = true;
         }
-        if (unsent.getAndAdd(-bytes) >= roomBytes()) {
-            owesDrained = true;
+        if (unsent.getAndAdd(-bytes) >= unsentSoftLimitBytes()) {
+            drainedCallbackDue = true;
         }
         notifyIfDrained();
     }
 
     private void notifyIfDrained() {
-        long left = unsent.get();
-        if (left >= roomBytes()) {
+        long unsentNow = unsent.get();
+        if (unsentNow >= unsentSoftLimitBytes()) {
             // The send queue's limit can shrink, so the link can become full without a send.
-            owesDrained = true;
-        } else if (owesDrained && left < runtime.settings.unsentLimit() / 2 && hasRoom()) {
-            owesDrained = false;
+            drainedCallbackDue = true;
+        } else if (drainedCallbackDue && unsentNow < runtime.settings.unsentLimit() / 2 && hasRoom()) {
+            drainedCallbackDue = false;
             runCallback(() -> listener.drained(this));
         }
     }
@@ -509,8 +510,8 @@ final class OpenLink implements Link, Stage {
     private void sendPingOrPong(int type, long token) {
         ByteBuf whole = FrameEncoder.pingOrPong(connection.channel().alloc(), type, token);
         long total = unsent.addAndGet(whole.readableBytes());
-        if (total >= roomBytes()) {
-            owesDrained = true;
+        if (total >= unsentSoftLimitBytes()) {
+            drainedCallbackDue = true;
         }
         outbound.write(whole);
         if (total > hardLimitBytes) {
@@ -537,7 +538,7 @@ final class OpenLink implements Link, Stage {
                     frame.release();
                 }
             }
-            case FrameTypes.SIDE -> passToSide(frame);
+            case FrameTypes.SIDE -> passToSideChannel(frame);
             default -> runCallback(() -> listener.received(this, frame));
         }
         if (liveness.suspect() && !ended) {
@@ -545,7 +546,7 @@ final class OpenLink implements Link, Stage {
         }
     }
 
-    private void passToSide(Frame frame) {
+    private void passToSideChannel(Frame frame) {
         byte[] payload = ByteBufUtil.getBytes(frame.payload());
         frame.release();
         SideChannel channel = sideChannel;
@@ -578,7 +579,7 @@ final class OpenLink implements Link, Stage {
                 rttNanos = liveness.rttNanos().orElse(-1);
                 runCallback(() -> listener.rttMeasured(this, sample));
             });
-            countStarvedPeer(!ended && negotiated.kind() instanceof LinkKind.Tree && liveness.isPeerStarved());
+            setStarvedPeer(!ended && negotiated.kind() instanceof LinkKind.Tree && liveness.isPeerStarved());
         }
     }
 
@@ -600,7 +601,7 @@ final class OpenLink implements Link, Stage {
         long now = runtime.now();
         runtime.counters.stalls().recordLateness(connection.loop(), now, now - liveness.nextWakeNanos());
         boolean starved = runtime.isStarved();
-        if (liveness.starved(now, starved)) {
+        if (liveness.setStarved(now, starved)) {
             long notice = starved ? LinkLiveness.STARVED : LinkLiveness.RECOVERED;
             sendPingOrPong(FrameTypes.PONG, notice);
         }
@@ -720,8 +721,8 @@ final class OpenLink implements Link, Stage {
 
     private void end(LinkEnd end) {
         ended = true;
-        countFullRate(false);
-        countStarvedPeer(false);
+        setFullRate(false);
+        setStarvedPeer(false);
         if (bulkSocket != null) {
             bulkSocket.close();
         }

@@ -23,17 +23,17 @@ abstract class Outbound {
     }
 
     private final Channel channel;
-    private final WriteListener written;
+    private final WriteListener listener;
     private boolean flushScheduled;
 
-    private Outbound(Channel channel, WriteListener written) {
+    private Outbound(Channel channel, WriteListener listener) {
         this.channel = channel;
-        this.written = written;
+        this.listener = listener;
     }
 
     /** Creates a writer without rate limits. */
-    static Outbound direct(Channel channel, WriteListener written) {
-        return new Direct(channel, written);
+    static Outbound direct(Channel channel, WriteListener listener) {
+        return new Direct(channel, listener);
     }
 
     /**
@@ -42,8 +42,8 @@ abstract class Outbound {
      * @param pacers in the order in which they are asked; at least one
      * @param weight see {@link Pacer.Sender#weight}
      */
-    static Outbound paced(Channel channel, WriteListener written, List<Pacer> pacers, int weight) {
-        return new Paced(channel, written, pacers, weight);
+    static Outbound paced(Channel channel, WriteListener listener, List<Pacer> pacers, int weight) {
+        return new Paced(channel, listener, pacers, weight);
     }
 
     /** Writes a buffer and takes ownership of it. */
@@ -83,7 +83,7 @@ abstract class Outbound {
     }
 
     final void reportLost(long bytes) {
-        written.written(bytes, false);
+        listener.written(bytes, false);
     }
 
     /** Writes buffers to the channel. Writes complete in order, so a listener on the last buffer covers all of them. */
@@ -95,8 +95,8 @@ abstract class Outbound {
             channel.write(buffers.get(i));
         }
         ByteBuf last = buffers.getLast();
-        long all = bytes + last.readableBytes();
-        channel.write(last).addListener((ChannelFutureListener) done -> written.written(all, done.isSuccess()));
+        long totalBytes = bytes + last.readableBytes();
+        channel.write(last).addListener((ChannelFutureListener) done -> listener.written(totalBytes, done.isSuccess()));
         if (!flushScheduled) {
             flushScheduled = true;
             LinkLoops.atEndOfTurn(channel.eventLoop(), () -> {
@@ -111,8 +111,8 @@ abstract class Outbound {
     }
 
     private static final class Direct extends Outbound {
-        Direct(Channel channel, WriteListener written) {
-            super(channel, written);
+        Direct(Channel channel, WriteListener listener) {
+            super(channel, listener);
         }
 
         @Override
@@ -143,8 +143,8 @@ abstract class Outbound {
         private long requestedBytes;
         private boolean discarded;
 
-        Paced(Channel channel, WriteListener written, List<Pacer> pacers, int weight) {
-            super(channel, written);
+        Paced(Channel channel, WriteListener listener, List<Pacer> pacers, int weight) {
+            super(channel, listener);
             this.weight = weight;
             for (int i = 0; i < pacers.size(); i++) {
                 clients.add(new PacerClient(i, pacers.get(i)));
@@ -242,10 +242,10 @@ abstract class Outbound {
 
         private void writeGranted(int bytes) {
             requestedBytes -= bytes;
-            int left = bytes;
-            while (left > 0 && !queue.isEmpty()) {
+            int remainingBytes = bytes;
+            while (remainingBytes > 0 && !queue.isEmpty()) {
                 ByteBuf head = queue.element();
-                int part = Math.min(left, head.readableBytes());
+                int part = Math.min(remainingBytes, head.readableBytes());
                 if (part == head.readableBytes()) {
                     queue.remove();
                     writeToSocket(List.of(head));
@@ -253,7 +253,7 @@ abstract class Outbound {
                     writeToSocket(List.of(head.readRetainedSlice(part)));
                 }
                 queuedBytes.addAndGet(-part);
-                left -= part;
+                remainingBytes -= part;
             }
             if (queue.isEmpty()) {
                 runOnEmpty();

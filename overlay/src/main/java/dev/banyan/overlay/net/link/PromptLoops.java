@@ -38,14 +38,14 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
     @Override
     protected IoEventLoop newChild(Executor executor, IoHandlerFactory handler, Object... unused) {
         Promise<Boolean> terminated = ImmediateEventExecutor.INSTANCE.newPromise();
-        Executor reporting = loop -> executor.execute(() -> {
+        Executor signalsTermination = loop -> executor.execute(() -> {
             try {
                 loop.run();
             } finally {
                 terminated.trySuccess(true);
             }
         });
-        return new Loop(this, reporting, handler, terminated);
+        return new Loop(this, signalsTermination, handler, terminated);
     }
 
     /**

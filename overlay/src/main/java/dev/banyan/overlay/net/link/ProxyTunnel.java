@@ -68,10 +68,10 @@ final class ProxyTunnel extends ChannelDuplexHandler {
 
     /** Describes why a connection attempt through the given proxy has failed. */
     static String describeFailure(HttpProxy proxy, Throwable cause) {
-        Throwable named = cause instanceof ProxyException || cause instanceof NodeStoppedException
+        Throwable described = cause instanceof ProxyException || cause instanceof NodeStoppedException
                 ? cause
                 : ProxyException.unreachable(proxy, SocketErrors.describe(cause));
-        return String.valueOf(named.getMessage());
+        return String.valueOf(described.getMessage());
     }
 
     @Override
@@ -145,9 +145,9 @@ final class ProxyTunnel extends ChannelDuplexHandler {
             return;
         }
         // Close from this handler's context to bypass the TLS handler, which would send an alert to the proxy.
-        ChannelHandlerContext own = channel.pipeline().context(this);
-        if (own != null) {
-            own.close();
+        ChannelHandlerContext ownContext = channel.pipeline().context(this);
+        if (ownContext != null) {
+            ownContext.close();
         }
         pending.tryFailure(cause);
     }

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
     private static final int BYTES_MIN = 2048;
-    private static final int FIRST_BYTES = 16_384;
-    private static final int BYTES_MAX = 128 << 10;
+    private static final int INITIAL_BYTES = 16_384;
+    private static final int ADAPTIVE_BYTES_MAX = 128 << 10;
     private static final int BULK_BYTES_MAX = 1 << 20;
 
     /** The maximum number of consecutive reads from one socket before the loop serves the others. */
     private static final int READS_PER_TURN = 4;
 
     ReadBuffers() {
-        super(BYTES_MIN, FIRST_BYTES, BYTES_MAX);
+        super(BYTES_MIN, INITIAL_BYTES, ADAPTIVE_BYTES_MAX);
         // Netty sets its default number of reads only on the allocator that it creates itself. Without this call, a
         // custom allocator would read just once per iteration of the event loop.
         maxMessagesPerRead(READS_PER_TURN);
@@ -38,10 +38,10 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
         private final ExtendedHandle adaptive;
         private @Nullable ChannelConfig config;
 
-        /** The buffer size for the next read on a bulk link. Used only if it exceeds {@link #BYTES_MAX}. */
+        /** The buffer size for the next read on a bulk link. Used only if it exceeds {@link #ADAPTIVE_BYTES_MAX}. */
         private int bulkBufferBytes;
 
-        private long turnBytes;
+        private long bytesReadThisTurn;
 
         BulkHandle(ExtendedHandle adaptive) {
             super(adaptive);
@@ -51,7 +51,7 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
         @Override
         public void reset(ChannelConfig current) {
             config = current;
-            turnBytes = 0;
+            bytesReadThisTurn = 0;
             super.reset(current);
         }
 
@@ -59,14 +59,16 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
         public ByteBuf allocate(ByteBufAllocator allocator) {
             // A bulk link is recognised by its allocator, FILES. Get it from the channel's configuration, because epoll
             // passes a wrapper to this method.
-            return bulkBufferBytes > BYTES_MAX && config != null && BufferPools.FILES.equals(config.getAllocator())
+            return bulkBufferBytes > ADAPTIVE_BYTES_MAX
+                            && config != null
+                            && BufferPools.FILES.equals(config.getAllocator())
                     ? allocator.ioBuffer(bulkBufferBytes)
                     : super.allocate(allocator);
         }
 
         @Override
         public void lastBytesRead(int bytes) {
-            turnBytes += Math.max(0, bytes);
+            bytesReadThisTurn += Math.max(0, bytes);
             super.lastBytesRead(bytes);
         }
 
@@ -76,7 +78,8 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
             boolean paused = config == null || !config.isAutoRead();
             bulkBufferBytes = paused
                     ? 0
-                    : (int) Math.min(BULK_BYTES_MAX, Math.max(Long.highestOneBit(turnBytes), bulkBufferBytes / 2));
+                    : (int) Math.min(
+                            BULK_BYTES_MAX, Math.max(Long.highestOneBit(bytesReadThisTurn), bulkBufferBytes / 2));
             super.readComplete();
         }
 

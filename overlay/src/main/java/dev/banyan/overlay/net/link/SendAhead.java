@@ -47,15 +47,16 @@ final class SendAhead {
 
     /** Updates the limit, given the total bytes that the peer has acknowledged. */
     void acked(long nowNanos, long totalBytes) {
-        long nanos = nowNanos - windowStartNanos;
-        long wanted = (long) ((double) (totalBytes - windowStartBytes) * aheadNanos / Math.max(nanos, WINDOW_NANOS));
-        if (nanos >= WINDOW_NANOS) {
-            if (nanos < PAUSE_NANOS) {
-                limitBytes = Math.max(BYTES_MIN, Math.min(wanted, Math.min(BYTES_MAX, 2 * limitBytes)));
+        long elapsedNanos = nowNanos - windowStartNanos;
+        long targetBytes =
+                (long) ((double) (totalBytes - windowStartBytes) * aheadNanos / Math.max(elapsedNanos, WINDOW_NANOS));
+        if (elapsedNanos >= WINDOW_NANOS) {
+            if (elapsedNanos < PAUSE_NANOS) {
+                limitBytes = Math.max(BYTES_MIN, Math.min(targetBytes, Math.min(BYTES_MAX, 2 * limitBytes)));
             }
             windowStartNanos = nowNanos;
             windowStartBytes = totalBytes;
         }
-        limitBytes = Math.max(limitBytes, Math.min(wanted, fastGrowthBytes));
+        limitBytes = Math.max(limitBytes, Math.min(targetBytes, fastGrowthBytes));
     }
 }

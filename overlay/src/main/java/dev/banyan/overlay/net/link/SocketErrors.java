@@ -18,9 +18,9 @@ final class SocketErrors {
 
     /** Whether the peer's kernel ended the connection because its process closed the socket or exited. */
     static boolean isEndByPeer(IOException cause) {
-        if (cause instanceof NativeIoException numbered) {
-            return numbered.expectedErr() == Errors.ERRNO_ECONNRESET_NEGATIVE
-                    || numbered.expectedErr() == Errors.ERRNO_EPIPE_NEGATIVE;
+        if (cause instanceof NativeIoException nativeError) {
+            return nativeError.expectedErr() == Errors.ERRNO_ECONNRESET_NEGATIVE
+                    || nativeError.expectedErr() == Errors.ERRNO_EPIPE_NEGATIVE;
         }
         // The JDK uses a fixed message for a reset during a read, and the system's message for other errors.
         String text = String.valueOf(cause.getMessage());

@@ -16,15 +16,15 @@ final class TcpInfo {
     /** The size of the structure in Linux 5.4. Later versions only append to it. */
     static final int BYTES = 232;
 
-    private static final long LOCAL_RTT_NANOS = 1_000_000;
+    private static final long LOCAL_RTT_MAX_NANOS = 1_000_000;
 
     private final ByteBuffer struct;
-    private final int requestBytes;
-    private final int responseBytes;
+    private final int proxyRequestBytes;
+    private final int proxyResponseBytes;
 
     TcpInfo(ByteBuffer struct, ProxyTunnel.@Nullable Opened tunnel) {
-        this.requestBytes = tunnel == null ? 0 : tunnel.requestBytes();
-        this.responseBytes = tunnel == null ? 0 : tunnel.responseBytes();
+        this.proxyRequestBytes = tunnel == null ? 0 : tunnel.requestBytes();
+        this.proxyResponseBytes = tunnel == null ? 0 : tunnel.responseBytes();
         this.struct = struct.order(ByteOrder.nativeOrder());
     }
 
@@ -40,7 +40,7 @@ final class TcpInfo {
 
     /** Whether the lowest round-trip time is under 1 ms, which suggests that the peer is on this host or its LAN. */
     boolean isLocal() {
-        return minRttNanos() < LOCAL_RTT_NANOS;
+        return minRttNanos() < LOCAL_RTT_MAX_NANOS;
     }
 
     /** The queueing delay of both directions together, including delayed acknowledgements. */
@@ -65,7 +65,7 @@ final class TcpInfo {
 
     /** Total bytes sent, without retransmissions; inaccurate if this host has dropped packets. Requires Linux 4.19. */
     long sentBytes() {
-        return Math.max(0, struct.getLong(200) - retransmittedBytes() - requestBytes);
+        return Math.max(0, struct.getLong(200) - retransmittedBytes() - proxyRequestBytes);
     }
 
     /** Total bytes retransmitted. */
@@ -75,7 +75,7 @@ final class TcpInfo {
 
     /** Total bytes acknowledged in order. At the end that opened the connection, the SYN counts as one more byte. */
     long ackedBytes() {
-        return struct.getLong(120) - requestBytes;
+        return struct.getLong(120) - proxyRequestBytes;
     }
 
     /** Total bytes acknowledged, with an estimate for selective acknowledgements. */
@@ -85,7 +85,7 @@ final class TcpInfo {
 
     /** Total bytes received in order, whether or not this process has read them. */
     long receivedBytes() {
-        return struct.getLong(128) - responseBytes;
+        return struct.getLong(128) - proxyResponseBytes;
     }
 
     /** Total segments retransmitted or received out of order. */

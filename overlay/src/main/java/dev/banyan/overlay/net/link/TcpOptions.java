@@ -18,10 +18,10 @@ final class TcpOptions {
     private static final Logger LOG = LoggerFactory.getLogger(TcpOptions.class);
     private static final int SOL_SOCKET = 1;
     private static final int SOL_TCP = 6;
-    private static final int NAME_BYTES = 16;
+    private static final int CONGESTION_NAME_BYTES = 16;
     private static final RawUnixChannelOption INFO = new RawUnixChannelOption("TCP_INFO", SOL_TCP, 11, TcpInfo.BYTES);
     private static final RawUnixChannelOption CONGESTION =
-            new RawUnixChannelOption("TCP_CONGESTION", SOL_TCP, 13, NAME_BYTES);
+            new RawUnixChannelOption("TCP_CONGESTION", SOL_TCP, 13, CONGESTION_NAME_BYTES);
     private static final IntegerUnixChannelOption PACING =
             new IntegerUnixChannelOption("SO_MAX_PACING_RATE", SOL_SOCKET, 47);
 
@@ -51,7 +51,7 @@ final class TcpOptions {
         return set(
                 channel,
                 CONGESTION,
-                ByteBuffer.wrap(Arrays.copyOf(name.getBytes(StandardCharsets.US_ASCII), NAME_BYTES)));
+                ByteBuffer.wrap(Arrays.copyOf(name.getBytes(StandardCharsets.US_ASCII), CONGESTION_NAME_BYTES)));
     }
 
     /** Limits the unsent bytes that the kernel accepts. The kernel may exceed the limit by up to 64 KiB. */

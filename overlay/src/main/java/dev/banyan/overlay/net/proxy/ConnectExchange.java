@@ -17,8 +17,8 @@ public final class ConnectExchange {
     /** The maximum total size of the response headers, including those of interim responses. */
     static final int RESPONSE_BYTES_MAX = 16 << 10;
 
-    private static final String VERSION = "HTTP/1.";
-    private static final Pattern STATUS = Pattern.compile("HTTP/1\\.\\d +([1-5]\\d\\d)(?: .*)?", Pattern.DOTALL);
+    private static final String VERSION_PREFIX = "HTTP/1.";
+    private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.\\d +([1-5]\\d\\d)(?: .*)?", Pattern.DOTALL);
 
     private final HttpProxy proxy;
     private final InetSocketAddress target;
@@ -53,12 +53,12 @@ public final class ConnectExchange {
 
     /** Encodes the request. The result contains the proxy's user name and password, if any. */
     public byte[] request() {
-        String login = proxy.url()
+        String authorizationHeader = proxy.url()
                 .credentials()
                 .map(text -> Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)))
                 .map(encoded -> "Proxy-Authorization: Basic " + encoded + "\r\n")
                 .orElse("");
-        return ("CONNECT " + authority() + " HTTP/1.1\r\nHost: " + authority() + "\r\n" + login + "\r\n")
+        return ("CONNECT " + authority() + " HTTP/1.1\r\nHost: " + authority() + "\r\n" + authorizationHeader + "\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -79,7 +79,9 @@ public final class ConnectExchange {
         }
         if (next != '\n') {
             line.append((char) Byte.toUnsignedInt(next));
-            if (status == 0 && line.length() <= VERSION.length() && !VERSION.startsWith(line.toString())) {
+            if (status == 0
+                    && line.length() <= VERSION_PREFIX.length()
+                    && !VERSION_PREFIX.startsWith(line.toString())) {
                 throw malformed("does not respond in HTTP");
             }
             return false;
@@ -87,7 +89,7 @@ public final class ConnectExchange {
         String text = line.toString().stripTrailing();
         line.setLength(0);
         if (status == 0) {
-            status = status(text);
+            status = parseStatusOrThrow(text);
         } else if (text.isEmpty() && status < 200) {
             status = 0;
         } else {
@@ -96,8 +98,8 @@ public final class ConnectExchange {
         return false;
     }
 
-    private int status(String statusLine) throws ProxyException {
-        Matcher parts = STATUS.matcher(statusLine);
+    private int parseStatusOrThrow(String statusLine) throws ProxyException {
+        Matcher parts = STATUS_LINE.matcher(statusLine);
         if (!parts.matches()) {
             throw malformed("does not respond in HTTP");
         }
@@ -109,27 +111,27 @@ public final class ConnectExchange {
     }
 
     private ProxyException refusal(int code) {
-        String http = " (HTTP " + code + "); ";
+        String statusSuffix = " (HTTP " + code + "); ";
         // Some proxies reject a wrong password with 401.
         if (code == 407 || code == 401) {
             return new ProxyException(
                     proxy,
                     proxy.url().credentials().isEmpty()
-                            ? "requires authentication" + http + "add USER:PASSWORD@ to its URL"
-                            : "rejected the user and password" + http
+                            ? "requires authentication" + statusSuffix + "add USER:PASSWORD@ to its URL"
+                            : "rejected the user and password" + statusSuffix
                                     + "correct them in its URL, and check that it allows Basic authentication",
                     true);
         }
         if (code >= 500 || code == 408 || code == 429) {
             return new ProxyException(
                     proxy,
-                    "cannot reach " + authority() + http
+                    "cannot reach " + authority() + statusSuffix
                             + "check that the node is running, and that the proxy can resolve and reach it",
                     false);
         }
         return new ProxyException(
                 proxy,
-                "refused a tunnel to " + authority() + http
+                "refused a tunnel to " + authority() + statusSuffix
                         + "allow CONNECT to this host and port there, or run that node on port 443",
                 true);
     }

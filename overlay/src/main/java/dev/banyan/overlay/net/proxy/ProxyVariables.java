@@ -21,13 +21,13 @@ public final class ProxyVariables {
      * Returns the distinct proxies that apply to at least one of the targets, in order of precedence.
      *
      * @param noProxy patterns in addition to those of {@code no_proxy}
-     * @param skipped receives a message for each variable that names no HTTP proxy
+     * @param onSkipped receives a message for each variable that names no HTTP proxy
      */
     public static List<ProxySettings> read(
             Map<String, String> environment,
             List<String> noProxy,
             List<InetSocketAddress> targets,
-            Consumer<String> skipped) {
+            Consumer<String> onSkipped) {
         List<InetSocketAddress> remote = targets.stream()
                 .filter(target -> !LOOPBACK.matches(ProxySettings.url(target)))
                 .toList();
@@ -45,7 +45,7 @@ public final class ProxyVariables {
                     found.add(settings);
                 }
             } catch (IllegalArgumentException e) {
-                skipped.accept("ignoring " + name + ", which " + e.getMessage());
+                onSkipped.accept("ignoring " + name + ", which " + e.getMessage());
             }
         }
         return found.stream().distinct().toList();

@@ -55,23 +55,23 @@ record Packet(int kind, boolean bulk, @Nullable NodeId to, List<Integer> ahead, 
     static Packet decode(byte[] frame, int link) throws IOException {
         try {
             ByteBuffer in = ByteBuffer.wrap(frame);
-            int first = Byte.toUnsignedInt(in.get());
-            int kind = first & ~BULK;
-            List<Integer> ahead = links(in);
-            List<Integer> back = links(in);
+            int kindAndBulkBit = Byte.toUnsignedInt(in.get());
+            int kind = kindAndBulkBit & ~BULK;
+            List<Integer> ahead = readLinks(in);
+            List<Integer> back = readLinks(in);
             back.add(0, link);
             NodeId to = null;
             if (kind == TO_MEMBER) {
                 long incarnation = in.getLong();
-                to = new NodeId(text(in), incarnation, text(in));
+                to = new NodeId(readText(in), incarnation, readText(in));
             }
-            return new Packet(kind, first != kind, to, ahead, back, bytes(in, in.remaining()));
+            return new Packet(kind, kindAndBulkBit != kind, to, ahead, back, readBytes(in, in.remaining()));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new IOException("a routed packet of " + frame.length + " bytes is malformed", e);
         }
     }
 
-    private static List<Integer> links(ByteBuffer in) {
+    private static List<Integer> readLinks(ByteBuffer in) {
         List<Integer> links = new ArrayList<>();
         for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
             links.add(in.getInt());
@@ -79,11 +79,11 @@ record Packet(int kind, boolean bulk, @Nullable NodeId to, List<Integer> ahead, 
         return links;
     }
 
-    private static String text(ByteBuffer in) {
-        return new String(bytes(in, Short.toUnsignedInt(in.getShort())), StandardCharsets.UTF_8);
+    private static String readText(ByteBuffer in) {
+        return new String(readBytes(in, Short.toUnsignedInt(in.getShort())), StandardCharsets.UTF_8);
     }
 
-    private static byte[] bytes(ByteBuffer in, int count) {
+    private static byte[] readBytes(ByteBuffer in, int count) {
         byte[] bytes = new byte[count];
         in.get(bytes);
         return bytes;

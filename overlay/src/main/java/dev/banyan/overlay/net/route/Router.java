@@ -63,19 +63,19 @@ public final class Router {
             if (queuedBytes + frame.length <= QUEUED_BYTES_MAX) {
                 (isBulk ? bulk : urgent).add(frame);
                 queuedBytes += frame.length;
-                resume();
+                writeWhileWritable();
             }
         }
 
-        void resume() {
+        void writeWhileWritable() {
             while (queuedBytes > 0 && wire.isWritable()) {
                 writeNext();
             }
         }
 
         void writeBatch() {
-            int leftBytes = Math.max(0, queuedBytes - BATCH_BYTES);
-            while (queuedBytes > leftBytes) {
+            int bytesToLeaveQueued = Math.max(0, queuedBytes - BATCH_BYTES);
+            while (queuedBytes > bytesToLeaveQueued) {
                 writeNext();
             }
         }
@@ -126,7 +126,7 @@ public final class Router {
     public void resume(int link) {
         Neighbour neighbour = neighbours.get(link);
         if (neighbour != null) {
-            neighbour.resume();
+            neighbour.writeWhileWritable();
         }
     }
 
@@ -204,8 +204,9 @@ public final class Router {
     }
 
     private void returnToSender(Packet packet) {
-        byte[] head = Arrays.copyOf(packet.payload(), Math.min(packet.payload().length, PacketListener.RETURNED_BYTES));
-        followPath(new Packet(Packet.NOT_FOUND, false, null, packet.back(), List.of(), head));
+        byte[] payloadStart =
+                Arrays.copyOf(packet.payload(), Math.min(packet.payload().length, PacketListener.RETURNED_BYTES));
+        followPath(new Packet(Packet.NOT_FOUND, false, null, packet.back(), List.of(), payloadStart));
     }
 
     private void followPath(Packet packet) {

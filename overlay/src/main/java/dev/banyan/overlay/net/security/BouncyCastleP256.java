@@ -27,16 +27,16 @@ import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 final class BouncyCastleP256 implements FastEcdsa.Curve {
     private static final int SIGNATURE_BYTES_MAX = 72;
 
-    private final ECParameterSpec specification;
+    private final ECParameterSpec curveParameters;
     private final ECDomainParameters domain;
     private final SecureRandom random = new SecureRandom();
 
     /** Keys are cached because the first verification with a key precomputes multiples of its point, which later ones reuse. */
     private final BoundedCache<ECPoint, ECPublicKeyParameters> publicKeys = new BoundedCache<>();
 
-    private BouncyCastleP256(ECParameterSpec specification) {
+    private BouncyCastleP256(ECParameterSpec curveParameters) {
         X9ECParameters curve = CustomNamedCurves.getByName("secp256r1");
-        this.specification = specification;
+        this.curveParameters = curveParameters;
         this.domain = new ECDomainParameters(curve.getCurve(), curve.getG(), curve.getN(), curve.getH());
     }
 
@@ -45,8 +45,8 @@ final class BouncyCastleP256 implements FastEcdsa.Curve {
         KeyPair keys = Certificates.newKeyPair();
         ECPublicKey key = (ECPublicKey) keys.getPublic();
         BouncyCastleP256 curve = new BouncyCastleP256(key.getParams());
-        byte[] statement = {1};
-        if (!curve.verifies(key, statement, curve.sign((ECPrivateKey) keys.getPrivate(), statement))) {
+        byte[] message = {1};
+        if (!curve.verifies(key, message, curve.sign((ECPrivateKey) keys.getPrivate(), message))) {
             throw new IllegalStateException("it rejects its own signature");
         }
         return curve;
@@ -56,16 +56,16 @@ final class BouncyCastleP256 implements FastEcdsa.Curve {
     public boolean supports(ECKey key) {
         ECParameterSpec other = key.getParams();
         return other != null
-                && specification.getCurve().equals(other.getCurve())
-                && specification.getGenerator().equals(other.getGenerator())
-                && specification.getOrder().equals(other.getOrder());
+                && curveParameters.getCurve().equals(other.getCurve())
+                && curveParameters.getGenerator().equals(other.getGenerator())
+                && curveParameters.getOrder().equals(other.getOrder());
     }
 
     @Override
-    public byte[] sign(ECPrivateKey key, byte[] statement) {
+    public byte[] sign(ECPrivateKey key, byte[] message) {
         ECDSASigner signer = new ECDSASigner();
         signer.init(true, new ParametersWithRandom(new ECPrivateKeyParameters(key.getS(), domain), random));
-        BigInteger[] signature = signer.generateSignature(Sha256.create().digest(statement));
+        BigInteger[] signature = signer.generateSignature(Sha256.create().digest(message));
         try {
             return StandardDSAEncoding.INSTANCE.encode(domain.getN(), signature[0], signature[1]);
         } catch (IOException e) {
@@ -74,7 +74,7 @@ final class BouncyCastleP256 implements FastEcdsa.Curve {
     }
 
     @Override
-    public boolean verifies(ECPublicKey key, byte[] statement, byte[] signature) {
+    public boolean verifies(ECPublicKey key, byte[] message, byte[] signature) {
         // The ASN.1 parser is recursive, so limiting the length also prevents a stack overflow.
         if (signature.length > SIGNATURE_BYTES_MAX) {
             return false;
@@ -83,7 +83,7 @@ final class BouncyCastleP256 implements FastEcdsa.Curve {
             BigInteger[] parts = StandardDSAEncoding.INSTANCE.decode(domain.getN(), signature);
             ECDSASigner verifier = new ECDSASigner();
             verifier.init(false, publicKeys.get(key.getW(), this::publicKey));
-            return verifier.verifySignature(Sha256.create().digest(statement), parts[0], parts[1]);
+            return verifier.verifySignature(Sha256.create().digest(message), parts[0], parts[1]);
         } catch (IOException | RuntimeException e) {
             return false; // a malformed signature, or a point that is not on the curve
         }

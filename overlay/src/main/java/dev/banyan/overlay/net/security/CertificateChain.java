@@ -19,12 +19,12 @@ public final class CertificateChain {
         return certificates.stream()
                 .filter(certificate -> matches(key, certificate))
                 .findFirst()
-                .map(own -> chain(own, certificates));
+                .map(leaf -> chain(leaf, certificates));
     }
 
-    private static List<X509Certificate> chain(X509Certificate own, List<X509Certificate> certificates) {
-        List<X509Certificate> chain = new ArrayList<>(List.of(own));
-        Optional<X509Certificate> next = Optional.of(own);
+    private static List<X509Certificate> chain(X509Certificate leaf, List<X509Certificate> certificates) {
+        List<X509Certificate> chain = new ArrayList<>(List.of(leaf));
+        Optional<X509Certificate> next = Optional.of(leaf);
         while (next.isPresent()) {
             X509Certificate last = next.get();
             next = certificates.stream()

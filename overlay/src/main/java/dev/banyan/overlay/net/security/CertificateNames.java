@@ -21,7 +21,7 @@ import javax.net.ssl.SSLSession;
  */
 public final class CertificateNames {
     private static final int DNS_NAME_TYPE = 2;
-    private static final BoundedCache<X509Certificate, Set<String>> NAMES = new BoundedCache<>();
+    private static final BoundedCache<X509Certificate, Set<String>> NAMES_CACHE = new BoundedCache<>();
 
     private CertificateNames() {}
 
@@ -36,7 +36,7 @@ public final class CertificateNames {
     /** Returns the names of a certificate as a case-insensitive set; none if they cannot be read. */
     public static Set<String> of(X509Certificate certificate) {
         return Certificates.isCacheable(certificate)
-                ? NAMES.get(certificate, CertificateNames::namesOrNone)
+                ? NAMES_CACHE.get(certificate, CertificateNames::namesOrNone)
                 : namesOrNone(certificate);
     }
 

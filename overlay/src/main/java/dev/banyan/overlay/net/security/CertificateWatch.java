@@ -22,7 +22,7 @@ public final class CertificateWatch {
     private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
     private final NodeTls tls;
-    private final String node;
+    private final String nodeName;
     private final InstantSource clock;
     private Section security;
     private SecuritySettings.Files files;
@@ -36,11 +36,11 @@ public final class CertificateWatch {
 
     /**
      * @param security the section {@code banyan.security} from which {@code tls} was created; must have credentials
-     * @param node the name that the certificate must contain
+     * @param nodeName the name that the certificate must contain
      */
-    public CertificateWatch(NodeTls tls, Section security, String node, InstantSource clock) {
+    public CertificateWatch(NodeTls tls, Section security, String nodeName, InstantSource clock) {
         this.tls = tls;
-        this.node = node;
+        this.nodeName = nodeName;
         this.clock = clock;
         this.security = security;
         this.files = SecuritySettings.from(security).credentials().orElseThrow();
@@ -50,20 +50,20 @@ public final class CertificateWatch {
 
     /** Polls the files. Reloads changed files only after they are unchanged for one poll, because they may be copied one by one. */
     public synchronized void poll() {
-        FileStamps now = FileStamps.of(files);
-        if (!now.equals(lastRead) && now.equals(lastSeen)) {
+        FileStamps currentStamps = FileStamps.of(files);
+        if (!currentStamps.equals(lastRead) && currentStamps.equals(lastSeen)) {
             try {
                 load(security);
             } catch (ConfigException e) {
                 LOG.error(
                         "node {} continues to use its previous certificate, valid until {}: the changed"
                                 + " files are invalid: {}",
-                        node,
+                        nodeName,
                         tls.expiry().at(),
                         e.getMessage());
             }
         }
-        lastSeen = now;
+        lastSeen = currentStamps;
         warnOfExpiry();
     }
 
@@ -75,25 +75,25 @@ public final class CertificateWatch {
      */
     public synchronized void load(Section settings) {
         SecuritySettings parsed = SecuritySettings.from(settings);
-        SecuritySettings.Files named = parsed.credentials().orElseThrow();
-        FileStamps stamps = FileStamps.of(named);
+        SecuritySettings.Files newFiles = parsed.credentials().orElseThrow();
+        FileStamps stamps = FileStamps.of(newFiles);
         try {
-            tls.replace(VerifiedTls.of(settings, parsed, named, node));
+            tls.replace(VerifiedTls.of(settings, parsed, newFiles, nodeName));
         } catch (ConfigException e) {
-            if (named.equals(files)) {
+            if (newFiles.equals(files)) {
                 lastRead = stamps; // so that each fault is logged once
                 loadError = Optional.of(String.valueOf(e.getMessage()));
             }
             throw e;
         }
         security = settings;
-        files = named;
+        files = newFiles;
         lastRead = tls.stamps();
         loadError = Optional.empty();
         lastWarnedAt = null;
         LOG.info(
                 "node {} loaded its certificates, valid until {}; new connections use them",
-                node,
+                nodeName,
                 tls.expiry().at());
         warnOfExpiry();
     }
@@ -119,7 +119,7 @@ public final class CertificateWatch {
         if (expiry.at().isAfter(now)) {
             LOG.warn(
                     "node {}: the certificate of {} expires in {} days, at {}; renew it",
-                    node,
+                    nodeName,
                     expiry.subject(),
                     expiry.daysLeft(now),
                     expiry.at());
@@ -127,7 +127,7 @@ public final class CertificateWatch {
             LOG.error(
                     "node {}: the certificate of {} expired at {}, so other nodes reject new connections"
                             + " with this node; renew it",
-                    node,
+                    nodeName,
                     expiry.subject(),
                     expiry.at());
         }

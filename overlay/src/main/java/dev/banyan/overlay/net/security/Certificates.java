@@ -47,7 +47,7 @@ public final class Certificates {
     private static final String ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
 
     /** Key usage, alternative names, basic constraints and extended key usage. In a node's certificate, none affects path validation. */
-    private static final Set<String> PLAIN_EXTENSIONS = Set.of("2.5.29.15", "2.5.29.17", "2.5.29.19", "2.5.29.37");
+    private static final Set<String> IGNORABLE_EXTENSIONS = Set.of("2.5.29.15", "2.5.29.17", "2.5.29.19", "2.5.29.37");
 
     private static final BoundedCache<ByteBuffer, X509Certificate> PARSED = new BoundedCache<>();
 
@@ -130,11 +130,11 @@ public final class Certificates {
      * @param chain the certificate first, then any intermediate CAs; not empty
      */
     public static boolean isAnchored(List<X509Certificate> chain, List<X509Certificate> trusted) {
-        X509Certificate own = chain.getFirst();
-        if (trusted.contains(own) || trusted.stream().anyMatch(ca -> isDirectlyIssued(own, ca))) {
+        X509Certificate leaf = chain.getFirst();
+        if (trusted.contains(leaf) || trusted.stream().anyMatch(ca -> isDirectlyIssued(leaf, ca))) {
             return true;
         }
-        Instant end = own.getNotAfter().toInstant();
+        Instant end = leaf.getNotAfter().toInstant();
         Instant validationTime = chain.stream()
                 .map(certificate -> certificate.getNotBefore().toInstant())
                 .filter(start -> !start.isAfter(end))
@@ -142,7 +142,7 @@ public final class Certificates {
                 .orElse(end);
         try {
             X509CertSelector target = new X509CertSelector();
-            target.setCertificate(own);
+            target.setCertificate(leaf);
             PKIXBuilderParameters parameters = new PKIXBuilderParameters(
                     trusted.stream().map(ca -> new TrustAnchor(ca, null)).collect(Collectors.toSet()), target);
             parameters.setRevocationEnabled(false);
@@ -156,17 +156,19 @@ public final class Certificates {
     }
 
     /** A fast path for a typical P-256 certificate issued directly by the CA. The JDK's path builder takes ten times as long. */
-    private static boolean isDirectlyIssued(X509Certificate own, X509Certificate authority) {
-        Set<String> critical = own.getCriticalExtensionOIDs();
+    private static boolean isDirectlyIssued(X509Certificate leaf, X509Certificate authority) {
+        Set<String> critical = leaf.getCriticalExtensionOIDs();
         try {
-            return own.getSigAlgOID().equals(ECDSA_WITH_SHA256)
-                    && (critical == null || PLAIN_EXTENSIONS.containsAll(critical))
-                    && !own.getNotBefore().toInstant().isAfter(own.getNotAfter().toInstant())
+            return leaf.getSigAlgOID().equals(ECDSA_WITH_SHA256)
+                    && (critical == null || IGNORABLE_EXTENSIONS.containsAll(critical))
+                    && !leaf.getNotBefore()
+                            .toInstant()
+                            .isAfter(leaf.getNotAfter().toInstant())
                     && authority.getBasicConstraints() >= 0
-                    && authority.getSubjectX500Principal().equals(own.getIssuerX500Principal())
-                    && FastEcdsa.of(own.getPublicKey()).isPresent()
+                    && authority.getSubjectX500Principal().equals(leaf.getIssuerX500Principal())
+                    && FastEcdsa.of(leaf.getPublicKey()).isPresent()
                     && FastEcdsa.of(authority.getPublicKey()).isPresent()
-                    && Signer.verifies(authority.getPublicKey(), own.getTBSCertificate(), own.getSignature());
+                    && Signer.verifies(authority.getPublicKey(), leaf.getTBSCertificate(), leaf.getSignature());
         } catch (CertificateEncodingException e) {
             return false;
         }

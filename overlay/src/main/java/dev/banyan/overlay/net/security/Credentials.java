@@ -54,20 +54,20 @@ final class Credentials {
 
     /** @throws ConfigException if a file is missing or invalid; marked as possibly temporary, since the file may be mid-renewal */
     static Credentials read(Section security, SecuritySettings.Files files) {
-        List<X509Certificate> own = certificates(security, "certificate", files.certificate());
-        PrivateKey key = key(security, files.key(), own);
-        List<X509Certificate> chain = CertificateChain.of(key, own)
+        List<X509Certificate> ownCertificates = readCertificates(security, "certificate", files.certificate());
+        PrivateKey key = readKey(security, files.key(), ownCertificates);
+        List<X509Certificate> chain = CertificateChain.of(key, ownCertificates)
                 .orElseThrow(() -> security.unavailable(
                         "key",
                         "must contain the private key of the certificate '" + files.certificate() + "', was '"
                                 + files.key()
                                 + "', which belongs to another certificate; use the key and certificate that were"
                                 + " issued together"));
-        return new Credentials(security, files, key, chain, certificates(security, "trusted", files.trusted()));
+        return new Credentials(security, files, key, chain, readCertificates(security, "trusted", files.trusted()));
     }
 
-    private static List<X509Certificate> certificates(Section security, String key, Path file) {
-        requireReadable(security, key, file);
+    private static List<X509Certificate> readCertificates(Section security, String settingName, Path file) {
+        requireReadable(security, settingName, file);
         String reason;
         try {
             List<X509Certificate> found = PemFile.read(file).certificates();
@@ -78,22 +78,22 @@ final class Credentials {
         } catch (IOException e) {
             reason = e.getMessage();
         }
-        throw security.unavailable(key, "must contain PEM certificates, was '" + file + "': " + reason);
+        throw security.unavailable(settingName, "must contain PEM certificates, was '" + file + "': " + reason);
     }
 
-    private static PrivateKey key(Section security, Path file, List<X509Certificate> own) {
+    private static PrivateKey readKey(Section security, Path file, List<X509Certificate> ownCertificates) {
         requireReadable(security, "key", file);
         try {
-            return PemFile.read(file).keyCandidates(own).getFirst().key();
+            return PemFile.read(file).keyCandidates(ownCertificates).getFirst().key();
         } catch (IOException e) {
             throw security.unavailable(
                     "key", "must contain an unencrypted PEM private key, was '" + file + "': " + e.getMessage());
         }
     }
 
-    private static void requireReadable(Section security, String key, Path file) {
+    private static void requireReadable(Section security, String settingName, Path file) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw security.unavailable(key, "must be a PEM file that this user can read, was '" + file + "'");
+            throw security.unavailable(settingName, "must be a PEM file that this user can read, was '" + file + "'");
         }
     }
 
@@ -137,18 +137,18 @@ final class Credentials {
     }
 
     private TlsContexts nativeContexts(SslProvider provider) {
-        SslContext accepting = null;
+        SslContext serverContext = null;
         try {
-            accepting = withCommonOptions(SslContextBuilder.forServer(key, chain), provider)
+            serverContext = withCommonOptions(SslContextBuilder.forServer(key, chain), provider)
                     .clientAuth(ClientAuth.REQUIRE)
                     .build();
-            SslContext dialling = withCommonOptions(
+            SslContext clientContext = withCommonOptions(
                             SslContextBuilder.forClient().keyManager(key, chain), provider)
                     .endpointIdentificationAlgorithm(null)
                     .build();
-            return new TlsContexts(accepting, dialling);
+            return new TlsContexts(serverContext, clientContext);
         } catch (SSLException | IllegalArgumentException e) {
-            ReferenceCountUtil.release(accepting);
+            ReferenceCountUtil.release(serverContext);
             throw unusable(e);
         }
     }

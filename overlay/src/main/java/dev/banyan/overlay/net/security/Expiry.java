@@ -31,7 +31,7 @@ public record Expiry(String subject, Instant since, Instant at) {
     public static Optional<Expiry> of(Section security) {
         return SecuritySettings.from(security)
                 .credentials()
-                .map(files -> Credentials.read(security, files).expiries().first());
+                .map(files -> Credentials.read(security, files).expiries().earliest());
     }
 
     /**
@@ -67,7 +67,7 @@ public record Expiry(String subject, Instant since, Instant at) {
 
     /** Whether less than 30 days, and less than a third of the validity, remain. */
     public boolean needsRenewal(Instant now) {
-        Duration part = Duration.between(since, at).dividedBy(VALIDITY_DIVISOR);
-        return now.isAfter(at.minus(part.compareTo(RENEWAL_LEAD) < 0 ? part : RENEWAL_LEAD));
+        Duration validityFraction = Duration.between(since, at).dividedBy(VALIDITY_DIVISOR);
+        return now.isAfter(at.minus(validityFraction.compareTo(RENEWAL_LEAD) < 0 ? validityFraction : RENEWAL_LEAD));
     }
 }

@@ -26,9 +26,9 @@ final class FastEcdsa {
         /** Whether the key is on this curve. */
         boolean supports(ECKey key);
 
-        byte[] sign(ECPrivateKey key, byte[] statement);
+        byte[] sign(ECPrivateKey key, byte[] message);
 
-        boolean verifies(ECPublicKey key, byte[] statement, byte[] signature);
+        boolean verifies(ECPublicKey key, byte[] message, byte[] signature);
     }
 
     private static final AtomicInteger USES = new AtomicInteger();

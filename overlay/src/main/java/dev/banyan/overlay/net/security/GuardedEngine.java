@@ -15,7 +15,7 @@ import javax.net.ssl.SSLSession;
 final class GuardedEngine extends SSLEngine {
     private final SSLEngine engine;
     private final PeerTrust trust;
-    private long checkedVersion = -1;
+    private long checkedTrustVersion = -1;
 
     GuardedEngine(SSLEngine engine, PeerTrust trust) {
         this.engine = engine;
@@ -26,7 +26,7 @@ final class GuardedEngine extends SSLEngine {
     public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer destination)
             throws SSLException {
         SSLEngineResult result = engine.wrap(sources, offset, length, destination);
-        if (result.bytesConsumed() > 0 && refusal().isPresent()) {
+        if (result.bytesConsumed() > 0 && refusalReason().isPresent()) {
             destination.position(destination.position() - result.bytesProduced());
             throw closeAndCreateFailure();
         }
@@ -37,25 +37,25 @@ final class GuardedEngine extends SSLEngine {
     public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] destinations, int offset, int length)
             throws SSLException {
         SSLEngineResult result = engine.unwrap(source, destinations, offset, length);
-        if (result.bytesProduced() > 0 && refusal().isPresent()) {
+        if (result.bytesProduced() > 0 && refusalReason().isPresent()) {
             Stream.of(destinations).skip(offset).limit(length).forEach(ByteBuffer::clear);
             throw closeAndCreateFailure();
         }
         return result;
     }
 
-    private Optional<String> refusal() {
+    private Optional<String> refusalReason() {
         long version = trust.version();
-        Optional<String> refusal =
-                version == checkedVersion ? Optional.empty() : ControlTls.refusal(trust, engine.getSession());
-        if (refusal.isEmpty()) {
-            checkedVersion = version;
+        Optional<String> refusalReason =
+                version == checkedTrustVersion ? Optional.empty() : ControlTls.refusal(trust, engine.getSession());
+        if (refusalReason.isEmpty()) {
+            checkedTrustVersion = version;
         }
-        return refusal;
+        return refusalReason;
     }
 
     private SSLException closeAndCreateFailure() {
-        SSLException failure = new SSLException(refusal().orElse("the peer is no longer accepted"));
+        SSLException failure = new SSLException(refusalReason().orElse("the peer is no longer accepted"));
         engine.closeOutbound();
         return failure;
     }

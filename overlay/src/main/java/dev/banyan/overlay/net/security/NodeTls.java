@@ -28,7 +28,7 @@ public final class NodeTls implements AutoCloseable {
      * @param authority the expiry of the trusted CA that issued the chain; empty if no trusted CA did
      */
     public record Expiries(Expiry own, Optional<Expiry> authority) {
-        Expiry first() {
+        Expiry earliest() {
             return authority.filter(ca -> ca.at().isBefore(own.at())).orElse(own);
         }
     }
@@ -71,23 +71,23 @@ public final class NodeTls implements AutoCloseable {
      */
     void replace(VerifiedTls next) {
         if (servesControlChannel) {
-            requireUsableForControl(next);
+            requireUsableForControlOrRelease(next);
         }
-        VerifiedTls former;
+        VerifiedTls discarded;
         synchronized (this) {
-            former = closed ? next : current;
+            discarded = closed ? next : current;
             current = closed ? current : next;
         }
-        former.links().release();
+        discarded.linkContexts().release();
         trust.setTrusted(current().credentials().trusted());
         watchers.forEach(Runnable::run);
     }
 
-    private static void requireUsableForControl(VerifiedTls next) {
+    private static void requireUsableForControlOrRelease(VerifiedTls next) {
         try {
             next.credentials().jdkContexts();
         } catch (RuntimeException e) {
-            next.links().release();
+            next.linkContexts().release();
             throw e;
         }
     }
@@ -116,12 +116,12 @@ public final class NodeTls implements AutoCloseable {
 
     /** Creates the handler for an accepted connection, without a handshake timeout. */
     public synchronized SslHandler newServerHandler(ByteBufAllocator allocator) {
-        return current.links().newServerHandler(allocator);
+        return current.linkContexts().newServerHandler(allocator);
     }
 
     /** Creates the handler for a dialled connection, without a handshake timeout. */
     public synchronized SslHandler newClientHandler(ByteBufAllocator allocator) {
-        return current.links().newClientHandler(allocator);
+        return current.linkContexts().newClientHandler(allocator);
     }
 
     /** Returns the engines for the control channel (Pekko remoting), which use the same credentials with the JDK's TLS. */
@@ -162,12 +162,12 @@ public final class NodeTls implements AutoCloseable {
 
     /** The earliest expiry of the current credentials. */
     public Expiry expiry() {
-        return expiries().first();
+        return expiries().earliest();
     }
 
     /** The expiry times of the current credentials. */
     public Expiries expiries() {
-        return current().ends();
+        return current().expiries();
     }
 
     /** The display name of the TLS implementation that links use. */
@@ -180,7 +180,7 @@ public final class NodeTls implements AutoCloseable {
     public synchronized void close() {
         if (!closed) {
             closed = true;
-            current.links().release();
+            current.linkContexts().release();
         }
     }
 }

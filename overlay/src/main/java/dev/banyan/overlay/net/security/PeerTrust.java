@@ -19,15 +19,15 @@ public final class PeerTrust {
     public record Refusal(boolean revoked, String text) {}
 
     /**
-     * @param hasLostAuthority whether a CA was ever removed; until then, a completed handshake proves that a chain leads to a trusted CA
+     * @param wasCaRemoved whether a CA was ever removed; until then, a completed handshake proves that a chain leads to a trusted CA
      * @param anchored a cache of the certificates whose chains are known to lead to a trusted CA
      */
     private record Authorities(
-            List<X509Certificate> trusted, boolean hasLostAuthority, BoundedCache<X509Certificate, Boolean> anchored) {}
+            List<X509Certificate> trusted, boolean wasCaRemoved, BoundedCache<X509Certificate, Boolean> anchored) {}
 
     private final Map<String, List<Revocation>> revocations = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
-    private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> temporaryListeners = ConcurrentHashMap.newKeySet();
     private volatile Authorities authorities;
     private volatile Runnable listener = () -> {};
 
@@ -42,9 +42,9 @@ public final class PeerTrust {
     }
 
     /** Adds a listener that is called like that of {@link #onTrustReduced}, until {@code until} completes. */
-    public void watch(Runnable watcher, CompletionStage<?> until) {
-        watchers.add(watcher);
-        var _ = until.whenComplete((_, _) -> watchers.remove(watcher));
+    public void watch(Runnable temporaryListener, CompletionStage<?> until) {
+        temporaryListeners.add(temporaryListener);
+        var _ = until.whenComplete((_, _) -> temporaryListeners.remove(temporaryListener));
     }
 
     /** A counter that increases whenever a revocation is added or a trusted CA is removed. */
@@ -58,9 +58,9 @@ public final class PeerTrust {
     }
 
     synchronized void setTrusted(List<X509Certificate> next) {
-        boolean lost = !next.containsAll(authorities.trusted());
-        authorities = new Authorities(next, lost || authorities.hasLostAuthority(), new BoundedCache<>());
-        if (lost) {
+        boolean removesCa = !next.containsAll(authorities.trusted());
+        authorities = new Authorities(next, removesCa || authorities.wasCaRemoved(), new BoundedCache<>());
+        if (removesCa) {
             notifyTrustReduced();
         }
     }
@@ -78,7 +78,7 @@ public final class PeerTrust {
     private void notifyTrustReduced() {
         version.incrementAndGet();
         listener.run();
-        watchers.forEach(Runnable::run);
+        temporaryListeners.forEach(Runnable::run);
     }
 
     /** All revocations, oldest first. */
@@ -122,7 +122,7 @@ public final class PeerTrust {
                         "the certificate of " + revocation.name() + " was revoked at "
                                 + revocation.at().truncatedTo(ChronoUnit.SECONDS)
                                 + (revocation.replaced() ? ", when another machine joined under that name" : "")));
-        if (revoked.isPresent() || !authorities.hasLostAuthority() || isAnchored(chain)) {
+        if (revoked.isPresent() || !authorities.wasCaRemoved() || isAnchored(chain)) {
             return revoked;
         }
         return Optional.of(new Refusal(

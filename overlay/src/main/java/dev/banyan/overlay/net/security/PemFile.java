@@ -58,7 +58,7 @@ public record PemFile(Path file, List<Block> blocks) {
 
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
-    private static final char SEQUENCE = 0x30;
+    private static final char ASN1_SEQUENCE_TAG = 0x30;
     /** Label of the only block of a binary file. */
     private static final String BINARY_LABEL = "binary data";
 
@@ -94,7 +94,7 @@ public record PemFile(Path file, List<Block> blocks) {
 
     /** DER and PKCS#12 begin with the sequence tag. So can PEM text, because that byte is also the digit 0. */
     private static boolean isBinary(byte[] bytes) {
-        return bytes[0] == SEQUENCE && !new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
+        return bytes[0] == ASN1_SEQUENCE_TAG && !new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
     }
 
     /** Reads the certificates in a file, of which there must be at least one. The message of a failure names the file. */
@@ -207,19 +207,19 @@ public record PemFile(Path file, List<Block> blocks) {
      * @return the views in file order, omitting those before the first key that matches a certificate; all views if no key matches
      */
     public List<PemFile> keyCandidates(List<X509Certificate> certificates) throws IOException {
-        List<PemFile> parts = IntStream.range(0, blocks.size())
+        List<PemFile> views = IntStream.range(0, blocks.size())
                 .filter(index -> blocks.get(index).isKey())
                 .mapToObj(index -> new PemFile(file, blocks.subList(index, blocks.size())))
                 .toList();
-        if (parts.size() < 2) {
+        if (views.size() < 2) {
             return List.of(this);
         }
-        for (int index = 0; index < parts.size(); index++) {
-            if (CertificateChain.of(parts.get(index).key(), certificates).isPresent()) {
-                return parts.subList(index, parts.size());
+        for (int index = 0; index < views.size(); index++) {
+            if (CertificateChain.of(views.get(index).key(), certificates).isPresent()) {
+                return views.subList(index, views.size());
             }
         }
-        return parts;
+        return views;
     }
 
     /** Whether the file contains a private key. */

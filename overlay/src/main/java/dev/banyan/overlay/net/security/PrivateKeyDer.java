@@ -14,12 +14,12 @@ final class PrivateKeyDer {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
     private static final int INTEGER = 0x02;
-    private static final int OCTETS = 0x04;
+    private static final int OCTET_STRING = 0x04;
     private static final int SEQUENCE = 0x30;
     /** The DER tag of the curve parameters in a SEC 1 key. */
     private static final int CURVE = 0xA0;
 
-    private static final byte[] VERSION = {INTEGER, 1, 0};
+    private static final byte[] PKCS8_VERSION = {INTEGER, 1, 0};
     /** The algorithm identifier of RSA: OID 1.2.840.113549.1.1.1 without parameters. */
     private static final byte[] RSA = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
     /** The OID of EC keys, 1.2.840.10045.2.1. In an algorithm identifier, the curve's OID follows it. */
@@ -32,31 +32,35 @@ final class PrivateKeyDer {
      */
     static PrivateKey read(String label, byte[] der) throws GeneralSecurityException {
         return switch (label) {
-            case "PRIVATE KEY" -> pkcs8(der);
-            case "RSA PRIVATE KEY" -> pkcs8(encodeElement(SEQUENCE, VERSION, RSA, encodeElement(OCTETS, der)));
+            case "PRIVATE KEY" -> readPkcs8(der);
+            case "RSA PRIVATE KEY" ->
+                readPkcs8(encodeElement(SEQUENCE, PKCS8_VERSION, RSA, encodeElement(OCTET_STRING, der)));
             case "EC PRIVATE KEY" ->
-                pkcs8(encodeElement(
-                        SEQUENCE, VERSION, encodeElement(SEQUENCE, EC, curve(der)), encodeElement(OCTETS, der)));
+                readPkcs8(encodeElement(
+                        SEQUENCE,
+                        PKCS8_VERSION,
+                        encodeElement(SEQUENCE, EC, readCurveParameters(der)),
+                        encodeElement(OCTET_STRING, der)));
             default -> throw new InvalidKeySpecException("only RSA, EC and Ed25519 are supported");
         };
     }
 
-    private static PrivateKey pkcs8(byte[] der) throws GeneralSecurityException {
-        InvalidKeySpecException last = null;
+    private static PrivateKey readPkcs8(byte[] der) throws GeneralSecurityException {
+        InvalidKeySpecException lastFailure = null;
         for (String algorithm : ALGORITHMS) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
             } catch (InvalidKeySpecException e) {
-                last = e;
+                lastFailure = e;
             }
         }
-        throw new InvalidKeySpecException("it is not an RSA, EC or Ed25519 key", last);
+        throw new InvalidKeySpecException("it is not an RSA, EC or Ed25519 key", lastFailure);
     }
 
-    private static byte[] curve(byte[] sec1) throws InvalidKeySpecException {
+    private static byte[] readCurveParameters(byte[] sec1) throws InvalidKeySpecException {
         ByteBuffer key = ByteBuffer.wrap(readContent(ByteBuffer.wrap(sec1), SEQUENCE));
         readContent(key, INTEGER);
-        readContent(key, OCTETS);
+        readContent(key, OCTET_STRING);
         return readContent(key, CURVE);
     }
 
@@ -67,9 +71,9 @@ final class PrivateKeyDer {
         }
         int length = der.get() & 0xFF;
         if (length > 0x80) {
-            int bytes = length - 0x80;
+            int lengthFieldBytes = length - 0x80;
             length = 0;
-            for (int i = 0; i < bytes && der.hasRemaining(); i++) {
+            for (int i = 0; i < lengthFieldBytes && der.hasRemaining(); i++) {
                 length = (length << 8) | (der.get() & 0xFF);
             }
         }

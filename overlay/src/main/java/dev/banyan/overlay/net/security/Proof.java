@@ -8,7 +8,7 @@ import java.util.List;
 
 /** A signature with its signer's certificate chain. */
 public final class Proof {
-    private static final int CHAIN_MAX = 8;
+    private static final int CHAIN_LENGTH_MAX = 8;
 
     private final List<X509Certificate> chain;
     private final byte[] signature;
@@ -24,7 +24,7 @@ public final class Proof {
     /** Parses the result of {@link #encode}, or throws {@link IllegalArgumentException}. */
     public static Proof decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes);
-        return new Proof(in.list(CHAIN_MAX, one -> Certificates.decode(one.bytes())), in.bytes());
+        return new Proof(in.list(CHAIN_LENGTH_MAX, one -> Certificates.decode(one.bytes())), in.bytes());
     }
 
     public byte[] encode() {

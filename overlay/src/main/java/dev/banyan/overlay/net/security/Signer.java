@@ -74,17 +74,17 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    /** Whether {@code signed} is this key's signature of the statement. */
-    public static boolean verifies(PublicKey key, byte[] statement, byte[] signed) {
+    /** Whether {@code signatureBytes} is this key's signature of the statement. */
+    public static boolean verifies(PublicKey key, byte[] statement, byte[] signatureBytes) {
         Optional<FastEcdsa.Curve> fast = FastEcdsa.of(key);
         if (fast.isPresent() && key instanceof ECPublicKey elliptic) {
-            return fast.get().verifies(elliptic, statement, signed);
+            return fast.get().verifies(elliptic, statement, signatureBytes);
         }
         try {
             Signature signature = Signature.getInstance(CertificateChain.signatureAlgorithm(key));
             signature.initVerify(key);
             signature.update(statement);
-            return signature.verify(signed);
+            return signature.verify(signatureBytes);
         } catch (GeneralSecurityException e) {
             return false;
         }

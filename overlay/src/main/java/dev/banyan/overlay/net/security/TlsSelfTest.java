@@ -18,8 +18,8 @@ final class TlsSelfTest {
     private TlsSelfTest() {}
 
     static void run(Section security, SecuritySettings.Files files, TlsContexts tls, String node) {
-        SslHandler dialling = tls.newClientHandler(ByteBufAllocator.DEFAULT);
-        Throwable failure = failure(tls.newServerHandler(ByteBufAllocator.DEFAULT), dialling);
+        SslHandler clientHandler = tls.newClientHandler(ByteBufAllocator.DEFAULT);
+        Throwable failure = tryHandshake(tls.newServerHandler(ByteBufAllocator.DEFAULT), clientHandler);
         if (failure != null) {
             throw security.unavailable(
                     "certificate",
@@ -29,7 +29,7 @@ final class TlsSelfTest {
                             + "', allow server and client authentication, and be issued by a CA in '" + files.trusted()
                             + "'");
         }
-        Set<String> names = CertificateNames.ofPeer(dialling.engine().getSession());
+        Set<String> names = CertificateNames.ofPeer(clientHandler.engine().getSession());
         if (!names.contains(node)) {
             throw security.invalid(
                     "certificate",
@@ -52,11 +52,11 @@ final class TlsSelfTest {
     }
 
     /** Returns the cause of a failed handshake between the two handlers; null if it succeeds. */
-    static @Nullable Throwable failure(SslHandler accepting, SslHandler dialling) {
-        EmbeddedChannel server = new EmbeddedChannel(accepting);
-        EmbeddedChannel client = new EmbeddedChannel(dialling);
+    static @Nullable Throwable tryHandshake(SslHandler serverHandler, SslHandler clientHandler) {
+        EmbeddedChannel server = new EmbeddedChannel(serverHandler);
+        EmbeddedChannel client = new EmbeddedChannel(clientHandler);
         try {
-            return exchange(server, client, accepting, dialling);
+            return exchange(server, client, serverHandler, clientHandler);
         } finally {
             server.finishAndReleaseAll();
             client.finishAndReleaseAll();
@@ -64,23 +64,23 @@ final class TlsSelfTest {
     }
 
     private static @Nullable Throwable exchange(
-            EmbeddedChannel server, EmbeddedChannel client, SslHandler accepting, SslHandler dialling) {
+            EmbeddedChannel server, EmbeddedChannel client, SslHandler serverHandler, SslHandler clientHandler) {
         try {
             for (int turn = 0; turn < EXCHANGES_MAX; turn++) {
                 boolean sent = transferBytes(client, server);
                 boolean answered = transferBytes(server, client);
                 boolean moved = sent || answered;
                 if (!moved
-                        && accepting.handshakeFuture().isDone()
-                        && dialling.handshakeFuture().isDone()) {
+                        && serverHandler.handshakeFuture().isDone()
+                        && clientHandler.handshakeFuture().isDone()) {
                     break;
                 }
             }
         } catch (RuntimeException e) {
             return e;
         }
-        Throwable failure = accepting.handshakeFuture().cause();
-        return failure == null ? dialling.handshakeFuture().cause() : failure;
+        Throwable failure = serverHandler.handshakeFuture().cause();
+        return failure == null ? clientHandler.handshakeFuture().cause() : failure;
     }
 
     private static boolean transferBytes(EmbeddedChannel from, EmbeddedChannel to) {

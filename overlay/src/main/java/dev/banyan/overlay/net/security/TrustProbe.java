@@ -12,30 +12,30 @@ import javax.net.ssl.SSLSocket;
 
 /** Finds out which of two nodes rejects the certificate of the other. */
 final class TrustProbe {
-    private static final String REJECTED =
+    private static final String REJECTED_BY_PEER =
             "it rejects this node's certificate, whose CA must be in banyan.security.trusted there; it must not be revoked or restricted to the edge role";
 
     private TrustProbe() {}
 
     /** Performs a TLS handshake, and closes the socket. Returns why a certificate was rejected, if one was. */
     static Optional<String> findTrustFailure(
-            SSLContext own, Socket connected, Function<Throwable, Optional<String>> explainUntrustedCa) {
-        boolean trusted = false;
+            SSLContext ownContext, Socket connected, Function<Throwable, Optional<String>> explainUntrustedCa) {
+        boolean isPeerTrusted = false;
         try (connected;
-                SSLSocket socket =
-                        (SSLSocket) own.getSocketFactory().createSocket(connected, null, connected.getPort(), true)) {
+                SSLSocket socket = (SSLSocket)
+                        ownContext.getSocketFactory().createSocket(connected, null, connected.getPort(), true)) {
             socket.startHandshake();
-            trusted = true;
+            isPeerTrusted = true;
             // In TLS 1.3 the server checks the client's certificate after the client has finished.
             // The server (Pekko's Artery transport) sends no data, so the read times out if it accepts the certificate.
-            return socket.getInputStream().read() < 0 ? Optional.of(REJECTED) : Optional.empty();
+            return socket.getInputStream().read() < 0 ? Optional.of(REJECTED_BY_PEER) : Optional.empty();
         } catch (SSLException e) {
-            if (trusted) {
-                return Optional.of(REJECTED);
+            if (isPeerTrusted) {
+                return Optional.of(REJECTED_BY_PEER);
             }
-            Optional<String> foreign = explainUntrustedCa.apply(e);
-            if (foreign.isPresent()) {
-                return foreign;
+            Optional<String> untrustedCa = explainUntrustedCa.apply(e);
+            if (untrustedCa.isPresent()) {
+                return untrustedCa;
             }
             return e.getCause() instanceof CertificateException
                     ? Optional.of(
@@ -45,7 +45,7 @@ final class TrustProbe {
         } catch (SocketException e) {
             // The server resets the connection if this node's certificate is valid, but revoked or restricted to the
             // edge role.
-            return trusted ? Optional.of(REJECTED) : Optional.empty();
+            return isPeerTrusted ? Optional.of(REJECTED_BY_PEER) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
         }

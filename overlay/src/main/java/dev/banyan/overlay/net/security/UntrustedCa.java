@@ -7,7 +7,7 @@ import java.security.cert.PKIXReason;
 
 /** Recognises and explains a handshake that has failed because the peer's CA is not trusted. */
 public final class UntrustedCa {
-    private static final int CAUSES_MAX = 16;
+    private static final int CAUSE_DEPTH_MAX = 16;
 
     private UntrustedCa() {}
 
@@ -20,7 +20,7 @@ public final class UntrustedCa {
     /** Whether an untrusted CA caused the failure. An invalid signature counts, because a re-created CA may reuse a trusted CA's name. */
     static boolean isCauseOf(Throwable failure) {
         Throwable cause = failure;
-        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+        for (int depth = 0; cause != null && depth < CAUSE_DEPTH_MAX; depth++) {
             if (cause instanceof CertPathBuilderException
                     || (cause instanceof CertPathValidatorException invalid
                             && (invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR

@@ -9,11 +9,15 @@ import io.netty.handler.ssl.SslProvider;
  * A set of credentials that has passed the {@link TlsSelfTest}.
  *
  * @param provider the TLS implementation of links
- * @param links the TLS contexts for links
+ * @param linkContexts the TLS contexts for links
  * @param stamps the modification times, sizes and identities of the credential files, taken before they were read
  */
 record VerifiedTls(
-        SslProvider provider, TlsContexts links, Credentials credentials, NodeTls.Expiries ends, FileStamps stamps) {
+        SslProvider provider,
+        TlsContexts linkContexts,
+        Credentials credentials,
+        NodeTls.Expiries expiries,
+        FileStamps stamps) {
     /**
      * Reads and tests the credentials. The test also warms up the JVM, whose first handshake takes about a second.
      *
@@ -24,12 +28,12 @@ record VerifiedTls(
         FileStamps stamps = FileStamps.of(files);
         Credentials credentials = Credentials.read(security, files);
         SslProvider provider = provider(security, settings.library(), credentials, Libc.isMusl());
-        TlsContexts links = credentials.contexts(provider);
+        TlsContexts linkContexts = credentials.contexts(provider);
         try {
-            TlsSelfTest.run(security, files, links, node);
-            return new VerifiedTls(provider, links, credentials, credentials.expiries(), stamps);
+            TlsSelfTest.run(security, files, linkContexts, node);
+            return new VerifiedTls(provider, linkContexts, credentials, credentials.expiries(), stamps);
         } catch (RuntimeException e) {
-            links.release();
+            linkContexts.release();
             throw e;
         }
     }

@@ -97,13 +97,13 @@ public final class ConfigFile {
         String message = String.valueOf(error.getMessage());
         String what = message.startsWith(where + ": ") ? message.substring(where.length() + 2) : message;
         // The parser gives this misleading message for any unexpected token where a key should be.
-        String plain =
+        String clarified =
                 what.replace("expecting a close parentheses ')' here, not:", "expected a key or a closing '}', got");
         boolean isAtWindowsPath = origin != null
                 && origin.lineNumber() > 0
                 && text.lines().skip(origin.lineNumber() - 1).limit(1).anyMatch(BAD_WINDOWS_PATH.asPredicate());
         return where + ": syntax error: "
-                + QUOTING_ADVICE.matcher(plain).replaceFirst("").replaceAll("\\s*\\R\\s*", " ")
+                + QUOTING_ADVICE.matcher(clarified).replaceFirst("").replaceAll("\\s*\\R\\s*", " ")
                 + (isAtWindowsPath ? "; " + Section.WINDOWS_PATH_ADVICE : "");
     }
 
@@ -112,17 +112,17 @@ public final class ConfigFile {
      * unreadable one is an error, because it might contain security restrictions.
      *
      * @param depth the nesting level of the included files
-     * @param standard Typesafe Config's default includer, for URLs and the class path
+     * @param fallbackIncluder Typesafe Config's default includer, for URLs and the class path
      */
     private record Includes(
-            Path including, int depth, @Nullable ConfigIncluder standard)
+            Path including, int depth, @Nullable ConfigIncluder fallbackIncluder)
             implements ConfigIncluder, ConfigIncluderFile {
         /** An included name without an extension is tried with each of these; earlier extensions take precedence. */
         private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
 
         @Override
         public ConfigIncluder withFallback(ConfigIncluder fallback) {
-            return standard == null ? new Includes(including, depth, fallback) : this;
+            return fallbackIncluder == null ? new Includes(including, depth, fallback) : this;
         }
 
         @Override
@@ -132,7 +132,8 @@ public final class ConfigFile {
                     : new File(including.toFile().getParent(), name);
             Optional<ConfigObject> found = find(sibling, context);
             try {
-                return found.orElseGet(() -> Objects.requireNonNull(standard).include(context, name));
+                return found.orElseGet(
+                        () -> Objects.requireNonNull(fallbackIncluder).include(context, name));
             } catch (ConfigException.IO e) {
                 throw missing(name);
             }

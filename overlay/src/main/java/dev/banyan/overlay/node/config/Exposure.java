@@ -44,30 +44,36 @@ public final class Exposure {
     private Exposure() {}
 
     /** Rejects listen addresses that do not resolve, and settings that would expose a node without encryption. */
-    static void check(Section banyan, NodeSettings settings) {
+    static void check(Section banyanSection, NodeSettings settings) {
         boolean insecure = settings.security().insecure();
         boolean encrypted = settings.security().credentials().isPresent();
         if (!settings.edge().isEdge()) {
-            check(banyan.section("control"), settings.control().host(), insecure || encrypted, CHANNEL_REFUSAL);
+            check(banyanSection.section("control"), settings.control().host(), insecure || encrypted, CHANNEL_REFUSAL);
         }
         if (settings.edge().inbound()) {
-            check(banyan.section("link"), settings.link().listen().host(), insecure || encrypted, CHANNEL_REFUSAL);
+            check(
+                    banyanSection.section("link"),
+                    settings.link().listen().host(),
+                    insecure || encrypted,
+                    CHANNEL_REFUSAL);
         }
         if (settings.edge().isEdge() && !insecure && !encrypted) {
-            requireLocalSeeds(banyan, settings.edge().seeds());
+            requireLoopbackSeeds(banyanSection, settings.edge().seeds());
         }
-        check(banyan.section("admin"), banyan.section("admin").text("host"), insecure, ADMIN_REFUSAL);
+        check(banyanSection.section("admin"), banyanSection.section("admin").text("host"), insecure, ADMIN_REFUSAL);
         if (settings.hook().isUsed() && !insecure && !encrypted) {
-            throw banyan.section("receive")
+            throw banyanSection
+                    .section("receive")
                     .invalid(
                             "hook-from",
                             HOOK_REFUSAL + ", was " + settings.hook().from());
         }
         if (settings.deploy().runsPrograms() && !insecure && !encrypted) {
-            throw banyan.section("deploy")
+            throw banyanSection
+                    .section("deploy")
                     .invalid("from", HOOK_REFUSAL + ", was " + settings.deploy().from());
         }
-        Section artery = banyan.section("pekko.remote.artery");
+        Section artery = banyanSection.section("pekko.remote.artery");
         requireUnset(artery, ADDRESS_KEYS, "banyan.control sets the listen and advertised addresses");
         if (encrypted) {
             requireUnset(artery, TLS_KEYS, "banyan.security configures the encryption of the control channel");
@@ -75,10 +81,10 @@ public final class Exposure {
     }
 
     /** Checking listen addresses is not enough for an edge node, which can send unencrypted traffic to a seed just by dialling it. */
-    private static void requireLocalSeeds(Section banyan, List<String> seeds) {
+    private static void requireLoopbackSeeds(Section banyanSection, List<String> seeds) {
         for (String seed : seeds) {
             if (!resolvesToLoopback(seed)) {
-                throw banyan.invalid(
+                throw banyanSection.invalid(
                         "edge-seeds",
                         "must be loopback addresses unless banyan.security allows others, was '" + seed
                                 + "': without certificates, traffic is not encrypted; set banyan.security.certificate,"
@@ -97,7 +103,7 @@ public final class Exposure {
     }
 
     /** Whether {@code host:port} is evidently on this machine. Resolves no name. */
-    private static boolean isLocal(String address) {
+    private static boolean isEvidentlyLoopback(String address) {
         InetSocketAddress parsed = DataAddress.parse(address);
         return parsed.isUnresolved()
                 ? LOOPBACK_NAMES.contains(parsed.getHostString().toLowerCase(Locale.ROOT))
@@ -107,7 +113,8 @@ public final class Exposure {
     /** Warns of the default loopback link address, with which an edge node can dial out but cannot be reached. */
     private static void warnOfUnreachableEdge(NodeSettings settings) {
         String advertised = settings.link().listen().advertisedAddress(1);
-        if (isLocal(advertised) && !settings.edge().seeds().stream().allMatch(Exposure::isLocal)) {
+        if (isEvidentlyLoopback(advertised)
+                && !settings.edge().seeds().stream().allMatch(Exposure::isEvidentlyLoopback)) {
             LOG.warn(
                     "node {} advertises {}, which other machines cannot reach; set banyan.link.host to this machine's"
                             + " network address, or set banyan.link.inbound = off",
@@ -126,7 +133,7 @@ public final class Exposure {
     }
 
     /** Rejects a listen host that does not resolve or, unless {@code mayExpose}, is not a loopback address. */
-    private static void check(Section channel, String host, boolean allowed, String why) {
+    private static void check(Section channel, String host, boolean mayExpose, String refusalReason) {
         InetAddress address;
         try {
             address = InetAddress.getByName(host);
@@ -136,11 +143,11 @@ public final class Exposure {
                     "must be an address of this machine or a name that resolves to one, was '" + host
                             + "', which does not resolve; check its spelling or use the address");
         }
-        if (!allowed && !address.isLoopbackAddress()) {
+        if (!mayExpose && !address.isLoopbackAddress()) {
             throw channel.invalid(
                     "host",
                     "must be a loopback address such as 127.0.0.1 unless banyan.security allows others, was '" + host
-                            + "': " + why);
+                            + "': " + refusalReason);
         }
     }
 
@@ -206,9 +213,9 @@ public final class Exposure {
      */
     public static Optional<String> loopbackWarning(String key, ListenSettings listen, InetAddress resolved) {
         String host = listen.host();
-        boolean isAddress = NetUtil.createInetAddressFromIpAddressString(host) != null;
+        boolean isIpLiteral = NetUtil.createInetAddressFromIpAddressString(host) != null;
         boolean isIntended = LOOPBACK_NAMES.stream().anyMatch(host.toLowerCase(Locale.ROOT)::contains);
-        if (isAddress
+        if (isIpLiteral
                 || isIntended
                 || !resolved.isLoopbackAddress()
                 || !listen.advertisedHost().equals(host)) {

@@ -57,7 +57,7 @@ public final class NodeConfig {
      * Reads a HOCON file. In descending precedence, values come from {@code overrides}, the file, system properties and
      * the defaults. Only the overrides and the file are checked for unknown keys.
      *
-     * @param file all its keys must be below {@code banyan}
+     * @param file all its keys must be below {@code rootSection}
      * @param overrides each {@code KEY=VALUE}, where the value is HOCON or else a plain string; the last one for a key
      *     wins
      * @throws ConfigException if the file cannot be read or parsed, or has an unknown key; values are not validated
@@ -109,9 +109,10 @@ public final class NodeConfig {
     @SuppressWarnings("deprecation") // a class loader's URL need not be a valid URI, as with a space in its path
     private static URL ownDefaults() {
         String name = '/' + NodeConfig.class.getName().replace('.', '/') + ".class";
-        String here = Objects.requireNonNull(NodeConfig.class.getResource(name)).toString();
+        String classUrl =
+                Objects.requireNonNull(NodeConfig.class.getResource(name)).toString();
         try {
-            return new URL(here.substring(0, here.length() - name.length()) + "/reference.conf");
+            return new URL(classUrl.substring(0, classUrl.length() - name.length()) + "/reference.conf");
         } catch (MalformedURLException e) {
             throw new IllegalStateException(e);
         }
@@ -138,11 +139,11 @@ public final class NodeConfig {
 
     /** Returns the defaults that the code declares, by full key. {@link Section} reports each one as it is read. */
     static Map<String, Object> advancedDefaults() {
-        Config named = ConfigFactory.defaultReference(ApplicationLoader.ofLibrary())
+        Config referenceWithName = ConfigFactory.defaultReference(ApplicationLoader.ofLibrary())
                 .withValue("banyan.name", ConfigValueFactory.fromAnyRef("any"));
         Map<String, Object> defaults = new TreeMap<>();
-        NodeSettings.from(Section.at(named, ROOT, defaults::put));
-        new JoinSettings(Section.at(named, ROOT, defaults::put).section("join"), Map.of());
+        NodeSettings.from(Section.at(referenceWithName, ROOT, defaults::put));
+        new JoinSettings(Section.at(referenceWithName, ROOT, defaults::put).section("join"), Map.of());
         // These keys are listed by hand, because only the server module reads them, and the library cannot call that
         // module.
         defaults.put(ROOT + ".mirror.content-store", "");
@@ -210,7 +211,7 @@ public final class NodeConfig {
      */
     public static void check(OverlaySettings configured) {
         OverlaySettings settings = forValidation(configured);
-        NodeDirectories.of(banyan(settings), read(settings)).check();
+        NodeDirectories.of(rootSection(settings), toNodeSettings(settings)).check();
         checkHookAndCredentials(settings);
     }
 
@@ -232,25 +233,28 @@ public final class NodeConfig {
             Enrolment.requireJoined(configured.config());
             return new OverlaySettings(Enrolment.complete(configured.config()));
         }
-        JoinToken token = new JoinSettings(banyan(configured).section("join"), System.getenv()).token();
-        OverlaySettings named =
-                banyan(configured).optionalText("name").isEmpty() ? configured.withName("any") : configured;
+        JoinToken token = new JoinSettings(rootSection(configured).section("join"), System.getenv()).token();
+        OverlaySettings withDummies =
+                rootSection(configured).optionalText("name").isEmpty() ? configured.withName("any") : configured;
         for (String host : List.of("banyan.link.host", "banyan.control.host")) {
-            named = named.config().getString(host).isEmpty() ? named.with(host, "localhost") : named;
+            withDummies =
+                    withDummies.config().getString(host).isEmpty() ? withDummies.with(host, "localhost") : withDummies;
         }
         // These rules need a certificate, which the node does not have yet, so only their syntax is checked.
-        var _ = TopicPermissions.from(banyan(configured).section("topic"));
+        var _ = TopicPermissions.from(rootSection(configured).section("topic"));
         for (String rules : List.of("banyan.topic.from", "banyan.topic.stores", "banyan.topic.purge-from")) {
-            named = new OverlaySettings(named.config().withValue(rules, ConfigValueFactory.fromMap(Map.of())));
+            withDummies =
+                    new OverlaySettings(withDummies.config().withValue(rules, ConfigValueFactory.fromMap(Map.of())));
         }
-        return named.with("banyan.security.insecure", true)
+        return withDummies
+                .with("banyan.security.insecure", true)
                 .with("banyan.edge-seeds", token.issuer().addresses())
                 .with("banyan.link.advertised-host", "localhost")
                 .with("banyan.control.advertised-host", "localhost");
     }
 
     private static void checkHookAndCredentials(OverlaySettings settings) {
-        Section banyan = banyan(settings);
+        Section banyan = rootSection(settings);
         HookProgramValidator.requireExecutable(banyan.section("receive"));
         NodeTls.of(banyan.section("security"), banyan.text("name")).ifPresent(NodeTls::close);
     }
@@ -265,27 +269,27 @@ public final class NodeConfig {
     }
 
     private static NodeDirectories standaloneDirectories(OverlaySettings settings) {
-        NodeSettings read = read(settings);
-        if (read.stateDirectory().isEmpty()) {
-            throw noStateDirectory(banyan(settings), read);
+        NodeSettings nodeSettings = toNodeSettings(settings);
+        if (nodeSettings.stateDirectory().isEmpty()) {
+            throw noStateDirectory(rootSection(settings), nodeSettings);
         }
-        return NodeDirectories.of(banyan(settings), read);
+        return NodeDirectories.of(rootSection(settings), nodeSettings);
     }
 
     /** Returns the error for a standalone node without a state directory. */
-    public static ConfigException noStateDirectory(Section banyan, NodeSettings read) {
+    public static ConfigException noStateDirectory(Section banyan, NodeSettings nodeSettings) {
         return banyan.invalid(
                 "state-directory",
                 "must be a directory for this node's persistent state, was ''; give each node its own,"
-                        + " such as /var/lib/banyan/" + read.name());
+                        + " such as /var/lib/banyan/" + nodeSettings.name());
     }
 
-    private static NodeSettings read(OverlaySettings settings) {
+    private static NodeSettings toNodeSettings(OverlaySettings settings) {
         refuseUnknownKeys(settings.config());
         return NodeSettings.of(settings.config());
     }
 
-    private static Section banyan(OverlaySettings settings) {
+    private static Section rootSection(OverlaySettings settings) {
         return Section.at(settings.config(), ROOT);
     }
 }

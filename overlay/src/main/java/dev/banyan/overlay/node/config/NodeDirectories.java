@@ -49,12 +49,12 @@ public final class NodeDirectories {
                 .spool()
                 .directory()
                 .map(path -> new Directory(banyan.section("bulk").section("spool"), "directory", path, true));
-        Optional<Directory> fetched = banyan.section("origin")
+        Optional<Directory> cache = banyan.section("origin")
                 .optionalPath("directory")
                 .map(path -> new Directory(banyan.section("origin"), "directory", path, true));
         requireDistinct("banyan.state-directory", state, receive);
-        requireDistinct("banyan.origin.directory", fetched, receive);
-        return new NodeDirectories(Stream.of(state, receive, spool, fetched)
+        requireDistinct("banyan.origin.directory", cache, receive);
+        return new NodeDirectories(Stream.of(state, receive, spool, cache)
                 .flatMap(Optional::stream)
                 .toList());
     }
@@ -64,9 +64,12 @@ public final class NodeDirectories {
         if (own.isPresent()
                 && receive.isPresent()
                 && absolute(own.get().path()).equals(absolute(receive.get().path()))) {
-            Directory wrong = receive.get();
-            throw wrong.section()
-                    .invalid(wrong.key(), wrong.reason("it is the same as " + key + "; choose another one"));
+            Directory receiveDirectory = receive.get();
+            throw receiveDirectory
+                    .section()
+                    .invalid(
+                            receiveDirectory.key(),
+                            receiveDirectory.reason("it is the same as " + key + "; choose another one"));
         }
     }
 

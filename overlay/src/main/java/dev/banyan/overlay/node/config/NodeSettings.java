@@ -140,7 +140,7 @@ public record NodeSettings(
                 network.apply(PlacedNetwork.from(banyan.section("emulation"))));
         Exposure.check(banyan, settings);
         if (settings.security().credentials().isEmpty()) {
-            refuseSignatureSettings(banyan, settings);
+            requireUnrestrictedTopics(banyan, settings);
         }
         if (!settings.deploy().applicationHooks().isEmpty()
                 && settings.stateDirectory().isEmpty()) {
@@ -156,7 +156,7 @@ public record NodeSettings(
         return settings;
     }
 
-    private static void refuseSignatureSettings(Section banyan, NodeSettings settings) {
+    private static void requireUnrestrictedTopics(Section banyan, NodeSettings settings) {
         String remedy = "; set banyan.security.certificate, key and trusted";
         settings.topic().permissions().firstRestrictingKey().ifPresent(key -> {
             throw banyan.invalid(

@@ -62,7 +62,7 @@ public final class PekkoConfig {
      */
     public static Config of(NodeSettings settings, int port, Config config) {
         ListenSettings control = settings.control();
-        Config needed = ConfigFactory.parseMap(Map.of(
+        Config nodeSpecific = ConfigFactory.parseMap(Map.of(
                 "pekko.remote.artery.canonical.hostname",
                 Hosts.inUri(control.advertisedHost()),
                 "pekko.remote.artery.canonical.port",
@@ -75,7 +75,7 @@ public final class PekkoConfig {
                 BuildVersion.get(),
                 JoinCheck.KEY,
                 WireVersions.OWN.toString()));
-        return withDefaults(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
+        return withDefaults(nodeSpecific, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
     }
 
     /** The configuration of an edge node's local ActorSystem. */
@@ -91,10 +91,10 @@ public final class PekkoConfig {
         return config.withValue(key, ConfigValueFactory.fromIterable(kept));
     }
 
-    private static Config withDefaults(Config needed, NodeSettings settings, Config config) {
+    private static Config withDefaults(Config nodeSpecific, NodeSettings settings, Config config) {
         return config.getConfig("banyan.pekko")
                 .atPath("pekko")
-                .withFallback(needed)
+                .withFallback(nodeSpecific)
                 .withFallback(
                         settings.security().credentials().isPresent()
                                 ? ConfigFactory.parseString("pekko.remote.artery.transport = tls-tcp")
@@ -119,12 +119,12 @@ public final class PekkoConfig {
 
     /** Adapts the settings to a node that owns its JVM: applies Pekko's system properties, and exits the JVM after a fatal error. */
     static OverlaySettings standalone(OverlaySettings settings) {
-        OverlaySettings own = settings.with("pekko.jvm-exit-on-fatal-error", true);
+        OverlaySettings adapted = settings.with("pekko.jvm-exit-on-fatal-error", true);
         for (Map.Entry<String, ConfigValue> property :
                 ConfigFactory.systemProperties().withOnlyPath("pekko").entrySet()) {
-            own = own.with(property.getKey(), property.getValue().unwrapped());
+            adapted = adapted.with(property.getKey(), property.getValue().unwrapped());
         }
-        return own;
+        return adapted;
     }
 
     /** Returns the {@code pekko.*} keys set with {@link OverlaySettings#with}. Keys from other sources may be for another ActorSystem. */

@@ -78,7 +78,7 @@ final class ClusterControlPlane implements ControlPlane {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterControlPlane.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     /** Allows two minutes for binding the port again, since another process should hold it only briefly. */
-    private static final int ATTEMPTS_MAX = 120;
+    private static final int BIND_ATTEMPTS_MAX = 120;
 
     /** Makes {@link #awaitWelcome} wait up to one second, which is a few round trips between the farthest nodes. */
     private static final int WELCOME_POLLS = 100;
@@ -115,7 +115,7 @@ final class ClusterControlPlane implements ControlPlane {
         this.tls = tls;
         this.config = config;
         this.membership =
-                new ReplaceableActorRef<>("membership", settings.group().rebuildMail());
+                new ReplaceableActorRef<>("membership", settings.group().rebuildBufferMessages());
         this.current = create(settings.control().port());
         this.controlThread = Executors.newSingleThreadExecutor(
                 task -> LibraryThreads.daemon("banyan-" + settings.name() + "-control", task));
@@ -228,10 +228,10 @@ final class ClusterControlPlane implements ControlPlane {
     @Override
     public void join(Node node) {
         Optional<StateDirectory> state = node.state();
-        List<String> former = state.map(StateDirectory::members).orElse(List.of());
+        List<String> formerMembers = state.map(StateDirectory::members).orElse(List.of());
         Duration seedNodeTimeout = current.system().settings().config().getDuration("pekko.cluster.seed-node-timeout");
-        MembershipCore core =
-                new MembershipCore(node.self(), settings.seeds(), former, settings.membership(), seedNodeTimeout);
+        MembershipCore core = new MembershipCore(
+                node.self(), settings.seeds(), formerMembers, settings.membership(), seedNodeTimeout);
         new MembershipHost(core, node).startMembership();
     }
 
@@ -241,10 +241,10 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public synchronized void followActorSystem(Consumer<ActorSystem<?>> follower) {
+    public synchronized void followActorSystem(Consumer<ActorSystem<?>> listener) {
         synchronized (systemListeners) {
-            systemListeners.add(follower);
-            follower.accept(current.system());
+            systemListeners.add(listener);
+            listener.accept(current.system());
         }
     }
 
@@ -262,20 +262,27 @@ final class ClusterControlPlane implements ControlPlane {
                 });
     }
 
-    private ClusterView view(MembershipView v) {
+    private ClusterView view(MembershipView membershipView) {
         ClusterView.State state = stopping
                 ? ClusterView.State.LEAVING
                 : rebuilding
                         ? ClusterView.State.REBUILDING
-                        : v.member() ? ClusterView.State.MEMBER : ClusterView.State.JOINING;
+                        : membershipView.member() ? ClusterView.State.MEMBER : ClusterView.State.JOINING;
         List<ClusterView.Member> members = new ArrayList<>();
-        v.peers()
+        membershipView
+                .peers()
                 .forEach(p -> members.add(
                         new ClusterView.Member(p.name(), p.address(), p.status(), p.reachable(), p.version())));
-        String own = Cluster.get(current.system()).selfMember().status().toString();
-        members.add(new ClusterView.Member(settings.name(), address(), own, true, BuildVersion.get()));
+        String ownStatus = Cluster.get(current.system()).selfMember().status().toString();
+        members.add(new ClusterView.Member(settings.name(), address(), ownStatus, true, BuildVersion.get()));
         members.sort(Comparator.comparing(ClusterView.Member::name).thenComparing(ClusterView.Member::address));
-        return new ClusterView(state, v.waitsFor(), settings.seeds(), members, v.obstacle(), v.othersGroups());
+        return new ClusterView(
+                state,
+                membershipView.waitsFor(),
+                settings.seeds(),
+                members,
+                membershipView.obstacle(),
+                membershipView.othersGroups());
     }
 
     /** Runs the membership actor, and executes its effects on the node, such as a replacement of the ActorSystem. */
@@ -322,16 +329,16 @@ final class ClusterControlPlane implements ControlPlane {
             if (effect instanceof MembershipEffect.Rebuild rebuild) {
                 rebuilding = true;
                 runOnControlThread(() -> rebuild(rebuild.cause()));
-            } else if (effect instanceof MembershipEffect.StopNode gaveUp) {
-                node.giveUp().accept(gaveUp.reason());
+            } else if (effect instanceof MembershipEffect.StopNode stopNode) {
+                node.giveUp().accept(stopNode.reason());
             } else if (effect instanceof MembershipEffect.Restored restored) {
-                restored(restored);
-            } else if (effect instanceof MembershipEffect.SaveAddresses remember) {
-                node.state().ifPresent(state -> runOnControlThread(() -> state.rememberMembers(remember.addresses())));
+                reportRestored(restored);
+            } else if (effect instanceof MembershipEffect.SaveAddresses save) {
+                node.state().ifPresent(state -> runOnControlThread(() -> state.rememberMembers(save.addresses())));
             }
         }
 
-        private void restored(MembershipEffect.Restored restored) {
+        private void reportRestored(MembershipEffect.Restored restored) {
             Duration absence = Duration.ofNanos(restored.absenceNanos());
             LOG.info(
                     "node {} rejoined its cluster ({} other members) after {}",
@@ -362,10 +369,10 @@ final class ClusterControlPlane implements ControlPlane {
             LOG.warn("node {}: {}; rebuilding its control plane, links and transfers continue", settings.name(), cause);
             publishToGroups(new OverlayEvent.ControlLost(Instant.now(), cause));
             int port = portToRebind();
-            List<GroupMember> moving = node.groups().stream()
+            List<GroupMember> groupsToMove = node.groups().stream()
                     .filter(group -> !group.lifecycle().hasLeft())
                     .toList();
-            suspend(moving);
+            suspend(groupsToMove);
             WarningBackoff warnings = new WarningBackoff();
             while (!stop(current, settings.closeTimeout())) {
                 if (warnings.shouldLog(System.nanoTime())) {
@@ -375,27 +382,28 @@ final class ClusterControlPlane implements ControlPlane {
                 }
             }
             Optional<ControlSystem> next = createWithRetries(port);
-            next.ifPresent(system -> resume(system, moving));
+            next.ifPresent(system -> resume(system, groupsToMove));
             rebuilding = false;
         }
 
         /** Groups resume even if the node has begun to stop in the meantime, so that they can leave gracefully. */
-        private void resume(ControlSystem system, List<GroupMember> moving) {
+        private void resume(ControlSystem system, List<GroupMember> groupsToMove) {
             current = system;
             startMembership();
-            moving.forEach(group -> group.lifecycle().resume(system));
+            groupsToMove.forEach(group -> group.lifecycle().resume(system));
             synchronized (systemListeners) {
-                systemListeners.forEach(follower -> follower.accept(system.system()));
+                systemListeners.forEach(listener -> listener.accept(system.system()));
             }
         }
 
-        private void suspend(List<GroupMember> moving) {
+        private void suspend(List<GroupMember> groupsToMove) {
             ActorRef<Membership.Command> membershipActor = membership.startBuffering();
             List<CompletableFuture<Done>> suspended = new ArrayList<>();
             suspended.add(AskPattern.<Membership.Command, Done>ask(
                             membershipActor, Membership.HandOver::new, ControlSystem.ASK_TIMEOUT, current.scheduler())
                     .toCompletableFuture());
-            moving.forEach(group -> suspended.add(group.lifecycle().suspend().toCompletableFuture()));
+            groupsToMove.forEach(
+                    group -> suspended.add(group.lifecycle().suspend().toCompletableFuture()));
             for (CompletableFuture<Done> one : suspended) {
                 if (!await(one, ControlSystem.ASK_TIMEOUT.multipliedBy(2))) {
                     LOG.error(
@@ -409,8 +417,9 @@ final class ClusterControlPlane implements ControlPlane {
     /** The port to bind again: the configured one, or the one that the operating system chose for port 0. */
     private int portToRebind() {
         Address known = Cluster.get(current.system()).selfMember().address();
-        boolean any = settings.control().port() == 0 && settings.control().advertisedPort() == 0;
-        return any ? known.getPort().get() : settings.control().port();
+        boolean isEphemeral =
+                settings.control().port() == 0 && settings.control().advertisedPort() == 0;
+        return isEphemeral ? known.getPort().get() : settings.control().port();
     }
 
     /** Retries while the old socket lingers or another process has the port. Empty if the node begins to stop. */
@@ -419,7 +428,7 @@ final class ClusterControlPlane implements ControlPlane {
             try {
                 return Optional.of(create(port));
             } catch (OverlayException e) {
-                if (attempt == ATTEMPTS_MAX) {
+                if (attempt == BIND_ATTEMPTS_MAX) {
                     throw e;
                 }
                 LOG.info("{}; retrying in {}", e.getMessage(), Durations.format(RETRY_DELAY));

@@ -34,7 +34,7 @@ final class ContactsFile {
             // The name and address come from peers, so write a line only if it parses back to the same contact.
             contact.name()
                     .map(name -> name + " " + contact.address())
-                    .filter(line -> contact(line).equals(Optional.of(contact)))
+                    .filter(line -> parseContact(line).equals(Optional.of(contact)))
                     .ifPresent(line -> text.append(line).append('\n'));
         }
         return text.toString();
@@ -50,12 +50,13 @@ final class ContactsFile {
         if (lines.size() < 2 || !lines.get(0).equals(FORMAT)) {
             throw new IllegalArgumentException("it does not start with '" + FORMAT + "'");
         }
-        List<String> former = Arrays.stream(lines.get(1).split(" ", -1)).skip(1).toList();
-        if (!former.isEmpty() && !seeds.isEmpty() && Collections.disjoint(former, seeds)) {
+        List<String> formerSeeds =
+                Arrays.stream(lines.get(1).split(" ", -1)).skip(1).toList();
+        if (!formerSeeds.isEmpty() && !seeds.isEmpty() && Collections.disjoint(formerSeeds, seeds)) {
             return RememberedNetwork.NONE;
         }
         List<SeedAddress> contacts = new ArrayList<>();
-        lines.subList(2, lines.size()).forEach(line -> contact(line).ifPresent(contacts::add));
+        lines.subList(2, lines.size()).forEach(line -> parseContact(line).ifPresent(contacts::add));
         String publicAddress = lines.stream()
                 .filter(line -> line.startsWith(PUBLIC_ADDRESS))
                 .map(line -> line.substring(PUBLIC_ADDRESS.length()))
@@ -65,7 +66,7 @@ final class ContactsFile {
         return new RememberedNetwork(contacts, publicAddress);
     }
 
-    private static Optional<SeedAddress> contact(String line) {
+    private static Optional<SeedAddress> parseContact(String line) {
         String[] fields = line.split(" ", -1);
         if (fields.length != 2 || !Names.NODE.matcher(fields[0]).matches()) {
             return Optional.empty();

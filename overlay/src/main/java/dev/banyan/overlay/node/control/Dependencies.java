@@ -14,12 +14,12 @@ public final class Dependencies {
     /** @param type a class that the node loads anyway, in a package that no other module has */
     private record PekkoModule(String artifact, String type) {}
 
-    private static final List<PekkoModule> COMMON = List.of(
+    private static final List<PekkoModule> COMMON_MODULES = List.of(
             new PekkoModule("pekko-actor-typed", "actor.typed.ActorRef"),
             new PekkoModule("pekko-stream", "stream.Graph"),
             new PekkoModule("pekko-slf4j", "event.slf4j.Slf4jLogger"));
 
-    private static final List<PekkoModule> CORE = List.of(
+    private static final List<PekkoModule> CORE_NODE_MODULES = List.of(
             new PekkoModule("pekko-cluster-typed", "cluster.typed.ClusterCommand"),
             new PekkoModule("pekko-cluster", "cluster.ClusterMessage"),
             new PekkoModule("pekko-distributed-data", "cluster.ddata.ReplicatedData"),
@@ -32,9 +32,9 @@ public final class Dependencies {
     static void check(boolean edge) {
         String version = Version.current();
         requireSupported(version);
-        COMMON.forEach(module -> require(module, version, "every node needs it"));
+        COMMON_MODULES.forEach(module -> require(module, version, "every node needs it"));
         if (!edge) {
-            CORE.forEach(module ->
+            CORE_NODE_MODULES.forEach(module ->
                     require(module, version, "a core node needs it, but an edge node (banyan.role) does not"));
         }
     }
@@ -49,18 +49,19 @@ public final class Dependencies {
     }
 
     private static void require(PekkoModule module, String version, String neededBy) {
-        Package contents;
+        Package modulePackage;
         try {
-            contents = Class.forName("org.apache.pekko." + module.type(), false, Dependencies.class.getClassLoader())
+            modulePackage = Class.forName(
+                            "org.apache.pekko." + module.type(), false, Dependencies.class.getClassLoader())
                     .getPackage();
         } catch (ClassNotFoundException | NoClassDefFoundError e) {
             throw new OverlayException(module.artifact() + "_2.13 is missing from the class path; " + neededBy, e);
         }
         // In a shaded jar, the manifest describes the application, so trust its version only if the title matches.
-        if (module.artifact().equals(contents.getImplementationTitle())
-                && !version.equals(contents.getImplementationVersion())) {
+        if (module.artifact().equals(modulePackage.getImplementationTitle())
+                && !version.equals(modulePackage.getImplementationVersion())) {
             throw new OverlayException("the class path mixes pekko-actor " + version + " with " + module.artifact()
-                    + " " + contents.getImplementationVersion()
+                    + " " + modulePackage.getImplementationVersion()
                     + "; import pekko-bom_2.13 to give all Pekko modules the same version");
         }
     }

@@ -33,8 +33,8 @@ public final class HostLibraries {
     /** The bundled CBOR parser calls a constructor that jackson-core has since 2.18. */
     private static final int JACKSON_MINOR_MIN = 18;
 
-    /** @param type a class in the jar, for detecting the jar; one that the node would load anyway */
-    private record Jar(String group, String artifact, String type) {}
+    /** @param className a class in the jar, for detecting the jar; one that the node would load anyway */
+    private record Jar(String group, String artifact, String className) {}
 
     private static final List<Jar> NETTY = List.of(
             new Jar("io.netty", "netty-common", "io.netty.util.ReferenceCounted"),
@@ -81,14 +81,14 @@ public final class HostLibraries {
             throw jacksonFault(null);
         }
         try {
-            if (!haveOneVersion(JACKSON, 2)) {
+            if (!haveSameVersion(JACKSON, 2)) {
                 Jackson.selfTest();
             }
         } catch (LinkageError e) {
             throw jacksonFault(e);
         }
         try {
-            if (!haveOneVersion(NETTY, 3)) {
+            if (!haveSameVersion(NETTY, 3)) {
                 NettySelfTest.run();
             }
         } catch (LinkageError e) {
@@ -102,7 +102,7 @@ public final class HostLibraries {
 
     private static Class<?> load(Jar jar) {
         try {
-            return Class.forName(jar.type(), false, HostLibraries.class.getClassLoader());
+            return Class.forName(jar.className(), false, HostLibraries.class.getClassLoader());
         } catch (ClassNotFoundException e) {
             String name = jar.group() + ":" + jar.artifact();
             throw new OverlayException(
@@ -119,7 +119,7 @@ public final class HostLibraries {
     }
 
     /** Whether the first {@code parts} numbers of all versions are known and equal. */
-    private static boolean haveOneVersion(List<Jar> jars, int parts) {
+    private static boolean haveSameVersion(List<Jar> jars, int parts) {
         List<Optional<List<String>>> versions = jars.stream()
                 .map(jar -> version(jar)
                         .map(text -> List.of(text.split("\\.", -1)))
@@ -136,14 +136,14 @@ public final class HostLibraries {
         if (module != null) {
             return module.rawVersion();
         }
-        Package contents = type.getPackage();
-        String title = String.valueOf(contents.getImplementationTitle()).replace('/', '-');
+        Package jarPackage = type.getPackage();
+        String title = String.valueOf(jarPackage.getImplementationTitle()).replace('/', '-');
         return title.equalsIgnoreCase(jar.artifact())
-                ? Optional.ofNullable(contents.getImplementationVersion())
+                ? Optional.ofNullable(jarPackage.getImplementationVersion())
                 : Optional.empty();
     }
 
-    private static String versions(List<Jar> jars) {
+    private static String describeVersions(List<Jar> jars) {
         return jars.stream()
                 .map(jar -> jar.artifact() + " " + version(jar).orElse("of unknown version"))
                 .collect(Collectors.joining(", "));
@@ -151,14 +151,14 @@ public final class HostLibraries {
 
     private static OverlayException jacksonFault(@Nullable LinkageError cause) {
         String message = "Banyan needs Jackson 2." + JACKSON_MINOR_MIN
-                + " or a later 2.x in matching versions, but the application has " + versions(JACKSON)
+                + " or a later 2.x in matching versions, but the application has " + describeVersions(JACKSON)
                 + "; import com.fasterxml.jackson:jackson-bom in a supported version";
         return cause == null ? new OverlayException(message) : new OverlayException(message, cause);
     }
 
     private static OverlayException nettyFault(LinkageError cause) {
         return new OverlayException(
-                "Banyan cannot run on the application's Netty: " + versions(NETTY)
+                "Banyan cannot run on the application's Netty: " + describeVersions(NETTY)
                         + "; import io.netty:netty-bom to give all Netty modules one current version of 4.1 or 4.2",
                 cause);
     }
@@ -167,22 +167,22 @@ public final class HostLibraries {
     private static OverlayException explain(LinkageError error) {
         Throwable reason =
                 error instanceof ExceptionInInitializerError && error.getCause() != null ? error.getCause() : error;
-        String missing = String.valueOf(reason.getMessage()).replace('/', '.');
+        String dottedMessage = String.valueOf(reason.getMessage()).replace('/', '.');
         Optional<String> module = ModuleFinder.ofSystem().findAll().stream()
                 .map(reference -> reference.descriptor())
                 .filter(jdk -> ModuleLayer.boot().findModule(jdk.name()).isEmpty())
-                .filter(jdk -> jdk.packages().contains(missing.replaceFirst("\\.[^.]*$", "")))
+                .filter(jdk -> jdk.packages().contains(dottedMessage.replaceFirst("\\.[^.]*$", "")))
                 .map(ModuleDescriptor::name)
                 .findFirst();
         if (module.isPresent()) {
             return new OverlayException("Banyan needs the module " + module.get() + "; " + ADD_MODULES, error);
         }
         StackTraceElement[] stack = reason.getStackTrace();
-        String suspects = missing + " " + (stack.length == 0 ? "" : stack[0].getClassName());
-        if (suspects.contains("io.netty.")) {
+        String messageAndClass = dottedMessage + " " + (stack.length == 0 ? "" : stack[0].getClassName());
+        if (messageAndClass.contains("io.netty.")) {
             return nettyFault(error);
         }
-        if (suspects.contains("com.fasterxml.jackson.")) {
+        if (messageAndClass.contains("com.fasterxml.jackson.")) {
             return jacksonFault(error);
         }
         return new OverlayException(

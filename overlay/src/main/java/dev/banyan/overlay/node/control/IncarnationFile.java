@@ -43,7 +43,7 @@ record IncarnationFile(Path file) {
         if (!Files.exists(file)) {
             return 0;
         }
-        OptionalLong stored = number(new String(bytesOf(file), StandardCharsets.US_ASCII).strip());
+        OptionalLong stored = parseNumber(new String(bytesOf(file), StandardCharsets.US_ASCII).strip());
         long copied = readCopy();
         if (stored.isEmpty() || looksLikeBitFlip(stored.getAsLong(), copied)) {
             LOG.warn("{} is damaged; deriving the incarnation from {}", file, copied > 0 ? copy() : "the clock");
@@ -58,8 +58,9 @@ record IncarnationFile(Path file) {
         }
         try {
             String text = new String(Checksum.verifyAndStrip(bytesOf(copy())), StandardCharsets.US_ASCII);
-            OptionalLong copied =
-                    text.startsWith(COPY_FORMAT) ? number(text.substring(COPY_FORMAT.length())) : OptionalLong.empty();
+            OptionalLong copied = text.startsWith(COPY_FORMAT)
+                    ? parseNumber(text.substring(COPY_FORMAT.length()))
+                    : OptionalLong.empty();
             if (copied.isEmpty()) {
                 LOG.warn("ignoring {}: it has an unknown format", copy());
             }
@@ -88,7 +89,7 @@ record IncarnationFile(Path file) {
         }
     }
 
-    private static OptionalLong number(String text) {
+    private static OptionalLong parseNumber(String text) {
         return text.matches("[0-9]{1,18}") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
     }
 }

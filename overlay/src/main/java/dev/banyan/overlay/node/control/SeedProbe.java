@@ -41,7 +41,11 @@ public final class SeedProbe {
             ClusterControlPlane control = new ClusterControlPlane(settings, tls, PekkoConfig.applyLightMode(config));
             try {
                 return SeedCheck.diagnose(
-                        control.current(), control.address(), seeds, tls.map(own -> own::probeTrustFailure), clock);
+                        control.current(),
+                        control.address(),
+                        seeds,
+                        tls.map(nodeTls -> nodeTls::probeTrustFailure),
+                        clock);
             } finally {
                 control.beginStop();
                 control.terminate(STOP_TIMEOUT);

@@ -35,7 +35,7 @@ public final class StateDirectory implements AutoCloseable {
     private static final long DISK_FULL_BELOW_BYTES = 1 << 20;
     private static final long MEMBERS_BYTES_MAX = 32 << 20;
 
-    private static final long CONTACTS_BYTES_MAX = 64 << 10;
+    private static final long LINK_ADDRESS_FILE_BYTES_MAX = 64 << 10;
 
     private static final String EDGES_FORMAT = "banyan-edges 1";
     private static final String CORES_FORMAT = "banyan-cores 1";
@@ -58,7 +58,7 @@ public final class StateDirectory implements AutoCloseable {
      */
     public static StateDirectory acquire(Path directory, String node) {
         Path realPath = realPath(directory);
-        FileChannel guard = guard(directory, node);
+        FileChannel guard = acquireGuard(directory, node);
         try {
             return new StateDirectory(realPath, guard, lockExclusively(directory, node));
         } catch (RuntimeException e) {
@@ -83,7 +83,7 @@ public final class StateDirectory implements AutoCloseable {
      * any descriptor of the main file would release the process's OS-level lock on it. The guard relies only on the JVM's own table of
      * locks, which such a close does not affect. The guard is a shared lock, so it does not block other processes.
      */
-    private static FileChannel guard(Path directory, String node) {
+    private static FileChannel acquireGuard(Path directory, String node) {
         Path file = directory.resolve("lock.jvm");
         try {
             FileChannel channel = open(file);
@@ -121,9 +121,9 @@ public final class StateDirectory implements AutoCloseable {
         try {
             FileChannel channel = open(file);
             if (FileLocks.tryExclusive(channel) != FileLocks.Outcome.ACQUIRED) {
-                String holder = read(channel);
+                String holderPid = readHolderPid(channel);
                 channel.close();
-                throw alreadyLocked(directory, node, holder);
+                throw alreadyLocked(directory, node, holderPid);
             }
             writePid(channel, file);
             return channel;
@@ -143,14 +143,14 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    private static OverlayException alreadyLocked(Path directory, String node, String holder) {
+    private static OverlayException alreadyLocked(Path directory, String node, String holderPid) {
         return new OverlayException("node " + node + " cannot start: its state directory " + directory.toAbsolutePath()
                 + " (banyan.state-directory) is locked by "
-                + (holder.isEmpty() ? "another process" : "process " + holder)
+                + (holderPid.isEmpty() ? "another process" : "process " + holderPid)
                 + "; stop that node, or give this one its own name and state directory");
     }
 
-    private static String read(FileChannel channel) {
+    private static String readHolderPid(FileChannel channel) {
         ByteBuffer text = ByteBuffer.allocate(SMALL_FILE_BYTES_MAX);
         try {
             channel.read(text, 0);
@@ -161,9 +161,9 @@ public final class StateDirectory implements AutoCloseable {
         return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
     }
 
-    private static OverlayException failure(String what, Path file, IOException e) {
+    private static OverlayException failure(String action, Path file, IOException e) {
         return new OverlayException(
-                "cannot " + what + " " + file.toAbsolutePath() + " (banyan.state-directory): " + e
+                "cannot " + action + " " + file.toAbsolutePath() + " (banyan.state-directory): " + e
                         + (String.valueOf(e.getMessage()).contains("No space")
                                 ? "; free some space on its disk"
                                 : "; make the directory writable for this user, or choose another one"),
@@ -177,11 +177,11 @@ public final class StateDirectory implements AutoCloseable {
      */
     public long nextIncarnation(long nowMillis) {
         Path file = directory.resolve("incarnation");
-        IncarnationFile last = new IncarnationFile(file);
+        IncarnationFile stored = new IncarnationFile(file);
         long next = nowMillis;
         try {
-            next = incarnationAfter(last.read(), nowMillis);
-            last.write(next);
+            next = incarnationAfter(stored.read(), nowMillis);
+            stored.write(next);
         } catch (IOException e) {
             if (FreeSpace.of(directory.toFile()).orElse(Long.MAX_VALUE) >= DISK_FULL_BELOW_BYTES) {
                 throw failure("write", file, e);
@@ -244,7 +244,7 @@ public final class StateDirectory implements AutoCloseable {
     public RememberedNetwork contacts(List<String> seeds) {
         Path file = directory.resolve("contacts");
         try {
-            return Files.exists(file) && Files.size(file) <= CONTACTS_BYTES_MAX
+            return Files.exists(file) && Files.size(file) <= LINK_ADDRESS_FILE_BYTES_MAX
                     ? ContactsFile.parseLines(Files.readAllLines(file), seeds)
                     : RememberedNetwork.NONE;
         } catch (IOException | IllegalArgumentException e) {
@@ -305,7 +305,7 @@ public final class StateDirectory implements AutoCloseable {
     public List<String> cores() {
         Path file = directory.resolve("cores");
         try {
-            List<String> lines = readLines(file, CONTACTS_BYTES_MAX);
+            List<String> lines = readLines(file, LINK_ADDRESS_FILE_BYTES_MAX);
             return lines.indexOf(CORES_FORMAT) == 0
                     ? lines.stream().filter(StateDirectory::isAddress).toList()
                     : List.of();

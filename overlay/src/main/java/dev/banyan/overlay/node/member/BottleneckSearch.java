@@ -44,7 +44,7 @@ final class BottleneckSearch {
     record Result(Bottleneck bottleneck, List<String> wanted) {}
 
     /** A supplier of the node under examination, its sample, and its view of the link between the two. */
-    private record Supply(String name, TransferSample sample, Peer link) {
+    private record SupplierLink(String name, TransferSample sample, Peer link) {
         /**
          * Whether another peer gets over twice this rate. That rules out the uplink and limits, shared by all links.
          */
@@ -64,8 +64,9 @@ final class BottleneckSearch {
     /** @param samples by node; {@link TransferSample#NONE} for one that did not respond */
     static Result of(String recipient, String source, Map<String, TransferSample> samples) {
         BottleneckSearch search = new BottleneckSearch(recipient, source, samples);
-        Bottleneck found =
-                search.requestMissing(Stream.of(recipient, source)) ? search.unknown() : search.examine(recipient);
+        Bottleneck found = search.requestMissingSamples(Stream.of(recipient, source))
+                ? search.unknown()
+                : search.examine(recipient);
         return new Result(search.preferCopiesCap(found), List.copyOf(search.wanted));
     }
 
@@ -78,7 +79,7 @@ final class BottleneckSearch {
     }
 
     /** Adds the nodes without a sample to {@link #wanted}, and returns whether any sample is wanted. */
-    private boolean requestMissing(Stream<String> nodes) {
+    private boolean requestMissingSamples(Stream<String> nodes) {
         nodes.filter(node -> !samples.containsKey(node)).forEach(wanted::add);
         return !wanted.isEmpty();
     }
@@ -88,20 +89,22 @@ final class BottleneckSearch {
     }
 
     private Bottleneck examine(String node) {
-        TransferSample own = sample(node);
-        if (own.equals(TransferSample.NONE)) {
+        TransferSample nodeSample = sample(node);
+        if (nodeSample.equals(TransferSample.NONE)) {
             return blame(Cause.UNKNOWN, node);
         }
         if (node.equals(source) || !visited.add(node)) {
             return cpuOrDiskCause(node).orElseGet(this::unknown);
         }
-        if (!own.receiveLimit().isEmpty()) {
-            return blameLimit(node, own.receiveLimit());
+        if (!nodeSample.receiveLimit().isEmpty()) {
+            return blameLimit(node, nodeSample.receiveLimit());
         }
-        if (receiveRate(own) == 0 && sample(source).equals(TransferSample.NONE)) {
+        if (receiveRate(nodeSample) == 0 && sample(source).equals(TransferSample.NONE)) {
             return cpuOrDiskCause(node).orElseGet(() -> blame(Cause.UNKNOWN, source));
         }
-        return causeAtSource(own).or(() -> cpuOrDiskCause(node)).orElseGet(() -> examineSuppliers(node, own));
+        return causeAtSource(nodeSample)
+                .or(() -> cpuOrDiskCause(node))
+                .orElseGet(() -> examineSuppliers(node, nodeSample));
     }
 
     private Optional<Bottleneck> cpuOrDiskCause(String node) {
@@ -113,60 +116,67 @@ final class BottleneckSearch {
     }
 
     /** A node that receives as fast as the source sends is held back by the source, however many relays are in between. */
-    private Optional<Bottleneck> causeAtSource(TransferSample own) {
-        TransferSample origin = sample(source);
-        if (origin.waitsFor().equals(TransferSample.INPUT) && !isAhead(origin, own) && backloggedLinks(origin) == 0) {
+    private Optional<Bottleneck> causeAtSource(TransferSample nodeSample) {
+        TransferSample sourceSample = sample(source);
+        if (sourceSample.waitsFor().equals(TransferSample.INPUT)
+                && !isAhead(sourceSample, nodeSample)
+                && backloggedLinkCount(sourceSample) == 0) {
             return Optional.of(blame(Cause.INPUT, source));
         }
-        long sent = origin.sentBytesPerSecond();
-        if (sent == 0 || sent > SIMILAR_FACTOR * receiveRate(own) || receiveRate(own) > SIMILAR_FACTOR * sent) {
+        long sent = sourceSample.sentBytesPerSecond();
+        if (sent == 0
+                || sent > SIMILAR_FACTOR * receiveRate(nodeSample)
+                || receiveRate(nodeSample) > SIMILAR_FACTOR * sent) {
             return Optional.empty();
         }
-        return origin.peers().stream()
+        return sourceSample.peers().stream()
                 .filter(peer -> !peer.sendLimit().isEmpty())
                 .findFirst()
                 .map(peer -> blameLimit(source, peer.sendLimit()))
-                .or(() -> isUplinkFull(origin) ? Optional.of(blame(Cause.UPLINK, source)) : cpuOrDiskCause(source));
+                .or(() ->
+                        isUplinkFull(sourceSample) ? Optional.of(blame(Cause.UPLINK, source)) : cpuOrDiskCause(source));
     }
 
-    private Bottleneck examineSuppliers(String node, TransferSample own) {
-        List<Peer> peers = own.peers().stream().limit(SUPPLIERS_MAX).toList();
-        if (peers.isEmpty() || requestMissing(peers.stream().map(Peer::name))) {
+    private Bottleneck examineSuppliers(String node, TransferSample nodeSample) {
+        List<Peer> peers = nodeSample.peers().stream().limit(SUPPLIERS_MAX).toList();
+        if (peers.isEmpty() || requestMissingSamples(peers.stream().map(Peer::name))) {
             return unknown();
         }
-        List<Supply> delayed = new ArrayList<>();
+        List<SupplierLink> delayed = new ArrayList<>();
         for (Peer peer : peers) {
-            TransferSample theirs = sample(peer.name());
+            TransferSample peerSample = sample(peer.name());
             // A supplier that is ahead counts as delayed even without a backlog, because a few requested chunks fit
             // into the network's buffers. The source is always ahead, so it counts only if no other peer sends.
             boolean hasMore = peer.receivedBytesPerSecond() > 0
-                    && isAhead(theirs, own)
-                    && (!peer.name().equals(source) || peer.receivedBytesPerSecond() == receiveRate(own));
-            theirs.peers().stream()
+                    && isAhead(peerSample, nodeSample)
+                    && (!peer.name().equals(source) || peer.receivedBytesPerSecond() == receiveRate(nodeSample));
+            peerSample.peers().stream()
                     .filter(link -> link.name().equals(node) && (link.backlogged() || hasMore))
                     .findFirst()
-                    .ifPresent(link -> delayed.add(new Supply(peer.name(), theirs, link)));
+                    .ifPresent(link -> delayed.add(new SupplierLink(peer.name(), peerSample, link)));
         }
-        String largest = peers.getFirst().name();
-        if (receiveRate(own) > 0 && (delayed.isEmpty() || sample(largest).equals(TransferSample.NONE))) {
-            return examine(largest);
+        String fastestSupplier = peers.getFirst().name();
+        if (receiveRate(nodeSample) > 0
+                && (delayed.isEmpty() || sample(fastestSupplier).equals(TransferSample.NONE))) {
+            return examine(fastestSupplier);
         }
-        return delayed.isEmpty() ? unknown() : explain(node, own, delayed);
+        return delayed.isEmpty() ? unknown() : causeOfDelay(node, nodeSample, delayed);
     }
 
     /** @param delayed the suppliers that have more for the node than they deliver, the fastest first */
-    private Bottleneck explain(String node, TransferSample own, List<Supply> delayed) {
+    private Bottleneck causeOfDelay(String node, TransferSample nodeSample, List<SupplierLink> delayed) {
         List<Bottleneck> causes = new ArrayList<>();
-        int withSpareCapacity = 0;
-        for (Supply supply : delayed) {
-            Optional<Bottleneck> cause = causeAtSupplier(supply);
+        int suppliersWithSpareCapacity = 0;
+        for (SupplierLink supplier : delayed) {
+            Optional<Bottleneck> cause = causeAtSupplier(supplier);
             cause.ifPresent(causes::add);
             if (cause.isEmpty()
-                    && supply.sample().peakSentBytesPerSecond() > 2 * (receiveRate(own) + own.chunkBytes())) {
-                withSpareCapacity++;
+                    && supplier.sample().peakSentBytesPerSecond()
+                            > 2 * (receiveRate(nodeSample) + nodeSample.chunkBytes())) {
+                suppliersWithSpareCapacity++;
             }
         }
-        if (withSpareCapacity > 1) {
+        if (suppliersWithSpareCapacity > 1) {
             return blame(Cause.DOWNLINK, node);
         }
         return causes.isEmpty()
@@ -174,17 +184,17 @@ final class BottleneckSearch {
                 : causes.getFirst();
     }
 
-    private Optional<Bottleneck> causeAtSupplier(Supply supply) {
-        if (supply.servesOthersFaster()) {
+    private Optional<Bottleneck> causeAtSupplier(SupplierLink supplier) {
+        if (supplier.servesOthersFaster()) {
             return Optional.empty();
         }
-        if (!supply.link().sendLimit().isEmpty()) {
-            return Optional.of(blameLimit(supply.name(), supply.link().sendLimit()));
+        if (!supplier.link().sendLimit().isEmpty()) {
+            return Optional.of(blameLimit(supplier.name(), supplier.link().sendLimit()));
         }
-        if (isUplinkFull(supply.sample())) {
-            return Optional.of(blame(Cause.UPLINK, supply.name()));
+        if (isUplinkFull(supplier.sample())) {
+            return Optional.of(blame(Cause.UPLINK, supplier.name()));
         }
-        return supply.link().backlogged() ? Optional.empty() : cpuOrDiskCause(supply.name());
+        return supplier.link().backlogged() ? Optional.empty() : cpuOrDiskCause(supplier.name());
     }
 
     /**
@@ -195,26 +205,26 @@ final class BottleneckSearch {
         long busy = sample.peers().stream()
                 .filter(peer -> peer.backlogged() || peer.sentBytesPerSecond() > 0)
                 .count();
-        return backloggedLinks(sample) > Math.max(1, busy / 2)
+        return backloggedLinkCount(sample) > Math.max(1, busy / 2)
                 && sample.peers().stream().allMatch(peer -> peer.sendLimit().isEmpty())
                 && 2 * (sample.sentBytesPerSecond() + sample.chunkBytes()) >= sample.peakSentBytesPerSecond();
     }
 
-    private static long backloggedLinks(TransferSample sample) {
+    private static long backloggedLinkCount(TransferSample sample) {
         return sample.peers().stream().filter(Peer::backlogged).count();
     }
 
-    private static boolean isAhead(TransferSample supplier, TransferSample own) {
-        return supplier.heldBytes() - own.heldBytes()
-                > (long) LEAD_CHUNKS * own.chunkBytes() + LEAD_SECONDS * receiveRate(own);
+    private static boolean isAhead(TransferSample supplier, TransferSample nodeSample) {
+        return supplier.heldBytes() - nodeSample.heldBytes()
+                > (long) LEAD_CHUNKS * nodeSample.chunkBytes() + LEAD_SECONDS * receiveRate(nodeSample);
     }
 
     private static long receiveRate(TransferSample sample) {
         return sample.peers().stream().mapToLong(Peer::receivedBytesPerSecond).sum();
     }
 
-    private Bottleneck blameLimit(String node, String name) {
-        return new Bottleneck(recipient, Cause.LIMIT, node, "", name);
+    private Bottleneck blameLimit(String node, String limitName) {
+        return new Bottleneck(recipient, Cause.LIMIT, node, "", limitName);
     }
 
     private Bottleneck blame(Cause cause, String node) {

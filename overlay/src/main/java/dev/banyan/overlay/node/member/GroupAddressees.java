@@ -15,15 +15,15 @@ import java.util.function.UnaryOperator;
  *
  * @param self the name of this member
  * @param members the names of all known members
- * @param contacts returns whether this node has met another member
- * @param lost returns the failed members that the given names and labels select
+ * @param contactState returns whether this node has met another member
+ * @param failedMembers returns the failed members that the given names and labels select
  */
 record GroupAddressees(
         String self,
         MemberLabels labels,
         Supplier<Collection<String>> members,
-        Supplier<GroupContact> contacts,
-        UnaryOperator<List<String>> lost)
+        Supplier<GroupContact> contactState,
+        UnaryOperator<List<String>> failedMembers)
         implements RecipientResolver {
     @Override
     public List<String> resolve(List<String> namesAndLabels) {
@@ -41,16 +41,16 @@ record GroupAddressees(
     }
 
     @Override
-    public List<String> failed(List<String> namesAndLabels) {
-        List<String> failed = lost.apply(namesAndLabels);
+    public List<String> failedMembers(List<String> namesAndLabels) {
+        List<String> failed = failedMembers.apply(namesAndLabels);
         if (failed.isEmpty()) {
             return failed;
         }
         // Omit members that are present again: one that has just returned may still be listed as failed.
-        Set<String> live = labels.byMember().keySet();
-        Collection<String> present = members.get();
+        Set<String> withKnownLabels = labels.byMember().keySet();
+        Collection<String> known = members.get();
         return failed.stream()
-                .filter(name -> !live.contains(name) || !present.contains(name))
+                .filter(name -> !withKnownLabels.contains(name) || !known.contains(name))
                 .toList();
     }
 
@@ -61,6 +61,6 @@ record GroupAddressees(
 
     @Override
     public GroupContact contact() {
-        return contacts.get();
+        return contactState.get();
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 record GroupDeployHost(MemberFeatures member) implements DeployHost {
     @Override
     public String group() {
-        return member.name;
+        return member.groupName;
     }
 
     @Override
@@ -61,14 +61,14 @@ record GroupDeployHost(MemberFeatures member) implements DeployHost {
 
     @Override
     public Map<String, String> sites() {
-        return member.sites.live();
+        return member.sites.sitesOfLiveMembers();
     }
 
     @Override
     public CompletionStage<Optional<String>> root() {
-        GroupContext session = member.context();
-        return session.ask(answer -> answer.complete(
-                session.core().attachment().root().map(root -> root.id().name())));
+        GroupContext context = member.context();
+        return context.ask(answer -> answer.complete(
+                context.core().attachment().root().map(root -> root.id().name())));
     }
 
     @Override

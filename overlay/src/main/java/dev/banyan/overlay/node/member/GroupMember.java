@@ -108,7 +108,7 @@ public final class GroupMember implements Group {
     }
 
     QueryService queries() {
-        return features.state.questions();
+        return features.state.queries();
     }
 
     public List<NodeId> memberIds() {
@@ -165,8 +165,8 @@ public final class GroupMember implements Group {
         return features.receiveDirectory();
     }
 
-    public void relabel(SortedMap<String, String> changed) {
-        features.labels.write(changed);
+    public void relabel(SortedMap<String, String> labels) {
+        features.labels.write(labels);
         features.deployments.ifStarted().ifPresent(started -> started.memberChanged());
     }
 
@@ -192,7 +192,7 @@ public final class GroupMember implements Group {
     }
 
     /** The names of the members behind NAT in this node's site, including this node; empty unless this node is behind NAT. */
-    public Set<String> natSite() {
+    public Set<String> natSiteMembers() {
         if (memberIds().stream()
                 .noneMatch(member -> member.name().equals(features.self)
                         && connectivityOf(member).isBehindNat())) {
@@ -223,8 +223,8 @@ public final class GroupMember implements Group {
                 .thenApply(peers -> peers.stream()
                         .filter(peer -> memberIds().contains(peer))
                         // A peer behind the NAT of another network is not expected to be dialable.
-                        .filter(peer ->
-                                !connectivityOf(peer).isBehindNat() || natSite().contains(peer.name()))
+                        .filter(peer -> !connectivityOf(peer).isBehindNat()
+                                || natSiteMembers().contains(peer.name()))
                         .map(NodeId::name)
                         .sorted()
                         .toList());
@@ -279,7 +279,7 @@ public final class GroupMember implements Group {
 
     @Override
     public String name() {
-        return features.name;
+        return features.groupName;
     }
 
     @Override
@@ -337,7 +337,7 @@ public final class GroupMember implements Group {
     }
 
     public StorageSurvey storageSurvey() {
-        return features.usage.get();
+        return features.storageSurvey.get();
     }
 
     public PinSurvey pinSurvey() {
@@ -378,7 +378,7 @@ public final class GroupMember implements Group {
 
     @Override
     public Subscription onReceived(Consumer<? super ReceivedFile> listener) {
-        return features.history.get().listen(features.name, listener);
+        return features.history.get().listen(features.groupName, listener);
     }
 
     @Override
@@ -398,7 +398,7 @@ public final class GroupMember implements Group {
 
     @Override
     public Subscription onEvent(Consumer<? super OverlayEvent> listener) {
-        return features.events.listen(features.name, listener);
+        return features.events.listen(features.groupName, listener);
     }
 
     @Override
@@ -416,7 +416,7 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<TopicStats> topicStats() {
-        return Callbacks.onCallbackThread(features.topics.stats().thenApply(features.lifecycle::addEarlierStats));
+        return Callbacks.onCallbackThread(features.topics.stats().thenApply(features.lifecycle::plusEarlierStats));
     }
 
     @Override
@@ -426,7 +426,7 @@ public final class GroupMember implements Group {
 
     /** Returns when this node's subscriptions were last interrupted. The first call starts the observation, and returns {@link Instant#EPOCH}. */
     public Instant lastTopicInterruption() {
-        return features.interruptions.last();
+        return features.interruptions.watchAndGetLastInterruption();
     }
 
     @Override
@@ -446,7 +446,7 @@ public final class GroupMember implements Group {
 
     @Override
     public <Q, A> Questions<Q, A> questions(String topic, TopicCodec<Q> codec, TopicCodec<A> answers) {
-        return features.state.questions().questions(topic, codec, answers);
+        return features.state.queries().questions(topic, codec, answers);
     }
 
     @Override
@@ -472,7 +472,7 @@ public final class GroupMember implements Group {
 
     @Override
     public SortedMap<String, String> sites() {
-        return features.sites.live();
+        return features.sites.sitesOfLiveMembers();
     }
 
     @Override
@@ -514,7 +514,7 @@ public final class GroupMember implements Group {
     @Override
     public CompletionStage<Done> awaitMembers(int count, Duration atMost) {
         MemberCountWait wait = new MemberCountWait(
-                features.name,
+                features.groupName,
                 count,
                 () -> features.members.all().size(),
                 features.surveys::memberCount,

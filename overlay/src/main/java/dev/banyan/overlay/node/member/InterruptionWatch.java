@@ -27,7 +27,7 @@ final class InterruptionWatch implements SubscriberListener {
     private final AtomicBoolean watching = new AtomicBoolean();
 
     /** On the monotonic clock, so that a jump of the wall clock does not hide an interruption. */
-    private volatile OptionalLong lastNanos = OptionalLong.empty();
+    private volatile OptionalLong lastInterruptionNanos = OptionalLong.empty();
 
     /** Whether the subscription has ever been closed. The time until it is reopened counts as an interruption. */
     private volatile boolean wasClosed;
@@ -37,20 +37,20 @@ final class InterruptionWatch implements SubscriberListener {
     }
 
     /** Starts watching if necessary, and returns the time of the last interruption seen; {@link Instant#EPOCH} if there was none. */
-    Instant last() {
+    Instant watchAndGetLastInterruption() {
         if (watching.compareAndSet(false, true)) {
             if (wasClosed) {
                 interrupted();
             }
             streams.subscribe(TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE, this).grant(Integer.MAX_VALUE);
         }
-        OptionalLong last = lastNanos;
+        OptionalLong last = lastInterruptionNanos;
         return last.isPresent() ? Instant.now().minusNanos(System.nanoTime() - last.getAsLong()) : Instant.EPOCH;
     }
 
     @Override
     public void interrupted() {
-        lastNanos = OptionalLong.of(System.nanoTime());
+        lastInterruptionNanos = OptionalLong.of(System.nanoTime());
     }
 
     @Override

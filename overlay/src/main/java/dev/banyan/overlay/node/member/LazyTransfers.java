@@ -9,58 +9,59 @@ import dev.banyan.overlay.net.link.OfferedLink;
 
 /** Starts the {@link SessionTransfers} of a group session on first use. Called on the group's event loop. */
 final class LazyTransfers implements TransferFeature {
-    private final Lazy<SessionTransfers> session;
+    private final Lazy<SessionTransfers> sessionTransfers;
     private volatile boolean areOffersKnown;
 
-    LazyTransfers(Lazy<SessionTransfers> session) {
-        this.session = session;
-        session.whenStarted(started -> started.transfers().setOffersKnown(areOffersKnown));
+    LazyTransfers(Lazy<SessionTransfers> sessionTransfers) {
+        this.sessionTransfers = sessionTransfers;
+        sessionTransfers.whenStarted(started -> started.transfers().setOffersKnown(areOffersKnown));
     }
 
-    private TransferFeature transfers() {
-        return session.get().transfers();
+    private TransferFeature getOrStart() {
+        return sessionTransfers.get().transfers();
     }
 
     private boolean hasStarted() {
-        return session.ifStarted().isPresent();
+        return sessionTransfers.ifStarted().isPresent();
     }
 
     @Override
     public void setOffersKnown(boolean known) {
         areOffersKnown = known;
         if (hasStarted()) {
-            transfers().setOffersKnown(known);
+            getOrStart().setOffersKnown(known);
         }
     }
 
     @Override
     public TransferMessage withTraceContext(TransferMessage message) {
-        return hasStarted() ? transfers().withTraceContext(message) : message;
+        return hasStarted() ? getOrStart().withTraceContext(message) : message;
     }
 
     @Override
     public void close(String peerReason, String localReason, boolean keepPartial, Runnable done) {
         if (hasStarted()) {
-            transfers().close(peerReason, localReason, keepPartial, done);
+            getOrStart().close(peerReason, localReason, keepPartial, done);
         } else {
             // Transfers start only on this event loop, so none is running. Close the feature if it starts later.
-            session.whenStarted(late -> late.transfers().close(peerReason, localReason, keepPartial, () -> {}));
+            sessionTransfers.whenStarted(
+                    started -> started.transfers().close(peerReason, localReason, keepPartial, () -> {}));
             done.run();
         }
     }
 
     @Override
     public void offered(OfferedLink offered, String transferId) {
-        transfers().offered(offered, transferId);
+        getOrStart().offered(offered, transferId);
     }
 
     @Override
     public void transferAnnounced(TransferHeader header) {
-        transfers().transferAnnounced(header);
+        getOrStart().transferAnnounced(header);
     }
 
     @Override
     public TransferActions actions() {
-        return transfers().actions();
+        return getOrStart().actions();
     }
 }

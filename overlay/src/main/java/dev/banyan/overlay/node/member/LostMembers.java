@@ -22,7 +22,7 @@ final class LostMembers {
     private static final Set<String> LEAVING = Set.of("Leaving", "Exiting");
 
     /** Cluster members that are or were in the group, which can drop a failed member before the cluster does. */
-    private final Set<String> inGroup = new HashSet<>();
+    private final Set<String> seenInGroup = new HashSet<>();
     /** By name; oldest first. */
     private final Map<String, LostMember> lost = new LinkedHashMap<>();
 
@@ -41,12 +41,12 @@ final class LostMembers {
 
     /** Updates the list from the members of the cluster and the names of the group's members. */
     synchronized void observeCluster(Instant now, List<ClusterView.Member> cluster, Collection<String> group) {
-        inGroup.addAll(group);
-        inGroup.retainAll(cluster.stream().map(ClusterView.Member::name).collect(Collectors.toSet()));
+        seenInGroup.addAll(group);
+        seenInGroup.retainAll(cluster.stream().map(ClusterView.Member::name).collect(Collectors.toSet()));
         cluster.stream()
                 .filter(member -> !member.reachable() && !LEAVING.contains(member.status()))
                 .map(ClusterView.Member::name)
-                .filter(inGroup::contains)
+                .filter(seenInGroup::contains)
                 .forEach(name -> add(name, now));
         // Remove after adding, because a restarted node is listed twice until its old incarnation is removed.
         cluster.stream()

@@ -25,13 +25,13 @@ final class MemberCountWait {
     private static final int SKIPPED_MAX = 20;
 
     private final String group;
-    private final int wanted;
+    private final int wantedCount;
     private final IntSupplier listedCount;
     private final Supplier<CompletionStage<Integer>> countAtRoot;
     private final BooleanSupplier hasLeft;
     private final Executor pollTimer =
             CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL);
-    private final CompletableFuture<Done> enough = new CompletableFuture<>();
+    private final CompletableFuture<Done> countReached = new CompletableFuture<>();
     private volatile int lastCount;
     /** The number of consecutive polls that did not ask the root. Needs no lock, because only one poll runs at a time. */
     private int skippedPolls;
@@ -43,12 +43,12 @@ final class MemberCountWait {
      */
     MemberCountWait(
             String group,
-            int wanted,
+            int wantedCount,
             IntSupplier listedCount,
             Supplier<CompletionStage<Integer>> countAtRoot,
             BooleanSupplier hasLeft) {
         this.group = group;
-        this.wanted = wanted;
+        this.wantedCount = wantedCount;
         this.listedCount = listedCount;
         this.countAtRoot = countAtRoot;
         this.hasLeft = hasLeft;
@@ -57,8 +57,8 @@ final class MemberCountWait {
     /** Starts polling; call once. The result fails with an {@link OverlayException} on a timeout. */
     CompletableFuture<Done> await(Duration atMost) {
         poll();
-        return enough.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(_ -> {
-            String found = "group " + group + " has " + lastCount + " of " + wanted + " members";
+        return countReached.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(_ -> {
+            String found = "group " + group + " has " + lastCount + " of " + wantedCount + " members";
             throw new OverlayException(
                     hasLeft.getAsBoolean()
                             ? found + ", and this node has left it; join it again"
@@ -69,7 +69,7 @@ final class MemberCountWait {
 
     private CompletionStage<Integer> count() {
         int listed = listedCount.getAsInt();
-        if (listed + LAG_MEMBERS < wanted && skippedPolls < SKIPPED_MAX) {
+        if (listed + LAG_MEMBERS < wantedCount && skippedPolls < SKIPPED_MAX) {
             skippedPolls++;
             return CompletableFuture.completedStage(listed);
         }
@@ -82,11 +82,11 @@ final class MemberCountWait {
             if (failure == null) {
                 lastCount = number;
             }
-            if (failure == null && number >= wanted) {
-                enough.complete(Done.getInstance());
+            if (failure == null && number >= wantedCount) {
+                countReached.complete(Done.getInstance());
             } else if (hasLeft.getAsBoolean()) {
-                enough.cancel(false);
-            } else if (!enough.isDone()) {
+                countReached.cancel(false);
+            } else if (!countReached.isDone()) {
                 pollTimer.execute(this::poll);
             }
         });

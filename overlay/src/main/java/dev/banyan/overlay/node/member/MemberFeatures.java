@@ -42,7 +42,7 @@ final class MemberFeatures {
 
     private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(5);
 
-    final String name;
+    final String groupName;
     /** The name of this node. */
     final String self;
 
@@ -61,7 +61,7 @@ final class MemberFeatures {
     final MemberSites sites;
     final Lazy<TrafficSurvey> traffic;
     final Lazy<BottleneckSurvey> bottlenecks;
-    final Lazy<StorageSurvey> usage;
+    final Lazy<StorageSurvey> storageSurvey;
     final Lazy<PinSurvey> pins;
     final Topics topics;
     final InterruptionWatch interruptions;
@@ -75,7 +75,7 @@ final class MemberFeatures {
     private volatile long crossSiteLimitBitsPerSecond;
 
     MemberFeatures(
-            String name,
+            String groupName,
             GroupHost host,
             NodeServices services,
             SessionSource source,
@@ -84,21 +84,22 @@ final class MemberFeatures {
         GroupSettings settings = host.settings();
         this.self = host.self().name();
         int valueBytesMax = settings.state().valueBytesMax();
-        this.name = name;
+        this.groupName = groupName;
         this.services = services;
         this.events = new GroupEvents(self, settings.eventBuffer());
         this.receiveDirectory = settings.receiveDirectory();
         this.lifecycle = new MemberLifecycle(this, host);
-        this.history = new Lazy<>(() -> new TransferHistory(self, name, settings, host.nanoClock()));
+        this.history = new Lazy<>(() -> new TransferHistory(self, groupName, settings, host.nanoClock()));
         this.storage = new Lazy<>(() -> services.transfers().get().storage(this::receiveDirectory));
-        this.state = new StateBinding(this, name, valueBytesMax, new QuerySignatures(host.signatures(), name, self));
+        this.state = new StateBinding(
+                this, groupName, valueBytesMax, new QuerySignatures(host.signatures(), groupName, self));
         SignedStreams streams = signedStreams(host);
         // Created before the sessions, which would have to be stopped if the store cannot be opened.
         this.durableTopics = new DurableTopics(new DurableTopics.Wiring(
                 self,
-                name,
+                groupName,
                 services.stateDirectory()
-                        .map(directory -> directory.resolve("topics").resolve(name)),
+                        .map(directory -> directory.resolve("topics").resolve(groupName)),
                 services.topic().durable(),
                 services.topic().permissions(),
                 host.signatures(),
@@ -107,19 +108,19 @@ final class MemberFeatures {
                 streams.verifier(),
                 new CurrentPackets(this::session, settings.controlBytesMax() / 2),
                 state.tables(),
-                state.questions(),
+                state.queries(),
                 settings.state().messageBytesMax() / 2,
                 host.nanoClock(),
                 lifecycle::awaitsContact));
         this.releases = new Lazy<>(() -> new Releases(
-                self, state.questions(), valueBytesMax, storage.get(), this::sender, this::resolveRecipients));
+                self, state.queries(), valueBytesMax, storage.get(), this::sender, this::resolveRecipients));
         this.sessions = new GroupLifecycle<>(
-                new GroupLifecycle.Wiring<>(name, control, source, events, this::createFeatures, lifecycle),
+                new GroupLifecycle.Wiring<>(groupName, control, source, events, this::createFeatures, lifecycle),
                 host,
                 system);
         this.members = new MemberList(state.tables(), () -> session().knownMembers());
         this.unreachable = new UnreachableMembers(
-                name, members, state.tables(), host.self().isEdge(), services);
+                groupName, members, state.tables(), host.self().isEdge(), services);
         this.labels = new MemberLabels(state.tables());
         labels.write(settings.labels());
         this.addressees = new GroupAddressees(
@@ -128,26 +129,28 @@ final class MemberFeatures {
                 members::names,
                 lifecycle::contact,
                 recipients -> unreachable.selectedBy(recipients, host.links()::revocationsOf));
-        this.roundTrips = new RoundTrips(state.questions(), this::context);
-        this.surveys = new Surveys(state.questions(), members, this::session);
+        this.roundTrips = new RoundTrips(state.queries(), this::context);
+        this.surveys = new Surveys(state.queries(), members, this::session);
         this.sites = new MemberSites(state.tables(), settings.siteLabel());
         this.traffic = new Lazy<>(() -> new TrafficSurvey(
-                state.questions(),
+                state.queries(),
                 history.get(),
                 () -> members.all().size(),
                 () -> host.self().incarnation()));
         this.bottlenecks = new Lazy<>(() -> new BottleneckSurvey(
                 host.self().name(),
-                state.questions(),
+                state.queries(),
                 history.get(),
                 members::names,
                 id -> session().features().sample(id)));
-        this.usage = new Lazy<>(() -> new StorageSurvey(state.questions(), services.usage()));
+        this.storageSurvey = new Lazy<>(() -> new StorageSurvey(state.queries(), services.usage()));
         this.pins = new Lazy<>(() -> new PinSurvey(
-                self, state.questions(), () -> services.fetch().get().store().map(cache -> cache.pins())));
+                self,
+                state.queries(),
+                () -> services.fetch().get().contentCache().map(cache -> cache.pins())));
         this.interruptions = new InterruptionWatch(streams);
         this.topics = new Topics(
-                name, streams, services.topic(), host.nanoClock(), addressees, durableTopics, state.questions());
+                groupName, streams, services.topic(), host.nanoClock(), addressees, durableTopics, state.queries());
         this.deployments = new Lazy<>(this::startDeployments);
         events.onEvent(lifecycle::onEvent);
     }
@@ -155,7 +158,7 @@ final class MemberFeatures {
     private SignedStreams signedStreams(GroupHost host) {
         TopicSettings topic = services.topic();
         if (host.signatures().canSign()) {
-            state.questions().respondTo(SIGNED_TOPICS, patterns -> {
+            state.queries().respondTo(SIGNED_TOPICS, patterns -> {
                 services.signing().requireSigning(patterns);
                 return CompletableFuture.completedFuture(new byte[0]);
             });
@@ -163,11 +166,11 @@ final class MemberFeatures {
         return new SignedStreams(
                 new CurrentStreams(() -> session().streams()),
                 new SignedStreams.Wiring(
-                        name,
+                        groupName,
                         topic.permissions(),
                         host.signatures(),
                         services.signing(),
-                        patterns -> state.questions()
+                        patterns -> state.queries()
                                 .poll(SIGNED_TOPICS, _ -> patterns, ANNOUNCEMENT_TIMEOUT, Optional.empty(), _ -> {}),
                         stored -> durableTopics.isStored(stored),
                         2 * topic.unfinishedLimitBytes(),
@@ -185,7 +188,7 @@ final class MemberFeatures {
         DeploymentService service = new DeploymentService(new DeploymentService.Wiring(
                 new GroupDeployHost(this),
                 services.deployments().records(),
-                state.questions(),
+                state.queries(),
                 storage.get(),
                 releases.get().supply(),
                 services.stateDirectory(),
@@ -197,13 +200,13 @@ final class MemberFeatures {
     /** Lets the records and queries of other members start the features that they concern. */
     private void startFeaturesOnDemand() {
         services.deployments().startOnRecord(deployments);
-        QueryService queries = state.questions();
+        QueryService queries = state.queries();
         queries.startOnQuery(QueryService.RESERVED_PREFIX + "deploy-", deployments);
         queries.startOnQuery(StateMessage.Asked.TO_ROOT_PREFIX + "deploy-", deployments);
         queries.startOnQuery(QueryService.RESERVED_PREFIX + "image-", deployments);
         queries.startOnQuery(QueryService.RESERVED_PREFIX + "release", releases);
         queries.startOnQuery(TrafficSurvey.TOPIC, traffic);
-        queries.startOnQuery(StorageSurvey.TOPIC, usage);
+        queries.startOnQuery(StorageSurvey.TOPIC, storageSurvey);
         queries.startOnQuery(PinSurvey.PREFIX, pins);
         queries.startOnQuery(BottleneckSurvey.TOPIC, bottlenecks);
         queries.respondTo(Patches.OFFER_TOPIC, query -> transfers().patches().answerOffer(query));
@@ -233,7 +236,7 @@ final class MemberFeatures {
     }
 
     SessionTransfers transfers() {
-        return session().features().parts().get();
+        return session().features().sessionTransfers().get();
     }
 
     void applyLimits(long upBitsPerSecond, long crossSiteBitsPerSecond) {
@@ -256,6 +259,6 @@ final class MemberFeatures {
     }
 
     List<String> failedRecipients(List<String> recipients) {
-        return addressees.failed(recipients);
+        return addressees.failedMembers(recipients);
     }
 }

@@ -20,7 +20,7 @@ final class MemberLabels {
     private final StateTable<String> table;
 
     /** This member's labels, each as {@code role=web}. */
-    private volatile Set<String> own = Set.of();
+    private volatile Set<String> ownLabelLines = Set.of();
 
     private volatile Map<String, String> ownByName = Map.of();
 
@@ -31,7 +31,7 @@ final class MemberLabels {
     /** Replaces this member's labels. An empty set is written too: a selector with {@code !=} must distinguish "none" from "not received yet". */
     void write(SortedMap<String, String> labels) {
         String text = LabelText.encode(labels);
-        own = Set.copyOf(text.lines().toList());
+        ownLabelLines = Set.copyOf(text.lines().toList());
         ownByName = Map.copyOf(labels);
         table.put(text);
     }
@@ -42,7 +42,7 @@ final class MemberLabels {
 
     /** Whether this member has a label, given as {@code role=web}. */
     boolean hasLabel(String label) {
-        return own.contains(label);
+        return ownLabelLines.contains(label);
     }
 
     /** Returns the labels of a member; empty if they have not arrived. */

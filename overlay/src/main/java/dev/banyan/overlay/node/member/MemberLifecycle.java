@@ -23,7 +23,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
      * The discovery of topic stores at the current parent. Joining waits for it, so that the first subscription knows
      * whether its topic is stored.
      */
-    private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.completedFuture(false);
+    private volatile CompletionStage<Boolean> currentDiscovery = CompletableFuture.completedFuture(false);
     /**
      * The discovery of stores at the first parent. The first acknowledgement of a message waits for it, so that a publisher knows whether its
      * topic is stored.
@@ -42,9 +42,9 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     void onEvent(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged moved) {
-            moved.to().ifPresent(parent -> storesDiscovered = features.durableTopics.discoverStores(parent));
+            moved.to().ifPresent(parent -> currentDiscovery = features.durableTopics.discoverStores(parent));
             if (awaitsContact) {
-                firstDiscovery = storesDiscovered.toCompletableFuture();
+                firstDiscovery = currentDiscovery.toCompletableFuture();
             }
         }
         if (event instanceof OverlayEvent.ParentChanged changed && changed.to().isEmpty()) {
@@ -56,7 +56,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     /** Completes when this node has a position in the tree and knows the topic stores. */
     CompletionStage<?> joined() {
-        return features.sessions.placed().thenCompose(_ -> storesDiscovered);
+        return features.sessions.placed().thenCompose(_ -> currentDiscovery);
     }
 
     /** When this node last became the root or, if it never has, when it joined the group. */
@@ -76,13 +76,13 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
         return features.sessions.hasLeft() ? GroupContact.MISSED : GroupContact.AWAITED;
     }
 
-    TopicStats addEarlierStats(TopicStats now) {
-        return earlierStats.map(earlier -> TopicTotals.sum(earlier, now)).orElse(now);
+    TopicStats plusEarlierStats(TopicStats current) {
+        return earlierStats.map(earlier -> TopicTotals.sum(earlier, current)).orElse(current);
     }
 
     @Override
     public void failing() {
-        features.topics.stats().thenAccept(last -> earlierStats = Optional.of(addEarlierStats(last)));
+        features.topics.stats().thenAccept(last -> earlierStats = Optional.of(plusEarlierStats(last)));
     }
 
     @Override

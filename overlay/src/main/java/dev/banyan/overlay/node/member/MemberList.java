@@ -74,15 +74,15 @@ final class MemberList {
 
     /** By name, the version of Banyan that each member runs. Omits incarnations without a table entry. */
     Map<String, String> versions() {
-        Map<NodeId, String> stated = new HashMap<>();
+        Map<NodeId, String> versionsById = new HashMap<>();
         tables.forEach(
                 MemberEntry.TABLE,
                 (entry, _) -> entry.value()
                         .flatMap(value -> MemberEntry.decode(entry.owner(), value))
-                        .ifPresent(member -> stated.put(member.id(), member.buildVersion())));
+                        .ifPresent(member -> versionsById.put(member.id(), member.buildVersion())));
         Map<String, String> versions = new HashMap<>();
         // all() is sorted, so the newest incarnation wins if the cluster lists two with the same name.
-        all().forEach(member -> versions.compute(member.name(), (_, _) -> stated.get(member)));
+        all().forEach(member -> versions.compute(member.name(), (_, _) -> versionsById.get(member)));
         return versions;
     }
 
@@ -112,43 +112,49 @@ final class MemberList {
 
     private Snapshot current() {
         // Read the revision before the table, so that a concurrent change causes another rebuild.
-        long now = revision.getAsLong();
-        List<NodeId> listed = cluster.get();
+        long currentRevision = revision.getAsLong();
+        List<NodeId> clusterMembers = cluster.get();
         Snapshot last = snapshot;
-        if (last == null || last.revision() != now || !last.cluster().equals(listed)) {
-            last = build(now, listed);
+        if (last == null
+                || last.revision() != currentRevision
+                || !last.cluster().equals(clusterMembers)) {
+            last = build(currentRevision, clusterMembers);
             snapshot = last;
         }
         return last;
     }
 
-    private Snapshot build(long now, List<NodeId> listed) {
-        boolean selfIsEdge = listed.stream().anyMatch(NodeId::isEdge);
-        Map<String, NodeId> registered = new TreeMap<>();
+    private Snapshot build(long currentRevision, List<NodeId> clusterMembers) {
+        boolean selfIsEdge = clusterMembers.stream().anyMatch(NodeId::isEdge);
+        Map<String, NodeId> tableMembers = new TreeMap<>();
         List<NodeId> vanished = new ArrayList<>();
         tables.forEach(
                 MemberEntry.TABLE,
                 (entry, alive) -> MemberEntry.idOf(entry).ifPresent(member -> {
                     if (alive) {
-                        registered.put(member.name(), member);
+                        tableMembers.put(member.name(), member);
                     } else {
                         vanished.add(member);
                     }
                 }));
         List<NodeId> members = new ArrayList<>();
-        for (NodeId member : listed) {
+        for (NodeId member : clusterMembers) {
             // The cluster keeps listing a core node for a while after it has been restarted as an edge node.
-            NodeId sameName = registered.get(member.name());
+            NodeId sameName = tableMembers.get(member.name());
             if (selfIsEdge || sameName == null || !sameName.isEdge() || sameName.incarnation() < member.incarnation()) {
-                registered.remove(member.name());
+                tableMembers.remove(member.name());
                 members.add(member);
             }
         }
-        members.addAll(registered.values());
+        members.addAll(tableMembers.values());
         Collections.sort(members);
         Set<String> names = new LinkedHashSet<>();
         members.forEach(member -> names.add(member.name()));
         return new Snapshot(
-                now, listed, List.copyOf(members), Collections.unmodifiableSet(names), List.copyOf(vanished));
+                currentRevision,
+                clusterMembers,
+                List.copyOf(members),
+                Collections.unmodifiableSet(names),
+                List.copyOf(vanished));
     }
 }

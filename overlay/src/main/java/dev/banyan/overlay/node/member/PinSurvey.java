@@ -63,23 +63,24 @@ public final class PinSurvey {
 
     private final String self;
     private final Supplier<Optional<Pins>> ownPins;
-    private final Questions<Page, Reply> pinning;
-    private final Questions<String, Boolean> unpinning;
-    private final Questions<String, Listing> listing;
+    private final Questions<Page, Reply> pinQueries;
+    private final Questions<String, Boolean> unpinQueries;
+    private final Questions<String, Listing> listQueries;
     private final Map<Long, Map<String, Long>> partialPins = new LinkedHashMap<>();
 
     /** @param ownPins returns this node's pins, or empty if this node has no cache; may block */
     PinSurvey(String self, QueryService queries, Supplier<Optional<Pins>> ownPins) {
         this.self = self;
         this.ownPins = ownPins;
-        this.pinning =
+        this.pinQueries =
                 queries.reservedQuestions(PREFIX + "add", TopicCodec.cbor(Page.class), TopicCodec.cbor(Reply.class));
-        this.unpinning =
+        this.unpinQueries =
                 queries.reservedQuestions(PREFIX + "remove", TopicCodec.text(), TopicCodec.cbor(Boolean.class));
-        this.listing = queries.reservedQuestions(PREFIX + "list", TopicCodec.text(), TopicCodec.cbor(Listing.class));
-        pinning.answer(this::receive);
-        unpinning.answer(this::unpinOwn);
-        listing.answer(this::listOwn);
+        this.listQueries =
+                queries.reservedQuestions(PREFIX + "list", TopicCodec.text(), TopicCodec.cbor(Listing.class));
+        pinQueries.answer(this::receive);
+        unpinQueries.answer(this::unpinOwn);
+        listQueries.answer(this::listOwn);
     }
 
     /**
@@ -105,22 +106,24 @@ public final class PinSurvey {
     }
 
     private CompletionStage<GatheredAnswers<Integer>> sendPages(
-            Iterator<Page> pages, List<String> to, GatheredAnswers<Integer> before) {
+            Iterator<Page> pages, List<String> to, GatheredAnswers<Integer> answersSoFar) {
         if (!pages.hasNext()) {
-            return CompletableFuture.completedFuture(before);
+            return CompletableFuture.completedFuture(answersSoFar);
         }
         Page page = pages.next();
-        return ask(pinning, page, to).thenCompose(answers -> {
+        return ask(pinQueries, page, to).thenCompose(answers -> {
             requireNoRefusal(page, answers.byMember());
             SortedMap<String, Integer> percents = new TreeMap<>();
             answers.byMember().forEach((member, reply) -> percents.put(member, reply.percent()));
             percents.remove(self);
-            GatheredAnswers<Integer> after = new GatheredAnswers<>(
-                    percents, union(before.without(), answers.without()), union(before.silent(), answers.silent()));
+            GatheredAnswers<Integer> merged = new GatheredAnswers<>(
+                    percents,
+                    union(answersSoFar.without(), answers.without()),
+                    union(answersSoFar.silent(), answers.silent()));
             // Skip silent members from now on, because each page would wait for their timeout.
             return percents.isEmpty()
-                    ? CompletableFuture.completedFuture(after)
-                    : sendPages(pages, answers.silent().isEmpty() ? to : List.copyOf(percents.keySet()), after);
+                    ? CompletableFuture.completedFuture(merged)
+                    : sendPages(pages, answers.silent().isEmpty() ? to : List.copyOf(percents.keySet()), merged);
         });
     }
 
@@ -145,12 +148,12 @@ public final class PinSurvey {
 
     /** Removes a pin from the selected members, or from all. Each member reports whether it had the pin; a member that fails counts as silent. */
     public CompletionStage<GatheredAnswers<Boolean>> unpin(String name, List<String> to) {
-        return ask(unpinning, name, to);
+        return ask(unpinQueries, name, to);
     }
 
     /** Asks the selected members, or all, for the pins whose names start with {@code prefix}. */
     public CompletionStage<GatheredAnswers<Listing>> list(String prefix, List<String> to) {
-        return ask(listing, prefix, to);
+        return ask(listQueries, prefix, to);
     }
 
     /** Sends a query. Failed responders count as silent, so {@code without} lists only members too old for pins. */

@@ -42,7 +42,7 @@ final class RoundTrips {
         queries.leaveUnsigned(TOPIC);
         this.coordinates = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
         this.group = group;
-        coordinates.answerLater(_ -> readTree(Attachment::coordinate));
+        coordinates.answerLater(_ -> readAttachment(Attachment::coordinate));
     }
 
     /**
@@ -53,10 +53,11 @@ final class RoundTrips {
     CompletionStage<SortedMap<String, RoundTrip>> to(List<NodeId> members) {
         try {
             // Request the measured times first, so that this task does not queue behind the responses to the query.
-            CompletableFuture<SortedMap<String, RoundTrip>> measured = readTree(tree -> to(members, Map.of(), tree));
+            CompletableFuture<SortedMap<String, RoundTrip>> measured =
+                    readAttachment(attachment -> to(members, Map.of(), attachment));
             CompletableFuture<SortedMap<String, RoundTrip>> all = coordinates
                     .ask("", QUERY_TIMEOUT)
-                    .thenCompose(answers -> readTree(tree -> to(members, answers.byMember(), tree)))
+                    .thenCompose(answers -> readAttachment(attachment -> to(members, answers.byMember(), attachment)))
                     .toCompletableFuture();
             return measured.thenCompose(
                     known -> all.completeOnTimeout(known, REAL_TIME_MAX.toNanos(), TimeUnit.NANOSECONDS));
@@ -65,18 +66,19 @@ final class RoundTrips {
         }
     }
 
-    private <T> CompletableFuture<T> readTree(Function<Attachment, T> query) {
+    private <T> CompletableFuture<T> readAttachment(Function<Attachment, T> query) {
         GroupContext current = group.get();
         return current.ask(answer -> answer.complete(query.apply(current.core().attachment())));
     }
 
     private static SortedMap<String, RoundTrip> to(
-            List<NodeId> members, Map<String, Coordinate> coordinates, Attachment tree) {
+            List<NodeId> members, Map<String, Coordinate> coordinates, Attachment attachment) {
         SortedMap<String, RoundTrip> all = new TreeMap<>();
         for (NodeId member : members) {
-            OptionalLong measured = tree.measuredRttNanos(member);
+            OptionalLong measured = attachment.measuredRttNanos(member);
             Coordinate theirs = coordinates.get(member.name());
-            OptionalLong nanos = measured.isPresent() || theirs == null ? measured : tree.predictedRttNanos(theirs);
+            OptionalLong nanos =
+                    measured.isPresent() || theirs == null ? measured : attachment.predictedRttNanos(theirs);
             nanos.ifPresent(time -> all.put(member.name(), new RoundTrip(Duration.ofNanos(time), measured.isEmpty())));
         }
         return all;

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 /** The features of one session of a group. {@code transfers} starts {@code sessionTransfers} on first use. */
 record SessionFeatures(
         GroupContext group,
-        Lazy<SessionTransfers> parts,
+        Lazy<SessionTransfers> sessionTransfers,
         TransferFeature transfers,
         StateActions state,
         PacketListener packets)
@@ -30,7 +30,8 @@ record SessionFeatures(
     }
 
     CompletionStage<TransferSample> sample(TransferId id) {
-        return parts.ifStarted()
+        return sessionTransfers
+                .ifStarted()
                 .map(started -> started.transfers().sample(id))
                 .orElseGet(() -> CompletableFuture.completedStage(TransferSample.NONE));
     }

@@ -31,8 +31,8 @@ final class SessionSignatures implements StateSignatures {
     /** Counts the changes of the credentials and revocations. Any thread. */
     private final AtomicLong trustChanges = new AtomicLong();
 
-    private List<X509Certificate> chain;
-    private List<X509Certificate> trusted;
+    private List<X509Certificate> reviewedChain;
+    private List<X509Certificate> reviewedCas;
     private boolean reviewing;
 
     SessionSignatures(GroupContext group, UnsignedMembers unsigned) {
@@ -40,8 +40,8 @@ final class SessionSignatures implements StateSignatures {
         this.signatures = group.host().signatures();
         this.seals = new EntrySeals(group.name(), signatures);
         this.unsigned = unsigned;
-        this.chain = signatures.tls().signer().chain();
-        this.trusted = signatures.tls().trust().trusted();
+        this.reviewedChain = signatures.tls().signer().chain();
+        this.reviewedCas = signatures.tls().trust().trusted();
         Runnable changed = () -> {
             trustChanges.incrementAndGet();
             group.runOnLoop(this::reviewTrust);
@@ -63,7 +63,7 @@ final class SessionSignatures implements StateSignatures {
     @Override
     public void verify(List<Entry> signed) {
         long changesBefore = trustChanges.get();
-        offLoop(() -> seals.verify(signed), verdicts -> {
+        runOffLoop(() -> seals.verify(signed), verdicts -> {
             if (trustChanges.get() != changesBefore) {
                 verify(signed);
                 return;
@@ -80,7 +80,7 @@ final class SessionSignatures implements StateSignatures {
 
     @Override
     public void rejectedUnsigned(Entry entry) {
-        unsigned.rejected(entry);
+        unsigned.recordRejected(entry);
         rejected(entry.owner(), "it is not signed; a relay has removed the signature");
     }
 
@@ -100,20 +100,20 @@ final class SessionSignatures implements StateSignatures {
         }
         reviewing = true;
         long changesBefore = trustChanges.get();
-        List<X509Certificate> nowChain = signatures.tls().signer().chain();
-        List<X509Certificate> nowTrusted = signatures.tls().trust().trusted();
-        boolean isRenewed = !nowChain.equals(chain);
-        boolean hasLostAuthority = !nowTrusted.containsAll(trusted);
-        chain = nowChain;
-        trusted = nowTrusted;
+        List<X509Certificate> currentChain = signatures.tls().signer().chain();
+        List<X509Certificate> currentCas = signatures.tls().trust().trusted();
+        boolean isRenewed = !currentChain.equals(reviewedChain);
+        boolean wasCaRemoved = !currentCas.containsAll(reviewedCas);
+        reviewedChain = currentChain;
+        reviewedCas = currentCas;
         group.tellCore((core, now) -> core.state(now, state -> {
             if (isRenewed) {
                 state.certificateChanged(now);
             }
             Set<Author> authors = state.authors();
-            offLoop(
+            runOffLoop(
                     () -> authors.stream()
-                            .filter(author -> seals.isDistrusted(author, hasLostAuthority))
+                            .filter(author -> seals.isDistrusted(author, wasCaRemoved))
                             .collect(Collectors.toSet()),
                     distrusted -> finishReview(distrusted, changesBefore));
         }));
@@ -128,7 +128,7 @@ final class SessionSignatures implements StateSignatures {
     }
 
     /** Runs {@code work} on a pool, and passes its result to {@code then} on the event loop. An exception fails the session. */
-    private <T> void offLoop(Supplier<T> work, Consumer<T> then) {
+    private <T> void runOffLoop(Supplier<T> work, Consumer<T> then) {
         CompletableFuture<T> result = CompletableFuture.supplyAsync(work, Callbacks.POOL);
         var _ = result.whenComplete((_, _) -> group.runOnLoop(() -> then.accept(result.join())));
     }

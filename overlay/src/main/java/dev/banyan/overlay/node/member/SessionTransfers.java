@@ -22,16 +22,16 @@ final class SessionTransfers {
     private final Lazy<FileSender> sender;
     private final Lazy<Fetches> fetches;
 
-    SessionTransfers(GroupContext group, NodeServices node, Wiring parts) {
+    SessionTransfers(GroupContext group, NodeServices node, Wiring memberWiring) {
         TransferServices services = node.transfers().get();
         TransferWiring wiring = new TransferWiring(
                 group,
                 services.factory(),
                 services.sendSettings(),
                 services.numbers(),
-                parts.member().history.get(),
+                memberWiring.member().history.get(),
                 services.sources(),
-                parts.member().members::all);
+                memberWiring.member().members::all);
         this.fetches = new Lazy<>(() ->
                 new Fetches(wiring, transfers(), node.fetch().get(), patches().offers()));
         this.patches = new Patches(
@@ -41,18 +41,18 @@ final class SessionTransfers {
                         wiring,
                         transfers(),
                         node.patches().get(),
-                        parts.member().state.questions(),
-                        parts.member().sites::live,
-                        () -> parts.member().transfers().fetches().requests(),
-                        parts.storage()::directory,
-                        () -> node.fetch().get().store()));
-        this.transfers = new GroupTransfers(wiring, parts.storage(), parts.releases(), fetches, patches);
+                        memberWiring.member().state.queries(),
+                        memberWiring.member().sites::sitesOfLiveMembers,
+                        () -> memberWiring.member().transfers().fetches().requests(),
+                        memberWiring.storage()::directory,
+                        () -> node.fetch().get().contentCache()));
+        this.transfers = new GroupTransfers(wiring, memberWiring.storage(), memberWiring.releases(), fetches, patches);
         this.sender = new Lazy<>(() -> new FileSender(
                 wiring,
                 transfers,
-                new KnownMembers(parts.member(), group.host()),
-                parts.releases().stamps(),
-                parts.releases().preflight(),
+                new KnownMembers(memberWiring.member(), group.host()),
+                memberWiring.releases().stamps(),
+                memberWiring.releases().preflight(),
                 patches.offers()));
     }
 

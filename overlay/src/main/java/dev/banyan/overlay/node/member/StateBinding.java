@@ -24,22 +24,22 @@ import org.apache.pekko.Done;
 final class StateBinding implements QueryService.Group {
     private final MemberFeatures member;
     private final Tables tables;
-    private final QueryService questions;
+    private final QueryService queries;
     private final UnsignedMembers unsigned = new UnsignedMembers();
 
     /** @param member is not used during construction */
     StateBinding(MemberFeatures member, String group, int valueBytesMax, QuerySignatures signatures) {
         this.member = member;
         this.tables = new Tables(group, valueBytesMax, (table, value) -> Callbacks.onCallbackThread(put(table, value)));
-        this.questions = new QueryService(valueBytesMax, this, signatures);
+        this.queries = new QueryService(valueBytesMax, this, signatures);
     }
 
     Tables tables() {
         return tables;
     }
 
-    QueryService questions() {
-        return questions;
+    QueryService queries() {
+        return queries;
     }
 
     /** Returns the object that executes the effects of one session's {@code StateCore}. */
@@ -69,34 +69,34 @@ final class StateBinding implements QueryService.Group {
         });
     }
 
-    private void tell(GroupContext.CoreInput input) {
+    private void sendToCore(GroupContext.CoreInput input) {
         GroupContext group = member.context();
         group.runOnLoop(() -> group.tellCore(input));
     }
 
     @Override
-    public void ask(StateMessage.Asked question, Collection<String> members) {
+    public void ask(StateMessage.Asked query, Collection<String> members) {
         if (member.sessions.hasLeft()) {
-            throw new OverlayException("this node has left group " + member.name + "; join it again");
+            throw new OverlayException("this node has left group " + member.groupName + "; join it again");
         }
-        tell((core, now) -> core.ask(now, question, members));
+        sendToCore((core, now) -> core.ask(now, query, members));
     }
 
     @Override
-    public void answered(long id, Optional<Value> answer) {
-        tell((core, now) ->
+    public void sendResponse(long id, Optional<Value> answer) {
+        sendToCore((core, now) ->
                 core.state(now, state -> state.queries().submitOwnResponse(now, id, answer, Optional.empty())));
     }
 
     @Override
-    public void failed(long id, String reason) {
-        tell((core, now) -> core.state(
+    public void sendFailure(long id, String reason) {
+        sendToCore((core, now) -> core.state(
                 now, state -> state.queries().submitOwnResponse(now, id, Optional.empty(), Optional.of(reason))));
     }
 
     @Override
     public void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        tell((core, now) -> core.state(now, state -> state.queries().verified(now, id, answers, waveOver)));
+        sendToCore((core, now) -> core.state(now, state -> state.queries().verified(now, id, answers, waveOver)));
     }
 
     @Override
@@ -148,7 +148,7 @@ final class StateBinding implements QueryService.Group {
 
         @Override
         public void valueForgotten(Entry entry) {
-            tables.forgotten(entry);
+            tables.removeRow(entry);
         }
 
         @Override
@@ -157,18 +157,18 @@ final class StateBinding implements QueryService.Group {
         }
 
         @Override
-        public void queryReceived(StateMessage.Asked question) {
-            questions.queryReceived(question);
+        public void queryReceived(StateMessage.Asked query) {
+            queries.queryReceived(query);
         }
 
         @Override
         public void verifyResponses(long id, List<StateMessage.Answer> answers, boolean waveOver) {
-            questions.verifyResponses(id, answers, waveOver);
+            queries.verifyResponses(id, answers, waveOver);
         }
 
         @Override
         public void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last) {
-            questions.answers(id, answers, last);
+            queries.answers(id, answers, last);
         }
     }
 }

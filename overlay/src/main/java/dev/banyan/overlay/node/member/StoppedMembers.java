@@ -24,18 +24,20 @@ final class StoppedMembers {
     private static final int MEMBERS_MAX = 1000;
 
     private final Tables tables;
-    private final Supplier<Set<String>> present;
+    private final Supplier<Set<String>> presentMembers;
     private final Function<String, Optional<Map<String, String>>> labels;
     private final Map<String, LostMember> stopped = new TreeMap<>();
 
     /**
-     * @param present returns the names of the members of the group
+     * @param presentMembers returns the names of the members of the group
      * @param labels returns the last known labels of a member
      */
     StoppedMembers(
-            Tables tables, Supplier<Set<String>> present, Function<String, Optional<Map<String, String>>> labels) {
+            Tables tables,
+            Supplier<Set<String>> presentMembers,
+            Function<String, Optional<Map<String, String>>> labels) {
         this.tables = tables;
-        this.present = present;
+        this.presentMembers = presentMembers;
         this.labels = labels;
     }
 
@@ -52,7 +54,7 @@ final class StoppedMembers {
             }
         });
         stopped.values()
-                .removeIf(member -> present.get().contains(member.name())
+                .removeIf(member -> presentMembers.get().contains(member.name())
                         || Instant.parse(member.since()).plus(RETENTION).isBefore(now));
         return List.copyOf(stopped.values());
     }

@@ -20,37 +20,37 @@ public final class StorageSurvey {
     /** Long, because each member scans all its files. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private static final int ENTRIES_MAX = 20;
+    private static final int ITEMIZED_ENTRIES_MAX = 20;
 
     /** A result is reused for this multiple of the time that measuring took, so repeated queries cause little load. */
     private static final int REUSE_FACTOR = 10;
 
     private final Questions<String, StorageUsage> questions;
-    private final Supplier<StorageUsage> usage;
-    private @Nullable StorageUsage last;
+    private final Supplier<StorageUsage> measureUsage;
+    private @Nullable StorageUsage cachedUsage;
     private long expiryNanos;
 
-    /** @param usage measures this member's disk usage; may block */
-    StorageSurvey(QueryService queries, Supplier<StorageUsage> usage) {
-        this.usage = usage;
+    /** @param measureUsage measures this member's disk usage; may block */
+    StorageSurvey(QueryService queries, Supplier<StorageUsage> measureUsage) {
+        this.measureUsage = measureUsage;
         this.questions = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(StorageUsage.class));
         questions.answer(_ -> ownUsage());
     }
 
     private synchronized StorageUsage ownUsage() {
         long startNanos = System.nanoTime();
-        if (last == null || startNanos - expiryNanos >= 0) {
-            last = usage.get().abbreviated(ENTRIES_MAX);
+        if (cachedUsage == null || startNanos - expiryNanos >= 0) {
+            cachedUsage = measureUsage.get().abbreviated(ITEMIZED_ENTRIES_MAX);
             expiryNanos = startNanos + REUSE_FACTOR * (System.nanoTime() - startNanos);
         }
-        return last;
+        return cachedUsage;
     }
 
     /** Asks the members that match a selector, or all. Does not block. */
-    public CompletionStage<GatheredAnswers<StorageUsage>> ask(Optional<Selector> members) {
+    public CompletionStage<GatheredAnswers<StorageUsage>> ask(Optional<Selector> memberSelector) {
         return questions.ask(
                 "",
                 TIMEOUT,
-                members.map(selector -> selector.restrict(List.of())).orElse(List.of()));
+                memberSelector.map(selector -> selector.restrict(List.of())).orElse(List.of()));
     }
 }

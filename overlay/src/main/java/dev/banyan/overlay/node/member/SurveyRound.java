@@ -61,19 +61,19 @@ final class SurveyRound<A> {
     synchronized void responded(String member, A response) {
         responses.put(member, response);
         missing.remove(member);
-        advance();
+        sendQueuedAndEndIfDone();
     }
 
     /** A member has sent an empty or malformed response along the tree: asks it directly, if possible. */
     synchronized void declined(String member) {
         queue(member);
-        advance();
+        sendQueuedAndEndIfDone();
     }
 
     /** The tree is slow or has not reached everybody: asks the missing members directly. */
     synchronized void askMissing() {
         missing.forEach(this::queue);
-        advance();
+        sendQueuedAndEndIfDone();
     }
 
     /** No more responses will arrive along the tree. */
@@ -96,7 +96,7 @@ final class SurveyRound<A> {
         }
     }
 
-    private void advance() {
+    private void sendQueuedAndEndIfDone() {
         while (!result.isDone() && inFlight < IN_FLIGHT_MAX && !queued.isEmpty()) {
             NodeId member = queued.remove();
             if (missing.contains(member.name())) {
@@ -108,7 +108,7 @@ final class SurveyRound<A> {
                             responses.put(member.name(), response);
                             respondedDirectly = true;
                         }
-                        advance();
+                        sendQueuedAndEndIfDone();
                     }
                 });
             }

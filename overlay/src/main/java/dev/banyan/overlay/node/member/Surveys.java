@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * also asks other core nodes directly, by actor message, if they are silent for half of the timeout or do not know the query. Any thread.
  */
 final class Surveys {
-    private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
+    private static final Duration TIMEOUT_PER_MEMBER = Duration.ofMillis(8);
 
     /** The timeout grows only up to this number of members, which keeps a survey within the default timeout of an admin request. */
     private static final int TIMEOUT_MEMBERS_MAX = 1000;
@@ -143,7 +143,7 @@ final class Surveys {
                 member -> CompletableFuture.completedStage(member)
                         .thenCompose(node -> kind.askDirectly().apply(control, node)));
         try {
-            queries.poll(kind.topic(), timeout, to.map(NodeId::name), answer -> received(kind, answer, round))
+            queries.poll(kind.topic(), timeout, to.map(NodeId::name), answer -> recordAnswer(kind, answer, round))
                     .thenRun(round::treeQueryEnded);
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
@@ -156,7 +156,7 @@ final class Surveys {
     /** The configured timeout, extended for a large group. A survey ends earlier when all members have responded. */
     private Duration timeout() {
         Duration configured = host().settings().surveyTimeout();
-        Duration bySize = TIME_PER_MEMBER.multipliedBy(Math.min(members.all().size(), TIMEOUT_MEMBERS_MAX));
+        Duration bySize = TIMEOUT_PER_MEMBER.multipliedBy(Math.min(members.all().size(), TIMEOUT_MEMBERS_MAX));
         return bySize.compareTo(configured) > 0 ? bySize : configured;
     }
 
@@ -178,7 +178,7 @@ final class Surveys {
                 });
     }
 
-    private static <A> void received(Kind<A> kind, StateMessage.Answer answer, SurveyRound<A> round) {
+    private static <A> void recordAnswer(Kind<A> kind, StateMessage.Answer answer, SurveyRound<A> round) {
         if (answer.value().isEmpty()) {
             round.declined(answer.member());
             return;

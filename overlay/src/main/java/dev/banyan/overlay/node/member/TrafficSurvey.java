@@ -50,7 +50,7 @@ final class TrafficSurvey {
     private static final Pattern SENT_LINE = Pattern.compile("sent (\\d{1,15}) (\\S+) (\\S+) (.*)");
 
     /** Begins the first line of a response, which states the responder's incarnation. */
-    private static final String INCARNATION = "incarnation ";
+    private static final String INCARNATION_PREFIX = "incarnation ";
 
     private final Questions<String, String> questions;
     private final IntSupplier memberCount;
@@ -81,15 +81,15 @@ final class TrafficSurvey {
                 .map(peer -> "sent " + peer.getValue().bytes() + " "
                         + peer.getKey().name() + " " + peer.getKey().incarnation() + " "
                         + peer.getValue().site().path());
-        return Stream.concat(Stream.of(INCARNATION + incarnation), Stream.concat(senders, recipients))
+        return Stream.concat(Stream.of(INCARNATION_PREFIX + incarnation), Stream.concat(senders, recipients))
                 .collect(Collectors.joining("\n"));
     }
 
     /** Implements {@link dev.banyan.overlay.Group#traffic}. {@code liveSites} maps current members to their sites. */
     CompletionStage<SurveyedTraffic> ask(String transferId, SortedMap<String, String> liveSites) {
         TransferId id = parse(transferId);
-        Duration bySize = TIME_PER_MEMBER.multipliedBy(memberCount.getAsInt());
-        Duration timeout = Collections.min(List.of(TIMEOUT_MAX, Collections.max(List.of(TIMEOUT_MIN, bySize))));
+        Duration scaledTimeout = TIME_PER_MEMBER.multipliedBy(memberCount.getAsInt());
+        Duration timeout = Collections.min(List.of(TIMEOUT_MAX, Collections.max(List.of(TIMEOUT_MIN, scaledTimeout))));
         return questions.ask(id.toString(), timeout).thenApply(answers -> mergeResponses(answers, liveSites));
     }
 
@@ -103,20 +103,20 @@ final class TrafficSurvey {
     }
 
     static SurveyedTraffic mergeResponses(GatheredAnswers<String> answers, SortedMap<String, String> liveSites) {
-        SortedMap<TransferTraffic.Link, Long> bytes = new TreeMap<>(Comparator.comparing(TransferTraffic.Link::to)
+        SortedMap<TransferTraffic.Link, Long> bytesByLink = new TreeMap<>(Comparator.comparing(TransferTraffic.Link::to)
                 .thenComparing(TransferTraffic.Link::from)
                 .thenComparing(TransferTraffic.Link::crossesSites));
         SortedMap<String, String> sites = new TreeMap<>(liveSites);
         answers.byMember().forEach((member, response) -> {
             lines(response, RECEIVED_LINE)
-                    .forEach(line -> bytes.merge(
+                    .forEach(line -> bytesByLink.merge(
                             new TransferTraffic.Link(line.group(2), member, 0, Boolean.parseBoolean(line.group(3))),
                             Long.parseLong(line.group(1)),
                             Long::sum));
             lines(response, SENT_LINE)
                     .filter(line -> !hasResponded(answers, line.group(2), line.group(3)))
                     .forEach(line -> {
-                        bytes.merge(
+                        bytesByLink.merge(
                                 new TransferTraffic.Link(member, line.group(2), 0, true),
                                 Long.parseLong(line.group(1)),
                                 Long::sum);
@@ -124,7 +124,7 @@ final class TrafficSurvey {
                     });
         });
         List<TransferTraffic.Link> links = new ArrayList<>();
-        bytes.forEach(
+        bytesByLink.forEach(
                 (link, sum) -> links.add(new TransferTraffic.Link(link.from(), link.to(), sum, link.crossesSites())));
         List<String> unreported = Stream.concat(answers.silent().stream(), answers.without().stream())
                 .sorted()
@@ -140,7 +140,7 @@ final class TrafficSurvey {
     private static boolean hasResponded(GatheredAnswers<String> answers, String member, String incarnation) {
         String response = answers.byMember().get(member);
         return response != null
-                && (!response.startsWith(INCARNATION)
-                        || response.lines().limit(1).anyMatch((INCARNATION + incarnation)::equals));
+                && (!response.startsWith(INCARNATION_PREFIX)
+                        || response.lines().limit(1).anyMatch((INCARNATION_PREFIX + incarnation)::equals));
     }
 }

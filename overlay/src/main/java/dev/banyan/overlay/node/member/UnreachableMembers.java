@@ -59,12 +59,12 @@ public final class UnreachableMembers {
      * failed since the last poll and the {@link StoppedMembers}, and omits revoked ones, which will not return.
      */
     List<String> selectedBy(List<String> recipients, Function<String, List<Revocation>> revocations) {
-        Stream<LostMember> recent = members.hasVanished()
+        Stream<LostMember> lostSinceLastPoll = members.hasVanished()
                 ? members.vanished().stream()
                         .map(node ->
                                 new LostMember(node.name(), Instant.now().toString(), members.lastLabels(node.name())))
                 : Stream.empty();
-        return Stream.of(lost.all().stream(), recent, stopped.refresh(Instant.now()).stream())
+        return Stream.of(lost.all().stream(), lostSinceLastPoll, stopped.refresh(Instant.now()).stream())
                 .flatMap(Function.identity())
                 .filter(member -> Recipients.maySelect(recipients, member.name(), member.labels()))
                 .filter(member -> !isRevoked(member, revocations.apply(member.name())))

@@ -15,35 +15,35 @@ final class UnsignedMembers {
     private static final int REJECTED_MAX = 64;
 
     /** The members that are missing from the member table because their entries were unsigned, oldest first. */
-    private final Set<String> rejected = new LinkedHashSet<>();
+    private final Set<String> rejectedOwners = new LinkedHashSet<>();
 
     /** Returns a name that a neighbour has claimed, in a form that is safe to log. */
     static String printableName(String owner) {
         return Names.NODE.matcher(owner).matches() ? owner : "a node with an invalid name";
     }
 
-    synchronized void rejected(Entry entry) {
+    synchronized void recordRejected(Entry entry) {
         if (!entry.table().equals(StateCore.MEMBER_TABLE)) {
             return;
         }
-        rejected.remove(entry.owner());
+        rejectedOwners.remove(entry.owner());
         if (entry.value().isPresent() && Names.NODE.matcher(entry.owner()).matches()) {
-            rejected.add(entry.owner());
+            rejectedOwners.add(entry.owner());
         }
-        if (rejected.size() > REJECTED_MAX) {
-            rejected.remove(rejected.iterator().next());
+        if (rejectedOwners.size() > REJECTED_MAX) {
+            rejectedOwners.remove(rejectedOwners.iterator().next());
         }
     }
 
     /** Returns the other members and rejected owners without a signed entry, sorted. Drops outdated rejections. */
     synchronized List<String> find(Collection<String> members, String self, Tables tables) {
         Set<String> unsigned = new TreeSet<>(members);
-        unsigned.addAll(rejected);
+        unsigned.addAll(rejectedOwners);
         unsigned.remove(self);
         tables.forEach(StateCore.MEMBER_TABLE, (entry, _) -> {
             if (entry.seal().isPresent()) {
                 unsigned.remove(entry.owner());
-                rejected.remove(entry.owner());
+                rejectedOwners.remove(entry.owner());
             }
         });
         return List.copyOf(unsigned);

@@ -26,7 +26,7 @@ public final class LoopClock implements NodeClock {
     /** Guarded by itself. */
     private static final Map<Key, Ticker> TICKERS = new HashMap<>();
 
-    private static final LongSupplier SOURCE = System::nanoTime;
+    private static final LongSupplier SYSTEM_CLOCK = System::nanoTime;
 
     private record Key(EventLoop loop, long tickNanos) {}
 
@@ -41,11 +41,11 @@ public final class LoopClock implements NodeClock {
     private volatile long pausedNanos;
 
     /**
-     * @param pause the clock stops when the loop has not ticked for this long
+     * @param pauseThreshold the clock stops when the loop has not ticked for this long
      * @param onPause receives the length of each such stop, on an event loop
      */
-    public LoopClock(Duration pause, Consumer<Duration> onPause) {
-        this.tickNanos = pause.toNanos() / 2;
+    public LoopClock(Duration pauseThreshold, Consumer<Duration> onPause) {
+        this.tickNanos = pauseThreshold.toNanos() / 2;
         this.onPause = onPause;
     }
 
@@ -53,16 +53,16 @@ public final class LoopClock implements NodeClock {
     public long getAsLong() {
         Binding current = binding;
         return current == null
-                ? SOURCE.getAsLong() - pausedNanos
-                : current.ticker().progress.time(SOURCE) + current.offsetNanos();
+                ? SYSTEM_CLOCK.getAsLong() - pausedNanos
+                : current.ticker().progress.time(SYSTEM_CLOCK) + current.offsetNanos();
     }
 
     @Override
     public void start(ScheduledExecutorService timer, LinkService links) {
         synchronized (TICKERS) {
             Ticker ticker = TICKERS.computeIfAbsent(new Key(links.groupLoop(), tickNanos), Ticker::new);
-            long loopNanos = ticker.progress.time(SOURCE);
-            binding = new Binding(ticker, links, ticker.progress.pauses(), SOURCE.getAsLong() - loopNanos);
+            long loopNanos = ticker.progress.time(SYSTEM_CLOCK);
+            binding = new Binding(ticker, links, ticker.progress.pauses(), SYSTEM_CLOCK.getAsLong() - loopNanos);
             ticker.clocks.add(this);
             if (ticker.clocks.size() == 1) {
                 ticker.schedule(0);
@@ -75,7 +75,7 @@ public final class LoopClock implements NodeClock {
         synchronized (TICKERS) {
             Binding current = binding;
             if (current != null) {
-                pausedNanos = SOURCE.getAsLong() - getAsLong();
+                pausedNanos = SYSTEM_CLOCK.getAsLong() - getAsLong();
                 binding = null;
                 current.ticker().clocks.remove(this);
                 if (current.ticker().clocks.isEmpty()) {
@@ -116,7 +116,7 @@ public final class LoopClock implements NodeClock {
 
         Ticker(Key key) {
             this.key = key;
-            this.progress = new LoopProgress(SOURCE.getAsLong(), key.tickNanos());
+            this.progress = new LoopProgress(SYSTEM_CLOCK.getAsLong(), key.tickNanos());
         }
 
         void schedule(long delayNanos) {
@@ -133,10 +133,10 @@ public final class LoopClock implements NodeClock {
          */
         private void onTickDue() {
             boolean idle = !progress.isStarved() && clocks.stream().allMatch(LoopClock::isIdle);
-            Optional<Binding> any = clocks.stream().findFirst().map(clock -> clock.binding);
+            Optional<Binding> anyBinding = clocks.stream().findFirst().map(clock -> clock.binding);
             try {
-                if (!idle && any.isPresent()) {
-                    any.get().links().randomFileLoop().execute(() -> tick(false));
+                if (!idle && anyBinding.isPresent()) {
+                    anyBinding.get().links().randomFileLoop().execute(() -> tick(false));
                     return;
                 }
             } catch (RejectedExecutionException e) {
@@ -147,7 +147,7 @@ public final class LoopClock implements NodeClock {
 
         private void tick(boolean idle) {
             long periodNanos = idle ? IDLE_SLOWDOWN * key.tickNanos() : key.tickNanos();
-            long stoppedNanos = progress.tick(SOURCE.getAsLong(), periodNanos);
+            long stoppedNanos = progress.tick(SYSTEM_CLOCK.getAsLong(), periodNanos);
             clocks.stream().findFirst().ifPresent(first -> {
                 schedule(periodNanos);
                 if (stoppedNanos > key.tickNanos()) {

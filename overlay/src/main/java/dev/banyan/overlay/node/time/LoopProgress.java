@@ -26,30 +26,31 @@ final class LoopProgress {
     }
 
     /** Returns the derived clock's time, which never decreases. */
-    long time(LongSupplier source) {
+    long time(LongSupplier monotonicClock) {
         while (true) {
-            State known = state;
-            long nowNanos = source.getAsLong();
-            if (isCurrent(known)) {
-                return Math.min(nowNanos, known.stopsNanos()) - known.pauses().nanos();
+            State snapshot = state;
+            long nowNanos = monotonicClock.getAsLong();
+            if (isCurrent(snapshot)) {
+                return Math.min(nowNanos, snapshot.stopsNanos())
+                        - snapshot.pauses().nanos();
             }
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // asks whether a tick has replaced the state
-    private boolean isCurrent(State known) {
-        return state == known;
+    private boolean isCurrent(State snapshot) {
+        return state == snapshot;
     }
 
     /** Records a tick, and returns for how many nanoseconds the clock had stopped. The next tick is due after {@code periodNanos}. */
     long tick(long nowNanos, long periodNanos) {
-        State known = state;
-        long stoppedNanos = Math.max(0, nowNanos - known.stopsNanos());
+        State snapshot = state;
+        long stoppedNanos = Math.max(0, nowNanos - snapshot.stopsNanos());
         RunningClock.Pauses pauses = stoppedNanos == 0
-                ? known.pauses()
+                ? snapshot.pauses()
                 : new RunningClock.Pauses(
-                        known.pauses().count() + 1, known.pauses().nanos() + stoppedNanos);
-        state = new State(Math.max(known.stopsNanos(), nowNanos + periodNanos + toleranceNanos), pauses);
+                        snapshot.pauses().count() + 1, snapshot.pauses().nanos() + stoppedNanos);
+        state = new State(Math.max(snapshot.stopsNanos(), nowNanos + periodNanos + toleranceNanos), pauses);
         starvation.recordTick(nowNanos, dueNanos);
         dueNanos = nowNanos + periodNanos;
         return stoppedNanos;

@@ -31,9 +31,9 @@ public final class NodeTimer {
         return of(daemon("banyan-" + node + "-timer"), shared);
     }
 
-    /** Returns a timer that the caller shuts down. A shared timer does not use {@code threads}. */
-    public static ScheduledExecutorService of(ThreadFactory threads, boolean shared) {
-        return shared ? new Lease() : executor(threads);
+    /** Returns a timer that the caller shuts down. A shared timer does not use {@code threadFactory}. */
+    public static ScheduledExecutorService of(ThreadFactory threadFactory, boolean shared) {
+        return shared ? new Lease() : executor(threadFactory);
     }
 
     /**
@@ -48,8 +48,8 @@ public final class NodeTimer {
         return task -> LibraryThreads.daemon(name, task);
     }
 
-    private static ScheduledThreadPoolExecutor executor(ThreadFactory threads) {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, threads);
+    private static ScheduledThreadPoolExecutor executor(ThreadFactory threadFactory) {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, threadFactory);
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
@@ -107,13 +107,13 @@ public final class NodeTimer {
         }
 
         @Override
-        public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long first, long period, TimeUnit unit) {
-            return shared().scheduleAtFixedRate(guarded(task), first, period, unit);
+        public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long initialDelay, long period, TimeUnit unit) {
+            return shared().scheduleAtFixedRate(guarded(task), initialDelay, period, unit);
         }
 
         @Override
-        public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
-            return shared().scheduleWithFixedDelay(guarded(task), first, delay, unit);
+        public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long initialDelay, long delay, TimeUnit unit) {
+            return shared().scheduleWithFixedDelay(guarded(task), initialDelay, delay, unit);
         }
     }
 }

@@ -33,17 +33,17 @@ public final class PauseLog {
      * @param nowNanos monotonic time, from the same source for all nodes
      */
     public synchronized void recordPause(long nowNanos, Duration pause) {
-        long newNanos = hasSeenPause ? Math.min(pause.toNanos(), nowNanos - pauseEndNanos) : pause.toNanos();
-        if (newNanos <= 0) {
+        long uncountedNanos = hasSeenPause ? Math.min(pause.toNanos(), nowNanos - pauseEndNanos) : pause.toNanos();
+        if (uncountedNanos <= 0) {
             return;
         }
-        if (!hasSeenPause || nowNanos - newNanos - windowStartNanos >= WINDOW.toNanos()) {
-            windowStartNanos = nowNanos - newNanos;
+        if (!hasSeenPause || nowNanos - uncountedNanos - windowStartNanos >= WINDOW.toNanos()) {
+            windowStartNanos = nowNanos - uncountedNanos;
             windowPausedNanos = 0;
         }
         hasSeenPause = true;
         pauseEndNanos = nowNanos;
-        windowPausedNanos += newNanos;
+        windowPausedNanos += uncountedNanos;
         if (windowPausedNanos >= EXCESSIVE.toNanos() && warnings.shouldLog(nowNanos)) {
             LOG.warn(
                     "this process was paused for {} of the last {}, which delays its messages and transfers;"
@@ -54,7 +54,7 @@ public final class PauseLog {
         }
         String text = "this process was paused for {} (garbage collection, suspension or CPU starvation);"
                 + " its timeouts are extended by that time";
-        if (newNanos >= NOTICEABLE.toNanos()) {
+        if (uncountedNanos >= NOTICEABLE.toNanos()) {
             LOG.info(text, Durations.formatRounded(pause));
         } else {
             LOG.debug(text, Durations.formatRounded(pause));

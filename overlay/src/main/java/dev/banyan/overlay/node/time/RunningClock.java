@@ -44,12 +44,12 @@ public final class RunningClock implements NodeClock {
      * Creates a clock that equals its source until {@link #startTicking}.
      *
      * @param source monotonic time that does not stop
-     * @param pause a longer gap between reads counts as a pause
+     * @param pauseThreshold a longer gap between reads counts as a pause
      * @param onPause receives the length of each pause, on the thread that detects it
      */
-    public RunningClock(LongSupplier source, Duration pause, Consumer<Duration> onPause) {
+    public RunningClock(LongSupplier source, Duration pauseThreshold, Consumer<Duration> onPause) {
         this.source = source;
-        this.thresholdNanos = pause.toNanos();
+        this.thresholdNanos = pauseThreshold.toNanos();
         this.onPause = onPause;
         this.state = new AtomicReference<>(new State(source.getAsLong(), tickNanos(), new Pauses(0, 0)));
         this.starvation = new Starvation(source.getAsLong());
@@ -81,8 +81,8 @@ public final class RunningClock implements NodeClock {
         while (true) {
             State known = state.get();
             long nanos = source.getAsLong();
-            long silence = nanos - known.readNanos();
-            if ((periodNanos == 0 && silence <= known.periodNanos()) || !ticking) {
+            long gapNanos = nanos - known.readNanos();
+            if ((periodNanos == 0 && gapNanos <= known.periodNanos()) || !ticking) {
                 if (state.get() == known) {
                     return nanos - known.pauses().nanos();
                 }
@@ -91,8 +91,8 @@ public final class RunningClock implements NodeClock {
             }
             // Late readers agree on the pause by compare-and-set; otherwise, time could go back between two readers.
             Pauses pauses = known.pauses();
-            long late = silence - known.periodNanos();
-            long pausedNanos = late > thresholdNanos - tickNanos() ? late : 0;
+            long overdueNanos = gapNanos - known.periodNanos();
+            long pausedNanos = overdueNanos > thresholdNanos - tickNanos() ? overdueNanos : 0;
             if (pausedNanos > 0) {
                 pauses = new Pauses(pauses.count() + 1, pauses.nanos() + pausedNanos);
             }

@@ -52,7 +52,7 @@ public final class BatchReader {
     private final MessageDigest digest = Sha256.create();
     private final List<Held> held = new ArrayList<>();
     private byte[] buffer = NO_BYTES;
-    private int size;
+    private int filledBytes;
 
     /** The offset in the buffer at which the incomplete message begins. */
     private int scanned;
@@ -78,7 +78,7 @@ public final class BatchReader {
             atBatchStart = after == 0;
         }
         number = after;
-        size = scanned;
+        filledBytes = scanned;
         skipBytes = 0;
         malformed = false;
         compact();
@@ -103,11 +103,11 @@ public final class BatchReader {
      * Whether messages are held with no sign that a signature will follow: none has the {@link SignatureHeader}, and no
      * incomplete message remains. This can happen if reading starts in the middle of a stream.
      */
-    boolean holdsUnmarked() {
-        return !held.isEmpty() && size == scanned && held.stream().noneMatch(Held::beginsBatch);
+    boolean holdsMessagesOutsideBatch() {
+        return !held.isEmpty() && filledBytes == scanned && held.stream().noneMatch(Held::beginsBatch);
     }
 
-    int heldBytes() {
+    int bufferCapacityBytes() {
         return buffer.length;
     }
 
@@ -118,21 +118,22 @@ public final class BatchReader {
         if (malformed) {
             return;
         }
-        int more = length - skipped;
-        if (size + more > buffer.length) {
-            buffer =
-                    Arrays.copyOf(buffer, Math.max(size + more, Math.max(2 * size, expectedBytes + expectedBytes / 4)));
+        int addedBytes = length - skipped;
+        if (filledBytes + addedBytes > buffer.length) {
+            buffer = Arrays.copyOf(
+                    buffer,
+                    Math.max(filledBytes + addedBytes, Math.max(2 * filledBytes, expectedBytes + expectedBytes / 4)));
         }
-        System.arraycopy(bytes, offset + skipped, buffer, size, more);
-        size += more;
+        System.arraycopy(bytes, offset + skipped, buffer, filledBytes, addedBytes);
+        filledBytes += addedBytes;
         ByteBuffer view = ByteBuffer.wrap(buffer);
-        while (size - scanned >= MessageFormat.HEADER_BYTES) {
+        while (filledBytes - scanned >= MessageFormat.HEADER_BYTES) {
             int body = MessageFormat.bodyBytes(view.getInt(scanned));
             if (body > MessageFormat.BODY_BYTES_MAX) {
                 malformed = true;
                 rejectAll("its stream is malformed; a member has forged or altered it");
-            } else if (body <= size - scanned - MessageFormat.HEADER_BYTES) {
-                read(view, MessageFormat.HEADER_BYTES + body);
+            } else if (body <= filledBytes - scanned - MessageFormat.HEADER_BYTES) {
+                readMessage(view, MessageFormat.HEADER_BYTES + body);
             } else {
                 break;
             }
@@ -145,10 +146,10 @@ public final class BatchReader {
         int count = held.size();
         held.clear();
         atBatchStart = false;
-        if (size - scanned >= MessageFormat.HEADER_BYTES) {
+        if (filledBytes - scanned >= MessageFormat.HEADER_BYTES) {
             int body = MessageFormat.bodyBytes(ByteBuffer.wrap(buffer).getInt(scanned));
-            skipBytes = (long) MessageFormat.HEADER_BYTES + body - (size - scanned);
-            size = scanned;
+            skipBytes = (long) MessageFormat.HEADER_BYTES + body - (filledBytes - scanned);
+            filledBytes = scanned;
             number++;
             count++;
         }
@@ -158,7 +159,7 @@ public final class BatchReader {
         }
     }
 
-    private void read(ByteBuffer view, int length) {
+    private void readMessage(ByteBuffer view, int length) {
         ByteBuffer header = SignatureHeader.updateDigest(view.slice(scanned, length), digest);
         Held message = new Held(
                 scanned, length, ByteBuffer.wrap(SignatureHeader.finishDigest(digest, header != null)), header != null);
@@ -189,7 +190,7 @@ public final class BatchReader {
         Refusal refusal = signature.digest(signature.count() - 1).equals(last.digest())
                 ? owner.refusal(signature, microsOf(last)).orElse(null)
                 : Refusal.of(MessageSignatures.Verdict.FORGED);
-        if (refusal != null && refusal.isForgery()) {
+        if (refusal != null && refusal.mayBeForged()) {
             owner.rejected(1, refusal.reason());
             return;
         }
@@ -200,11 +201,11 @@ public final class BatchReader {
             owner.rejected((int) Arrays.stream(batch).filter(Objects::nonNull).count(), refusal.reason());
             return;
         }
-        int others = held.size();
+        int uncoveredCount = held.size();
         held.clear();
         atBatchStart = true;
-        if (others > 0) {
-            owner.rejected(others, "no signature covers it; a member has forged or altered it");
+        if (uncoveredCount > 0) {
+            owner.rejected(uncoveredCount, "no signature covers it; a member has forged or altered it");
         }
         owner.accepted(runs(signature.first(), batch));
     }
@@ -221,8 +222,8 @@ public final class BatchReader {
             held.forEach(message -> byDigest.computeIfAbsent(message.digest(), _ -> new ArrayDeque<>())
                     .add(message));
             for (; index >= 0; index--) {
-                Deque<Held> equal = byDigest.get(signature.digest(index));
-                batch[index] = equal == null ? null : equal.pollLast();
+                Deque<Held> sameDigest = byDigest.get(signature.digest(index));
+                batch[index] = sameDigest == null ? null : sameDigest.pollLast();
             }
             held.removeAll(new HashSet<>(Arrays.asList(batch)));
         }
@@ -272,9 +273,9 @@ public final class BatchReader {
     /** Frees the bytes before the first message that is still needed. */
     private void compact() {
         int from = held.isEmpty() ? scanned : held.getFirst().offset();
-        if (from > 0 || size == 0) {
-            buffer = from == size ? NO_BYTES : Arrays.copyOfRange(buffer, from, size);
-            size -= from;
+        if (from > 0 || filledBytes == 0) {
+            buffer = from == filledBytes ? NO_BYTES : Arrays.copyOfRange(buffer, from, filledBytes);
+            filledBytes -= from;
             scanned -= from;
             held.replaceAll(message ->
                     new Held(message.offset() - from, message.length(), message.digest(), message.beginsBatch()));

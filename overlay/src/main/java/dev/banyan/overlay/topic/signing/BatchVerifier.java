@@ -25,30 +25,30 @@ public final class BatchVerifier {
     private static final int CACHED_CHECKS_MAX = 1024;
 
     private final String group;
-    private final TopicRules publishers;
+    private final TopicRules publisherRules;
     private final MessageSignatures signatures;
     private final SigningDirectory directory;
     private final Map<String, Boolean> signatureChecks = new ConcurrentHashMap<>();
 
     public BatchVerifier(
-            String group, TopicRules publishers, MessageSignatures signatures, SigningDirectory directory) {
+            String group, TopicRules publisherRules, MessageSignatures signatures, SigningDirectory directory) {
         this.group = group;
-        this.publishers = publishers;
+        this.publisherRules = publisherRules;
         this.signatures = signatures;
         this.directory = directory;
     }
 
-    public boolean restricts(String key) {
-        return publishers.restricts(key);
+    public boolean restricts(String topicOrPattern) {
+        return publisherRules.restricts(topicOrPattern);
     }
 
     /** Whether a stream's stated publisher may publish on the stream's topic. */
     public boolean permits(StreamId stream) {
-        return publishers.permits(stream.topic(), stream.publisher().name());
+        return publisherRules.permits(stream.topic(), stream.publisher().name());
     }
 
     /** Counts messages of a stream that is not {@linkplain #permits permitted}. */
-    public void rejectedAsUnlisted(StreamId stream, int count) {
+    public void countUnlisted(StreamId stream, int count) {
         rejected(stream, count, unlistedReason(stream));
     }
 
@@ -70,8 +70,8 @@ public final class BatchVerifier {
      *
      * @param isNew false if the subscription asks for past messages, whose certificate may have expired since
      */
-    Optional<Refusal> refusal(StreamId stream, BatchSignature signature, long micros, boolean isNew) {
-        return refusal(stream, signature, micros, false, Instant.MAX)
+    Optional<Refusal> refusal(StreamId stream, BatchSignature signature, long publishedMicros, boolean isNew) {
+        return refusal(stream, signature, publishedMicros, false, Instant.MAX)
                 .or(() -> isNew ? expiryRefusal(signature, Instant.now()) : Optional.empty());
     }
 
@@ -82,16 +82,17 @@ public final class BatchVerifier {
      * @param storedAt supplies when a trusted store received the current bytes, or {@link Instant#MAX} for an untrusted store. Messages stored before
      *     their publisher was revoked remain valid.
      */
-    public BatchReader storedReader(StreamId stream, Supplier<Instant> storedAt, Consumer<AuthenticMessages> accepted) {
+    public BatchReader storedReader(
+            StreamId stream, Supplier<Instant> storedAt, Consumer<AuthenticMessages> onAccepted) {
         return new BatchReader(new BatchReader.Owner() {
             @Override
-            public Optional<Refusal> refusal(BatchSignature signature, long micros) {
-                return BatchVerifier.this.refusal(stream, signature, micros, true, storedAt.get());
+            public Optional<Refusal> refusal(BatchSignature signature, long publishedMicros) {
+                return BatchVerifier.this.refusal(stream, signature, publishedMicros, true, storedAt.get());
             }
 
             @Override
             public void accepted(List<AuthenticMessages> runs) {
-                runs.forEach(accepted);
+                runs.forEach(onAccepted);
             }
 
             @Override
@@ -103,7 +104,7 @@ public final class BatchVerifier {
 
     /** Returns the reason for rejecting a batch; empty to accept it. For stored batches and {@code storedAt}, see {@link #storedReader}. */
     Optional<Refusal> refusal(
-            StreamId stream, BatchSignature signature, long micros, boolean stored, Instant storedAt) {
+            StreamId stream, BatchSignature signature, long publishedMicros, boolean isStored, Instant storedAt) {
         PeerTrust trust = signatures.tls().trust();
         X509Certificate signer = signature.proof().signer();
         if (!permits(stream)) {
@@ -113,14 +114,14 @@ public final class BatchVerifier {
             return Optional.of(Refusal.of(MessageSignatures.Verdict.FORGED));
         }
         if (!trust.isAnchored(signature.proof().chain())
-                && !(stored && directory.hasRecorded(stream.publisher().name(), signer))) {
+                && !(isStored && directory.hasRecorded(stream.publisher().name(), signer))) {
             return Optional.of(Refusal.of(MessageSignatures.Verdict.UNTRUSTED));
         }
         if (trust.revocationsCovering(signer).stream().anyMatch(revocation -> !storedAt.isBefore(revocation.at()))) {
             return Optional.of(Refusal.of(MessageSignatures.Verdict.REVOKED));
         }
         // The publisher can backdate a message, but not the time at which a trusted store received it.
-        return expiryRefusal(signature, Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(micros)))
+        return expiryRefusal(signature, Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(publishedMicros)))
                 .or(() -> storedAt.equals(Instant.MAX) ? Optional.empty() : expiryRefusal(signature, storedAt));
     }
 

@@ -43,10 +43,10 @@ final class BatchWriter {
     /**
      * Signs messages in as few batches as their limits allow.
      *
-     * @param before the number of the message that precedes these in the stream
+     * @param previousNumber the number of the message that precedes these in the stream
      * @param batches takes ownership of each batch
      */
-    void write(long before, List<ByteBuffer> messages, Consumer<ByteBuf> batches) {
+    void write(long previousNumber, List<ByteBuffer> messages, Consumer<ByteBuf> batches) {
         for (int from = 0; from < messages.size(); ) {
             int to = from + 1;
             int bytes = messages.get(from).remaining();
@@ -55,19 +55,19 @@ final class BatchWriter {
                     && bytes + messages.get(to).remaining() <= BatchSignature.BYTES_MAX) {
                 bytes += messages.get(to++).remaining();
             }
-            batches.accept(batch(before + to, messages.subList(from, to), bytes));
+            batches.accept(signBatch(previousNumber + to, messages.subList(from, to), bytes));
             from = to;
         }
     }
 
-    private ByteBuf batch(long last, List<ByteBuffer> messages, int bytes) {
+    private ByteBuf signBatch(long lastNumber, List<ByteBuffer> messages, int bytes) {
         ByteBuffer digests = ByteBuffer.allocate(messages.size() * BatchSignature.DIGEST_BYTES);
         for (int i = 0; i < messages.size(); i++) {
             SignatureHeader.updateDigest(messages.get(i).duplicate(), digest);
             digests.put(SignatureHeader.finishDigest(digest, i == 0 || i == messages.size() - 1));
         }
-        Proof proof = signer.apply(BatchSignature.signedContent(stream, last, digests.array()));
-        byte[] signature = new BatchSignature(last, digests.array(), proof).encode();
+        Proof proof = signer.apply(BatchSignature.signedContent(stream, lastNumber, digests.array()));
+        byte[] signature = new BatchSignature(lastNumber, digests.array(), proof).encode();
         int capacity = bytes + SignatureHeader.addedBytesMax(BATCH_START) + SignatureHeader.addedBytesMax(signature);
         ByteBuf out = BufferPools.forMessage(capacity).directBuffer(capacity);
         for (int i = 0; i < messages.size(); i++) {

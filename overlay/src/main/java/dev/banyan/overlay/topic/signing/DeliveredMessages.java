@@ -13,19 +13,19 @@ import java.util.concurrent.TimeUnit;
  */
 final class DeliveredMessages {
     /** The number and publication time of a stream's last delivered message. */
-    private record Latest(long number, long micros) {}
+    private record HighWaterMark(long number, long publishedMicros) {}
 
     private final int entriesMax;
     private final long skewMicros;
 
     /** Least recently used first. */
-    private final Map<StreamId, Latest> streams = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<StreamId, HighWaterMark> marks = new LinkedHashMap<>(16, 0.75f, true);
 
     /** By node, the latest publication time among its evicted streams. Least recently used first. */
-    private final Map<String, Long> evicted = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Long> evictedMicrosByNode = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** The latest publication time among the entries evicted from {@link #evicted}, minus the clock skew. */
-    private long evictedMicros = Long.MIN_VALUE;
+    /** The latest publication time among the entries evicted from {@link #evictedMicrosByNode}, minus the clock skew. */
+    private long forgottenNodesMicros = Long.MIN_VALUE;
 
     DeliveredMessages(int entriesMax, Duration clockSkew) {
         this.entriesMax = entriesMax;
@@ -33,31 +33,34 @@ final class DeliveredMessages {
     }
 
     /** Whether a message is at or below its stream's mark. Without a mark, compares publication times instead. */
-    boolean isReplay(StreamId stream, long number, long micros) {
-        Latest latest = streams.get(signedPart(stream));
-        return latest == null
-                ? micros <= evictedMicros
-                        || micros <= evicted.getOrDefault(stream.publisher().name(), Long.MIN_VALUE)
-                : number <= latest.number();
+    boolean isReplay(StreamId stream, long number, long publishedMicros) {
+        HighWaterMark mark = marks.get(withoutAddress(stream));
+        return mark == null
+                ? publishedMicros <= forgottenNodesMicros
+                        || publishedMicros
+                                <= evictedMicrosByNode.getOrDefault(
+                                        stream.publisher().name(), Long.MIN_VALUE)
+                : number <= mark.number();
     }
 
     /** @param nowMicros caps an evicted mark's time, because a future time would make new messages look replayed */
     void add(StreamId stream, AuthenticMessages messages, long nowMicros) {
-        streams.put(signedPart(stream), new Latest(messages.last(), messages.micros()));
-        if (streams.size() > entriesMax) {
-            Map.Entry<StreamId, Latest> oldest = removeOldest(streams);
-            evicted.merge(
+        marks.put(withoutAddress(stream), new HighWaterMark(messages.last(), messages.micros()));
+        if (marks.size() > entriesMax) {
+            Map.Entry<StreamId, HighWaterMark> oldest = removeOldest(marks);
+            evictedMicrosByNode.merge(
                     oldest.getKey().publisher().name(),
-                    Math.min(oldest.getValue().micros(), nowMicros),
+                    Math.min(oldest.getValue().publishedMicros(), nowMicros),
                     Math::max);
         }
-        if (evicted.size() > entriesMax) {
-            evictedMicros = Math.max(evictedMicros, removeOldest(evicted).getValue() - skewMicros);
+        if (evictedMicrosByNode.size() > entriesMax) {
+            forgottenNodesMicros = Math.max(
+                    forgottenNodesMicros, removeOldest(evictedMicrosByNode).getValue() - skewMicros);
         }
     }
 
     /** Omits the publisher's address. It is not signed, so a relay could replay a stream under another address. */
-    private static StreamId signedPart(StreamId stream) {
+    private static StreamId withoutAddress(StreamId stream) {
         NodeId node = stream.publisher();
         return new StreamId(stream.topic(), NodeId.outbound(node.name(), node.incarnation()), stream.number());
     }

@@ -5,9 +5,9 @@ import dev.banyan.overlay.net.security.MessageSignatures;
 /**
  * The reason for rejecting a signed batch of messages.
  *
- * @param isForgery whether somebody other than the publisher may have made the signature, in which case the real signature can still follow
+ * @param mayBeForged whether somebody other than the publisher may have made the signature, in which case the real signature can still follow
  */
-record Refusal(String reason, boolean isForgery) {
+record Refusal(String reason, boolean mayBeForged) {
     static Refusal of(String reason) {
         return new Refusal(reason, false);
     }

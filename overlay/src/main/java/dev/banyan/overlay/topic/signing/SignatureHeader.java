@@ -46,15 +46,15 @@ public final class SignatureHeader {
         digest.update(message.slice(message.position(), Long.BYTES));
         message.position(message.position() + Long.BYTES);
         // A truncated header block gets the count -1, so its digest matches no well-formed message.
-        int count = 0;
+        int headerCount = 0;
         ByteBuffer value = null;
         if (hasHeaders) {
-            count = message.remaining() < Short.BYTES ? -1 : message.getShort();
-            value = count > 0 ? take(message) : null;
-            count -= value == null ? 0 : 1;
+            headerCount = message.remaining() < Short.BYTES ? -1 : message.getShort();
+            value = headerCount > 0 ? take(message) : null;
+            headerCount -= value == null ? 0 : 1;
         }
-        digest.update((byte) (count >> Byte.SIZE));
-        digest.update((byte) count);
+        digest.update((byte) (headerCount >> Byte.SIZE));
+        digest.update((byte) headerCount);
         digest.update(message);
         return value;
     }
@@ -71,11 +71,11 @@ public final class SignatureHeader {
     /** Writes a message, which is consumed, with this header added. */
     static void write(ByteBuffer message, byte[] value, ByteBuf out) {
         boolean hasHeaders = MessageFormat.hasHeaders(message.getInt());
-        long micros = message.getLong();
-        int count = hasHeaders ? message.getShort() : 0;
+        long timestampMicros = message.getLong();
+        int headerCount = hasHeaders ? message.getShort() : 0;
         out.writeInt(MessageFormat.lengthWord(Short.BYTES + FIXED_BYTES + value.length + message.remaining(), true))
-                .writeLong(micros)
-                .writeShort(count + 1)
+                .writeLong(timestampMicros)
+                .writeShort(headerCount + 1)
                 .writeBytes(PREFIX.duplicate())
                 .writeInt(value.length)
                 .writeBytes(value)

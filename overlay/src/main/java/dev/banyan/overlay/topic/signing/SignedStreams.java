@@ -49,13 +49,13 @@ public final class SignedStreams implements LiveStreams {
     /** The limit under the blocking policy. The protocol then bounds genuine messages, so only forgeries reach it. */
     private static final long BLOCKING_HELD_BYTES_MAX = 3L * MessageFormat.BODY_BYTES_MAX;
 
-    private final LiveStreams streams;
+    private final LiveStreams delegate;
     private final Wiring wiring;
     private final BatchVerifier verifier;
-    private @Nullable CompletionStage<?> announced;
+    private @Nullable CompletionStage<?> announcement;
 
-    public SignedStreams(LiveStreams streams, Wiring wiring) {
-        this.streams = streams;
+    public SignedStreams(LiveStreams delegate, Wiring wiring) {
+        this.delegate = delegate;
         this.wiring = wiring;
         this.verifier = new BatchVerifier(
                 wiring.group(), wiring.permissions().publishers(), wiring.signatures(), wiring.directory());
@@ -69,9 +69,9 @@ public final class SignedStreams implements LiveStreams {
     @Override
     public OutgoingStream publish(String topic, PublisherListener listener) {
         if (!wiring.signatures().canSign()) {
-            return streams.publish(topic, listener);
+            return delegate.publish(topic, listener);
         }
-        SigningStream stream = new SigningStream(streams, topic, listener, wiring);
+        SigningStream stream = new SigningStream(delegate, topic, listener, wiring);
         if (!verifier.permits(stream.stream())) {
             stream.fail(BatchVerifier.unlistedReason(stream.stream()) + "; publish from a node that it lists");
         }
@@ -81,7 +81,7 @@ public final class SignedStreams implements LiveStreams {
     @Override
     public IncomingStreams subscribe(String key, StartAt start, SlowPolicy policy, SubscriberListener listener) {
         if (!verifier.restricts(key)) {
-            return streams.subscribe(key, start, policy, listener);
+            return delegate.subscribe(key, start, policy, listener);
         }
         Duration skew = wiring.permissions().clockSkew();
         return new VerifiedSubscription(
@@ -91,37 +91,37 @@ public final class SignedStreams implements LiveStreams {
                         start.isLatest()
                                 ? TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis() - skew.toMillis())
                                 : Long.MIN_VALUE,
-                        this::announced,
+                        this::announceOnce,
                         policy == SlowPolicy.BLOCK ? BLOCKING_HELD_BYTES_MAX : wiring.heldBytesMax(),
                         wiring.endedMax(),
                         new SerialExecutor(ListenerThreads.POOL)),
                 listener,
-                verifying -> streams.subscribe(key, start, policy, verifying));
+                verifying -> delegate.subscribe(key, start, policy, verifying));
     }
 
     /**
      * Announces this node's new restrictions, once. A subscription waits for the result, because until then publishers
      * may send unsigned messages, which it would reject.
      */
-    private synchronized CompletionStage<?> announced() {
-        if (announced == null) {
-            announced = wiring.directory()
+    private synchronized CompletionStage<?> announceOnce() {
+        if (announcement == null) {
+            announcement = wiring.directory()
                     .declared()
                     .thenCompose(patterns -> patterns.map(wiring.announce())
                             .orElse(CompletableFuture.completedStage(true))
                             .thenApply(_ -> true))
                     .exceptionally(_ -> false);
         }
-        return announced;
+        return announcement;
     }
 
     @Override
     public CompletionStage<LiveUsage> resourceUsage() {
-        return streams.resourceUsage();
+        return delegate.resourceUsage();
     }
 
     @Override
     public CompletionStage<List<TopicStatistics>> topics() {
-        return streams.topics();
+        return delegate.topics();
     }
 }

@@ -69,7 +69,7 @@ public final class SigningDirectory {
     private final Map<String, List<TopicFilter>> declarations = new ConcurrentHashMap<>();
 
     private final Map<String, List<String>> certificates = new ConcurrentHashMap<>();
-    private final Lazy<CompletableFuture<Boolean>> declared = new Lazy<>(this::declare);
+    private final Lazy<CompletableFuture<Boolean>> initialDeclaration = new Lazy<>(this::declare);
     private final AtomicBoolean redeclaring = new AtomicBoolean();
 
     /** The patterns to sign. Never shrinks, so that no message is unsigned while a declaration is being replaced. */
@@ -77,11 +77,11 @@ public final class SigningDirectory {
 
     private final Lazy<CompletableFuture<?>> ready;
 
-    /** @param publishers this node's {@code banyan.topic.from} */
-    public SigningDirectory(String self, TopicRules publishers, Records records) {
+    /** @param publisherRules this node's {@code banyan.topic.from} */
+    public SigningDirectory(String self, TopicRules publisherRules, Records records) {
         this.self = CertificateNames.normalized(self);
         this.restricted =
-                publishers.rules().stream().map(TopicRules.Rule::pattern).toList();
+                publisherRules.rules().stream().map(TopicRules.Rule::pattern).toList();
         this.records = records;
         this.ready = new Lazy<>(() -> records.received()
                 .thenApply(_ -> true)
@@ -92,7 +92,7 @@ public final class SigningDirectory {
     /** Declares this node's patterns, or withdraws those that it no longer has. Call once, after the stored records have been passed to {@link #recordChanged}. */
     public void start() {
         if (!restricted.isEmpty() || declarations.containsKey(self)) {
-            var _ = records.received().thenRun(declared::start);
+            var _ = records.received().thenRun(initialDeclaration::start);
         }
     }
 
@@ -104,7 +104,7 @@ public final class SigningDirectory {
             List<TopicFilter> patterns = patternsIn(body);
             requireSigning(patterns);
             declarations.put(author, patterns);
-            if (declared.ifStarted().filter(CompletableFuture::isDone).isPresent()
+            if (initialDeclaration.ifStarted().filter(CompletableFuture::isDone).isPresent()
                     && !undeclared().isEmpty()
                     && redeclaring.compareAndSet(false, true)) {
                 long delayMillis = ThreadLocalRandom.current().nextLong(REDECLARE_JITTER.toMillis());
@@ -148,7 +148,7 @@ public final class SigningDirectory {
      * for {@link #requireSigning(byte[])}.
      */
     CompletableFuture<Optional<byte[]>> declared() {
-        return ready().thenCompose(_ -> declared.get())
+        return ready().thenCompose(_ -> initialDeclaration.get())
                 .thenApply(isNew -> isNew ? Optional.of(encodePatterns(restricted)) : Optional.empty());
     }
 

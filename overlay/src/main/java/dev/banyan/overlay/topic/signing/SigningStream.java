@@ -30,9 +30,9 @@ final class SigningStream implements OutgoingStream {
     private record Span(long from, long to, long signatureBytes) {}
 
     private final SignedStreams.Wiring wiring;
-    private final SigningDirectory directory;
+    private final SigningDirectory signingDirectory;
     private final PublisherListener listener;
-    private final OutgoingStream stream;
+    private final OutgoingStream delegate;
 
     /** Held while queued messages are passed on, which keeps their order. Taken before this object's lock. */
     private final Object drainLock = new Object();
@@ -40,7 +40,7 @@ final class SigningStream implements OutgoingStream {
     private final List<ByteBuf> queued = new ArrayList<>();
 
     /** The spans that the stream has not yet reported as written. Bounded by the publisher's buffer. */
-    private final Deque<Span> unwritten = new ArrayDeque<>(0);
+    private final Deque<Span> unwrittenSpans = new ArrayDeque<>(0);
 
     private int queuedBytes;
 
@@ -54,23 +54,23 @@ final class SigningStream implements OutgoingStream {
     private boolean isDraining;
 
     private boolean paused;
-    private long number;
-    private long end;
+    private long lastMessageNumber;
+    private long logEndOffset;
     private long signatureBytes;
     private long writtenSignatureBytes;
 
     SigningStream(LiveStreams streams, String topic, PublisherListener listener, SignedStreams.Wiring wiring) {
         this.wiring = wiring;
-        this.directory = wiring.directory();
+        this.signingDirectory = wiring.directory();
         this.listener = listener;
         synchronized (this) {
-            this.stream = streams.publish(topic, new StreamListener());
+            this.delegate = streams.publish(topic, new StreamListener());
         }
     }
 
     @Override
     public StreamId stream() {
-        return stream.stream();
+        return delegate.stream();
     }
 
     @Override
@@ -78,58 +78,58 @@ final class SigningStream implements OutgoingStream {
         if (failed) {
             messages.release();
         } else if (!isDraining
-                && directory.ready().isDone()
-                && !directory.requiresSignature(stream().topic())) {
+                && signingDirectory.ready().isDone()
+                && !signingDirectory.requiresSignature(stream().topic())) {
             writeUnsigned(messages);
         } else {
             queued.add(messages);
             queuedBytes += messages.readableBytes();
             if (!isDraining) {
                 isDraining = true;
-                var _ = directory.ready().thenRunAsync(this::drain, ListenerThreads.POOL);
+                var _ = signingDirectory.ready().thenRunAsync(this::drain, ListenerThreads.POOL);
             } else if (queuedBytes >= BatchSignature.BYTES_MAX / 2) {
-                resume();
+                resumeDraining();
             }
         }
     }
 
     /** Writes messages unsigned. They are still counted, because the topic may require signatures later. */
     private void writeUnsigned(ByteBuf messages) {
-        for (int at = messages.readerIndex(); at < messages.writerIndex(); number++) {
+        for (int at = messages.readerIndex(); at < messages.writerIndex(); lastMessageNumber++) {
             at += MessageFormat.HEADER_BYTES + MessageFormat.bodyBytes(messages.getInt(at));
         }
-        end += messages.readableBytes();
-        stream.write(messages);
+        logEndOffset += messages.readableBytes();
+        delegate.write(messages);
     }
 
     @Override
-    public synchronized void requestReceipt(long message, long unsignedEnd) {
+    public synchronized void requestReceipt(long messageNumber, long unsignedEnd) {
         if (failed) {
             return;
         }
         if (isDraining) {
-            receiptNumber = message;
+            receiptNumber = messageNumber;
         } else {
-            stream.requestReceipt(message, end);
+            delegate.requestReceipt(messageNumber, logEndOffset);
         }
     }
 
     @Override
     public void runAfter(Duration delay, Runnable task) {
-        stream.runAfter(delay, task);
+        delegate.runAfter(delay, task);
     }
 
     @Override
     public synchronized void close() {
         closing = true;
         if (isDraining) {
-            resume();
+            resumeDraining();
         } else {
-            stream.close();
+            delegate.close();
         }
     }
 
-    private synchronized void resume() {
+    private synchronized void resumeDraining() {
         if (paused) {
             paused = false;
             ListenerThreads.POOL.execute(this::drain);
@@ -138,17 +138,17 @@ final class SigningStream implements OutgoingStream {
 
     private void drain() {
         synchronized (drainLock) {
-            int count = flushQueued();
+            int signedCount = flushQueued();
             synchronized (this) {
-                if (count > 1 && !closing && queuedBytes < BatchSignature.BYTES_MAX / 2) {
+                if (signedCount > 1 && !closing && queuedBytes < BatchSignature.BYTES_MAX / 2) {
                     paused = true;
-                    stream.runAfter(PAUSE, this::resume);
+                    delegate.runAfter(PAUSE, this::resumeDraining);
                 } else if (!queued.isEmpty() || receiptNumber > 0) {
                     ListenerThreads.POOL.execute(this::drain);
                 } else {
                     isDraining = false;
                     if (closing) {
-                        stream.close();
+                        delegate.close();
                     }
                 }
             }
@@ -166,9 +166,9 @@ final class SigningStream implements OutgoingStream {
             receipt = receiptNumber;
             receiptNumber = 0;
         }
-        int count = 0;
-        if (!taken.isEmpty() && directory.requiresSignature(stream().topic())) {
-            count = sign(taken);
+        int signedCount = 0;
+        if (!taken.isEmpty() && signingDirectory.requiresSignature(stream().topic())) {
+            signedCount = sign(taken);
         } else {
             synchronized (this) {
                 taken.forEach(this::writeUnsigned);
@@ -176,10 +176,10 @@ final class SigningStream implements OutgoingStream {
         }
         synchronized (this) {
             if (receipt > 0 && !failed) {
-                stream.requestReceipt(receipt, end);
+                delegate.requestReceipt(receipt, logEndOffset);
             }
         }
-        return count;
+        return signedCount;
     }
 
     private int sign(List<ByteBuf> taken) {
@@ -187,16 +187,16 @@ final class SigningStream implements OutgoingStream {
         List<ByteBuf> batches = new ArrayList<>();
         try {
             taken.forEach(bytes -> messages.addAll(BatchWriter.split(bytes)));
-            new BatchWriter(stream(), this::signBatch).write(number, messages, batches::add);
+            new BatchWriter(stream(), this::signBatch).write(lastMessageNumber, messages, batches::add);
             long bytes = batches.stream().mapToLong(ByteBuf::readableBytes).sum();
             synchronized (this) {
                 signatureBytes +=
                         bytes - taken.stream().mapToLong(ByteBuf::readableBytes).sum();
-                unwritten.add(new Span(end, end + bytes, signatureBytes));
-                end += bytes;
-                number += messages.size();
+                unwrittenSpans.add(new Span(logEndOffset, logEndOffset + bytes, signatureBytes));
+                logEndOffset += bytes;
+                lastMessageNumber += messages.size();
             }
-            batches.forEach(stream::write);
+            batches.forEach(delegate::write);
         } catch (RuntimeException | OutOfMemoryError e) {
             batches.forEach(ByteBuf::release);
             fail("its messages cannot be signed: " + e.getMessage());
@@ -210,10 +210,11 @@ final class SigningStream implements OutgoingStream {
     private Proof signBatch(byte[] content) {
         String node = stream().publisher().name();
         Proof proof = wiring.signatures().sign(MessageSignatures.Kind.TOPIC, wiring.group(), node, content);
-        if (directory.isRestrictedSomewhere(stream().topic()) && !directory.hasRecorded(node, proof.signer())) {
+        if (signingDirectory.isRestrictedSomewhere(stream().topic())
+                && !signingDirectory.hasRecorded(node, proof.signer())) {
             var _ = wiring.isStored().apply(stream().topic()).thenAccept(stored -> {
                 if (stored) {
-                    directory.record(proof.signer());
+                    signingDirectory.record(proof.signer());
                 }
             });
         }
@@ -223,8 +224,8 @@ final class SigningStream implements OutgoingStream {
     /** Ends the stream, and tells the publisher on the event loop. */
     synchronized void fail(String reason) {
         if (markFailed()) {
-            stream.close();
-            stream.runAfter(Duration.ZERO, () -> listener.failed(reason));
+            delegate.close();
+            delegate.runAfter(Duration.ZERO, () -> listener.failed(reason));
         }
     }
 
@@ -241,12 +242,14 @@ final class SigningStream implements OutgoingStream {
 
     /** Converts an offset of the log to the publisher's offset, which excludes signatures. Messages count as written only together with their signature. */
     private synchronized long unsignedOffset(long offset) {
-        while (!unwritten.isEmpty() && unwritten.element().to() <= offset) {
-            writtenSignatureBytes = unwritten.remove().signatureBytes();
+        while (!unwrittenSpans.isEmpty() && unwrittenSpans.element().to() <= offset) {
+            writtenSignatureBytes = unwrittenSpans.remove().signatureBytes();
         }
         return Math.min(
                         offset,
-                        unwritten.isEmpty() ? offset : unwritten.element().from())
+                        unwrittenSpans.isEmpty()
+                                ? offset
+                                : unwrittenSpans.element().from())
                 - writtenSignatureBytes;
     }
 

@@ -24,18 +24,18 @@ public record TopicRules(List<Rule> rules) {
     }
 
     /** Reads a setting; errors name the full key. */
-    static TopicRules from(Section topic, String key) {
+    static TopicRules from(Section section, String settingName) {
         List<Rule> rules = new ArrayList<>();
-        topic.listsByName(key).forEach((pattern, names) -> {
+        section.listsByName(settingName).forEach((pattern, names) -> {
             try {
                 rules.add(new Rule(new TopicFilter(pattern), new NodeNames(names)));
             } catch (IllegalArgumentException e) {
-                throw topic.invalid(
-                        key, "has an invalid entry " + ConfigUtil.quoteString(pattern) + ": " + e.getMessage());
+                throw section.invalid(
+                        settingName, "has an invalid entry " + ConfigUtil.quoteString(pattern) + ": " + e.getMessage());
             }
         });
         if (rules.size() > RULES_MAX) {
-            throw topic.invalid(key, "must have at most " + RULES_MAX + " patterns, had " + rules.size());
+            throw section.invalid(settingName, "must have at most " + RULES_MAX + " patterns, had " + rules.size());
         }
         return new TopicRules(rules);
     }

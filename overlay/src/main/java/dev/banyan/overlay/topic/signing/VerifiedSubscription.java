@@ -69,17 +69,17 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     private final IncomingStreams incoming;
 
     /** The restricted streams that have started; bounded by the node's stream table and archive. */
-    private final Map<StreamId, StreamState> open = new HashMap<>();
+    private final Map<StreamId, StreamState> openStreams = new HashMap<>();
 
     /** Oldest first. */
-    private final Map<StreamId, StreamState> ended = new LinkedHashMap<>();
+    private final Map<StreamId, StreamState> endedStreams = new LinkedHashMap<>();
 
     private final DeliveredMessages delivered;
     private long heldBytes;
     private long receivedBytes;
     private long passedBytes;
-    private long grantedBytes;
-    private long requestedBytes;
+    private long listenerCreditBytes;
+    private long upstreamCreditBytes;
     private boolean closed;
 
     VerifiedSubscription(
@@ -92,7 +92,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         }
     }
 
-    private void later(Runnable event) {
+    private void enqueue(Runnable event) {
         wiring.serial().execute(() -> {
             try {
                 // The lock makes events wait until the constructor has set incoming.
@@ -107,8 +107,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         });
     }
 
-    private void unlessClosed(Runnable event) {
-        later(() -> {
+    private void enqueueUnlessClosed(Runnable event) {
+        enqueue(() -> {
             if (!closed) {
                 event.run();
             }
@@ -119,17 +119,17 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     public void grant(long bytes) {
         // Grant at once, because a stopping node discards its backlog right after granting credit for it.
         incoming.grant(bytes);
-        later(() -> {
-            grantedBytes = Math.max(grantedBytes, bytes);
+        enqueue(() -> {
+            listenerCreditBytes = Math.max(listenerCreditBytes, bytes);
             grantUpstream();
         });
     }
 
     /** Grants the listener's credit upstream, plus the held and dropped bytes, which must not use it up. */
     private void grantUpstream() {
-        long bytes = grantedBytes + Math.min(receivedBytes - passedBytes, Long.MAX_VALUE - grantedBytes);
-        if (bytes > requestedBytes) {
-            requestedBytes = bytes;
+        long bytes = listenerCreditBytes + Math.min(receivedBytes - passedBytes, Long.MAX_VALUE - listenerCreditBytes);
+        if (bytes > upstreamCreditBytes) {
+            upstreamCreditBytes = bytes;
             incoming.grant(bytes);
         }
     }
@@ -151,23 +151,23 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     @Override
     public void ready() {
-        unlessClosed(() -> {
+        enqueueUnlessClosed(() -> {
             CompletableFuture<?> announced = wiring.announced().get().toCompletableFuture();
             if (announced.isDone()) {
                 listener.ready();
             } else {
-                var _ = announced.thenRun(() -> unlessClosed(listener::ready));
+                var _ = announced.thenRun(() -> enqueueUnlessClosed(listener::ready));
             }
         });
     }
 
     @Override
     public void started(StreamId stream, StreamPosition at, long fromNumber) {
-        unlessClosed(() -> {
+        enqueueUnlessClosed(() -> {
             if (wiring.verifier().restricts(stream.topic())) {
-                StreamState state = open.computeIfAbsent(
+                StreamState state = openStreams.computeIfAbsent(
                         stream,
-                        _ -> Objects.requireNonNullElseGet(ended.remove(stream), () -> new StreamState(stream)));
+                        _ -> Objects.requireNonNullElseGet(endedStreams.remove(stream), () -> new StreamState(stream)));
                 withAccounting(state, () -> state.started(at.number(), fromNumber));
             } else {
                 listener.started(stream, at, fromNumber);
@@ -177,8 +177,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     @Override
     public void delivered(StreamId stream, ByteBuf bytes) {
-        later(() -> {
-            StreamState state = open.get(stream);
+        enqueue(() -> {
+            StreamState state = openStreams.get(stream);
             receivedBytes += bytes.readableBytes();
             if (!closed && state == null && !wiring.verifier().restricts(stream.topic())) {
                 pass(stream, bytes);
@@ -191,7 +191,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             } finally {
                 bytes.release();
             }
-            if (requestedBytes - receivedBytes <= (grantedBytes - passedBytes) / 2) {
+            if (upstreamCreditBytes - receivedBytes <= (listenerCreditBytes - passedBytes) / 2) {
                 grantUpstream();
             }
         });
@@ -204,8 +204,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                         bytes.array(), bytes.arrayOffset() + bytes.readerIndex(), bytes.readableBytes()));
         startSignatureTimer(state);
         if (heldBytes > wiring.heldBytesMax()) {
-            StreamState largest = Stream.concat(open.values().stream(), ended.values().stream())
-                    .max(Comparator.comparingInt(any -> any.reader.heldBytes()))
+            StreamState largest = Stream.concat(openStreams.values().stream(), endedStreams.values().stream())
+                    .max(Comparator.comparingInt(candidate -> candidate.reader.bufferCapacityBytes()))
                     .orElseThrow();
             withAccounting(
                     largest,
@@ -216,16 +216,17 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     /** Rejects the held messages as unsigned after {@link #SIGNATURE_WAIT}, if the stream has credit but no batch has begun. */
     private void startSignatureTimer(StreamState state) {
-        if (!state.isTimerSet && state.reader.holdsUnmarked()) {
+        if (!state.isTimerSet && state.reader.holdsMessagesOutsideBatch()) {
             state.isTimerSet = true;
-            long before = state.lastPassed;
-            CompletableFuture.delayedExecutor(SIGNATURE_WAIT.toMillis(), TimeUnit.MILLISECONDS, this::unlessClosed)
+            long lastPassedBefore = state.lastPassed;
+            CompletableFuture.delayedExecutor(
+                            SIGNATURE_WAIT.toMillis(), TimeUnit.MILLISECONDS, this::enqueueUnlessClosed)
                     .execute(() -> {
                         state.isTimerSet = false;
-                        if (state.equals(open.get(state.stream))
-                                && state.lastPassed == before
-                                && requestedBytes > receivedBytes
-                                && state.reader.holdsUnmarked()) {
+                        if (state.equals(openStreams.get(state.stream))
+                                && state.lastPassed == lastPassedBefore
+                                && upstreamCreditBytes > receivedBytes
+                                && state.reader.holdsMessagesOutsideBatch()) {
                             withAccounting(state, () -> state.reader.rejectAll(BatchReader.UNSIGNED));
                         }
                     });
@@ -234,11 +235,11 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     /** Runs an operation on the reader of a stream, updates {@link #heldBytes}, and reports dropped messages. */
     private void withAccounting(StreamState state, Runnable change) {
-        heldBytes -= state.reader.heldBytes();
+        heldBytes -= state.reader.bufferCapacityBytes();
         change.run();
-        heldBytes += state.reader.heldBytes();
-        if (state.hasDropped) {
-            state.hasDropped = false;
+        heldBytes += state.reader.bufferCapacityBytes();
+        if (state.hasUnreportedDrop) {
+            state.hasUnreportedDrop = false;
             listener.dropped(state.stream);
         }
     }
@@ -250,11 +251,11 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     @Override
     public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
-        unlessClosed(() -> {
-            StreamState state = open.get(stream);
+        enqueueUnlessClosed(() -> {
+            StreamState state = openStreams.get(stream);
             if (state != null) {
                 state.gapReason = reason;
-                state.countedUpTo = Math.max(state.countedUpTo, state.reader.number());
+                state.rejectionsCountedUpTo = Math.max(state.rejectionsCountedUpTo, state.reader.number());
                 withAccounting(state, () -> state.reader.restartAfter(resume.number()));
             } else if (!wiring.verifier().restricts(stream.topic())) {
                 listener.gap(stream, resume, reason);
@@ -264,8 +265,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     @Override
     public void ended(StreamId stream, EndCause cause) {
-        unlessClosed(() -> {
-            StreamState state = open.remove(stream);
+        enqueueUnlessClosed(() -> {
+            StreamState state = openStreams.remove(stream);
             if (state != null) {
                 withAccounting(state, () -> state.ended(cause));
                 rememberEnded(state);
@@ -276,32 +277,32 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     }
 
     private void rememberEnded(StreamState state) {
-        if (state.lastPassed > 0 || state.reader.heldBytes() > 0) {
-            ended.put(state.stream, state);
+        if (state.lastPassed > 0 || state.reader.bufferCapacityBytes() > 0) {
+            endedStreams.put(state.stream, state);
         }
-        if (ended.size() > wiring.endedMax()) {
+        if (endedStreams.size() > wiring.endedMax()) {
             StreamState oldest = Objects.requireNonNull(
-                    ended.remove(ended.keySet().iterator().next()));
-            heldBytes -= oldest.reader.heldBytes();
+                    endedStreams.remove(endedStreams.keySet().iterator().next()));
+            heldBytes -= oldest.reader.bufferCapacityBytes();
         }
     }
 
     @Override
     public void interrupted() {
-        unlessClosed(listener::interrupted);
+        enqueueUnlessClosed(listener::interrupted);
     }
 
     @Override
     public void demoted(StreamId stream, Duration stalled) {
-        unlessClosed(() -> listener.demoted(stream, stalled));
+        enqueueUnlessClosed(() -> listener.demoted(stream, stalled));
     }
 
     @Override
     public void closed(String reason, boolean failure) {
-        unlessClosed(() -> {
+        enqueueUnlessClosed(() -> {
             closed = true;
-            open.clear();
-            ended.clear();
+            openStreams.clear();
+            endedStreams.clear();
             listener.closed(reason, failure);
         });
     }
@@ -311,11 +312,11 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         final StreamId stream;
         final BatchReader reader = new BatchReader(this);
         GapReason gapReason = GapReason.RELEASED;
-        boolean hasDropped;
+        boolean hasUnreportedDrop;
         boolean isTimerSet;
 
         /** Rejections up to this number have been counted, and recur if the stream is received again. */
-        long countedUpTo;
+        long rejectionsCountedUpTo;
 
         /** The signed number of the last message that was passed on. */
         long lastPassed;
@@ -330,7 +331,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         private int retries;
 
         private boolean isRetrying;
-        private boolean announced;
+        private boolean isStartReported;
         private boolean wasClosed;
 
         StreamState(StreamId stream) {
@@ -349,8 +350,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         @Override
         public Optional<Refusal> refusal(BatchSignature signature, long publishedMicros) {
             OptionalLong oldest = listener.oldestAcceptedMicros(stream);
-            boolean isNew = oldest.isEmpty() && wiring.earliestMicros() > 0;
-            Optional<Refusal> refusal = wiring.verifier().refusal(stream, signature, publishedMicros, isNew);
+            boolean wantsOnlyNew = oldest.isEmpty() && wiring.earliestMicros() > 0;
+            Optional<Refusal> refusal = wiring.verifier().refusal(stream, signature, publishedMicros, wantsOnlyNew);
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -360,7 +361,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             }
             if (oldest.isPresent() && publishedMicros < oldest.getAsLong()) {
                 accountedUpTo = Math.max(accountedUpTo, signature.last());
-                hasDropped = true;
+                hasUnreportedDrop = true;
                 return Optional.of(Refusal.of("it is too old"));
             }
             return oldest.isEmpty() && publishedMicros < wiring.earliestMicros()
@@ -380,8 +381,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                     firstWanted = run.first();
                 }
                 StreamPosition before = new StreamPosition(run.first() - 1, 0);
-                if (!announced) {
-                    announced = true;
+                if (!isStartReported) {
+                    isStartReported = true;
                     listener.started(stream, before, Math.max(firstWanted, lastPassed + 1));
                 } else if (run.first() > lastPassed + 1) {
                     listener.gap(stream, before, gapReason);
@@ -391,7 +392,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                 delivered.add(stream, run, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
                 pass(stream, Unpooled.wrappedBuffer(run.bytes()));
             }
-            countedUpTo = 0;
+            rejectionsCountedUpTo = 0;
             retries = 0;
             // Messages that a relay has inserted raise its unsigned count, but must not be reported as lost.
             accountedUpTo = Math.max(accountedUpTo, reader.number());
@@ -401,8 +402,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         @Override
         public void rejected(int count, String reason) {
             boolean permitted = wiring.verifier().permits(stream);
-            if (reader.number() > Math.max(accountedUpTo, countedUpTo) || wasClosed) {
-                hasDropped |= permitted;
+            if (reader.number() > Math.max(accountedUpTo, rejectionsCountedUpTo) || wasClosed) {
+                hasUnreportedDrop |= permitted;
                 wiring.verifier().rejected(stream, count, permitted ? reason : BatchVerifier.unlistedReason(stream));
             }
             if (permitted && reader.number() > accountedUpTo && !isRetrying && retries < RETRIES_MAX) {
@@ -416,7 +417,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             CompletableFuture.delayedExecutor(
                             RETRY_PAUSE.toMillis() * retries++,
                             TimeUnit.MILLISECONDS,
-                            VerifiedSubscription.this::unlessClosed)
+                            VerifiedSubscription.this::enqueueUnlessClosed)
                     .execute(() -> {
                         isRetrying = false;
                         if (reader.number() > accountedUpTo) {
@@ -431,13 +432,13 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                 reader.rejectAll(BatchReader.UNSIGNED);
                 wasClosed = true;
             }
-            long settled = reader.number() - reader.heldCount();
-            if (settled > accountedUpTo && wiring.verifier().permits(stream)) {
-                accountedUpTo = settled;
-                listener.mayHaveMissed(stream, settled);
+            long lastNotHeld = reader.number() - reader.heldCount();
+            if (lastNotHeld > accountedUpTo && wiring.verifier().permits(stream)) {
+                accountedUpTo = lastNotHeld;
+                listener.mayHaveMissed(stream, lastNotHeld);
             }
-            if (announced) {
-                announced = false;
+            if (isStartReported) {
+                isStartReported = false;
                 listener.ended(stream, cause);
             }
         }

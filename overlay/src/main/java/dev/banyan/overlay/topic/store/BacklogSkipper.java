@@ -59,7 +59,7 @@ final class BacklogSkipper implements StoreListing.Owner {
             position.owesNotice |= hadIncompletePass && summary.micros() >= openedMicros;
             Bookmark bookmark = position.recordListed(summary, 0);
             if (bookmark != null) {
-                bookmark.done = bookmark.known;
+                bookmark.processedUpTo = bookmark.highestKnown;
             }
             // Exceed a position's capacity, so that too many topics fail the subscription instead of being omitted.
             if (keepsNewest && candidates.size() <= 2 * ReadPosition.BOOKMARKS_MAX) {
@@ -97,12 +97,12 @@ final class BacklogSkipper implements StoreListing.Owner {
 
     @Override
     public void passEnded(boolean complete) {
-        List<KnownStore> unlisted = listing.pendingStores();
-        boolean mayAppear = keepsNewest && context.mayHaveUndiscoveredStores(position.key, openedNanos);
+        List<KnownStore> pending = listing.pendingStores();
+        boolean moreStoresMayAppear = keepsNewest && context.mayHaveUndiscoveredStores(position.key, openedNanos);
         if (!complete
-                && (mayAppear
-                        || unlisted.stream().anyMatch(context::isResponsive)
-                        || unlisted.size()
+                && (moreStoresMayAppear
+                        || pending.stream().anyMatch(context::isResponsive)
+                        || pending.size()
                                 == context.catalog.storesOf(position.key).size())) {
             hadIncompletePass = true;
             return;
@@ -112,11 +112,12 @@ final class BacklogSkipper implements StoreListing.Owner {
                 position.owesNotice |= position.noteConflict(summary.stream());
                 continue;
             }
-            Bookmark bookmark = position.bookmark(summary.stream(), 0);
-            bookmark.known = Math.max(bookmark.known, summary.last());
+            Bookmark bookmark = position.touchBookmark(summary.stream(), 0);
+            bookmark.highestKnown = Math.max(bookmark.highestKnown, summary.last());
             Removed removed = summary.removed();
             // Leave the newest message to be delivered, unless it was purged: a new subscriber has not missed that one.
-            bookmark.done = bookmark.known - (removed != null && removed.purged() >= bookmark.known ? 0 : 1);
+            bookmark.processedUpTo =
+                    bookmark.highestKnown - (removed != null && removed.purged() >= bookmark.highestKnown ? 0 : 1);
             bookmark.closed |= summary.closed();
         }
         cancel();

@@ -5,10 +5,10 @@ final class Bookmark {
     final StreamKey stream;
 
     /** All messages up to this number are processed or unwanted. */
-    long done;
+    long processedUpTo;
 
     /** The highest message number that is known to exist. */
-    long known;
+    long highestKnown;
 
     boolean closed;
 
@@ -31,9 +31,9 @@ final class Bookmark {
     }
 
     void acknowledge(long number) {
-        done = Math.max(done, number);
-        if (done + 1 >= skippedFrom) {
-            done = Math.max(done, skippedTo);
+        processedUpTo = Math.max(processedUpTo, number);
+        if (processedUpTo + 1 >= skippedFrom) {
+            processedUpTo = Math.max(processedUpTo, skippedTo);
         }
     }
 
@@ -42,6 +42,6 @@ final class Bookmark {
             skippedFrom = from;
         }
         skippedTo = to;
-        acknowledge(done);
+        acknowledge(processedUpTo);
     }
 }

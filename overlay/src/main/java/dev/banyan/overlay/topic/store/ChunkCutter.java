@@ -8,55 +8,56 @@ import org.jspecify.annotations.Nullable;
 
 /** Cuts one stream's bytes into {@link Chunk}s of whole messages. Its memory grows with the bytes received, not with the length that a header claims. */
 final class ChunkCutter {
-    private byte[] held = {};
-    private int heldBytes;
-    private long number;
+    private byte[] buffer = {};
+    private int bufferedBytes;
+    private long lastNumber;
 
-    /** @param number the number of the message that precedes the first bytes */
-    ChunkCutter(long number) {
-        this.number = number;
+    /** @param lastNumber the number of the message that precedes the first bytes */
+    ChunkCutter(long lastNumber) {
+        this.lastNumber = lastNumber;
     }
 
     /** The number of the last whole message. */
-    long number() {
-        return number;
+    long lastNumber() {
+        return lastNumber;
     }
 
     /** The number of buffered bytes of the incomplete message. */
-    int heldBytes() {
-        return heldBytes;
+    int bufferedBytes() {
+        return bufferedBytes;
     }
 
     /** Copies the bytes, and returns the messages that they complete, if any. */
     @Nullable
     Chunk add(ByteBuf bytes) {
-        int total = heldBytes + bytes.readableBytes();
-        if (total > held.length) {
-            held = Arrays.copyOf(held, Math.max(total, 2 * heldBytes));
+        int total = bufferedBytes + bytes.readableBytes();
+        if (total > buffer.length) {
+            buffer = Arrays.copyOf(buffer, Math.max(total, 2 * bufferedBytes));
         }
-        bytes.readBytes(held, heldBytes, bytes.readableBytes());
-        ByteBuffer view = ByteBuffer.wrap(held);
-        long first = number + 1;
-        long micros = Long.MIN_VALUE;
+        bytes.readBytes(buffer, bufferedBytes, bytes.readableBytes());
+        ByteBuffer view = ByteBuffer.wrap(buffer);
+        long first = lastNumber + 1;
+        long latestPublishedMicros = Long.MIN_VALUE;
         int end = 0;
         while (total - end >= MessageFormat.HEADER_BYTES) {
-            int body = MessageFormat.bodyBytes(view.getInt(end));
-            if (body > MessageFormat.BODY_BYTES_MAX) {
-                throw new IllegalArgumentException("message " + (number + 1) + " claims a body of " + body + " bytes");
+            int bodyBytes = MessageFormat.bodyBytes(view.getInt(end));
+            if (bodyBytes > MessageFormat.BODY_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "message " + (lastNumber + 1) + " claims a body of " + bodyBytes + " bytes");
             }
-            if (total - end - MessageFormat.HEADER_BYTES < body) {
+            if (total - end - MessageFormat.HEADER_BYTES < bodyBytes) {
                 break;
             }
-            micros = Math.max(micros, view.getLong(end + Integer.BYTES));
-            end += MessageFormat.HEADER_BYTES + body;
-            number++;
+            latestPublishedMicros = Math.max(latestPublishedMicros, view.getLong(end + Integer.BYTES));
+            end += MessageFormat.HEADER_BYTES + bodyBytes;
+            lastNumber++;
         }
-        heldBytes = total - end;
+        bufferedBytes = total - end;
         if (end == 0) {
             return null;
         }
-        byte[] whole = end == held.length ? held : Arrays.copyOf(held, end);
-        held = Arrays.copyOfRange(held, end, total);
-        return new Chunk(first, number, micros, 0, whole);
+        byte[] wholeMessages = end == buffer.length ? buffer : Arrays.copyOf(buffer, end);
+        buffer = Arrays.copyOfRange(buffer, end, total);
+        return new Chunk(first, lastNumber, latestPublishedMicros, 0, wholeMessages);
     }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Deletes the oldest messages of a stream from the store's database, in the caller's transaction. Blocks; one thread at a time. */
 final class ChunkDeleter {
-    private record Head(long id, long first, long last, long micros, long bytes) {}
+    private record FirstChunk(long id, long first, long last, long publishedMicros, long bytes) {}
 
     private final Sqlite sql;
     private final StoreCounters counters;
@@ -23,44 +23,44 @@ final class ChunkDeleter {
     }
 
     /** Deletes the first chunk's messages up to {@code upTo}. Returns its former size; 0 if nothing was deleted. */
-    long deleteHead(long stream, long upTo) throws SQLException {
-        List<Head> found = sql.query(
+    long deleteFromFirstChunk(long stream, long upTo) throws SQLException {
+        List<FirstChunk> found = sql.query(
                 "SELECT id, first, last, micros, length(content) FROM chunks WHERE stream = ? ORDER BY last LIMIT 1",
-                row -> new Head(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5)),
+                row -> new FirstChunk(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5)),
                 stream);
         if (found.isEmpty() || found.getFirst().first() > upTo) {
             return 0;
         }
-        Head head = found.getFirst();
-        long last = head.last();
-        long micros = head.micros();
-        long size = head.bytes() + MessageDatabase.ROW_BYTES;
+        FirstChunk firstChunk = found.getFirst();
+        long lastDeleted = firstChunk.last();
+        long publishedMicros = firstChunk.publishedMicros();
+        long size = firstChunk.bytes() + MessageDatabase.ROW_BYTES;
         long freed = size;
-        Chunk whole = upTo < last ? readIntact(head.id()) : null;
-        if (whole == null) {
-            sql.update("DELETE FROM chunks WHERE id = ?", head.id());
+        Chunk chunkToSplit = upTo < lastDeleted ? readIntact(firstChunk.id()) : null;
+        if (chunkToSplit == null) {
+            sql.update("DELETE FROM chunks WHERE id = ?", firstChunk.id());
         } else {
-            Chunk rest = whole.slice(upTo + 1, last);
+            Chunk rest = chunkToSplit.slice(upTo + 1, lastDeleted);
             sql.update(
                     "UPDATE chunks SET first = ?, micros = ?, content = ?, checksum = ? WHERE id = ?",
                     rest.first(),
                     rest.micros(),
                     rest.bytes(),
                     StoredChunk.checksum(stream, rest),
-                    head.id());
-            last = upTo;
-            micros = whole.slice(head.first(), upTo).micros();
-            freed = head.bytes() - rest.bytes().length;
+                    firstChunk.id());
+            lastDeleted = upTo;
+            publishedMicros = chunkToSplit.slice(firstChunk.first(), upTo).micros();
+            freed = firstChunk.bytes() - rest.bytes().length;
         }
-        if (last > upTo) {
-            markMissing(stream, upTo + 1, last);
+        if (lastDeleted > upTo) {
+            markMissing(stream, upTo + 1, lastDeleted);
         }
         sql.update(
                 "UPDATE streams SET messages = messages - ?, bytes = bytes - ?, expired = max(expired, ?), expired_micros = max(expired_micros, ?) WHERE id = ?",
-                last - head.first() + 1,
+                lastDeleted - firstChunk.first() + 1,
                 freed,
-                Math.min(last, upTo),
-                micros,
+                Math.min(lastDeleted, upTo),
+                publishedMicros,
                 stream);
         counters.add("bytes", -freed);
         deletions++;

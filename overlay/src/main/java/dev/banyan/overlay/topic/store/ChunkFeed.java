@@ -75,11 +75,11 @@ final class ChunkFeed implements SubscriberListener {
         this.receiver = receiver;
         this.windowBytes = windowBytes;
         this.incoming = subscribe.apply(this);
-        grant();
+        grantIfDue();
     }
 
     /** Grants more credit if half of the window is used. Call when {@link Receiver#heldBytes} has decreased. */
-    void grant() {
+    void grantIfDue() {
         long bytes = receivedBytes - receiver.heldBytes() + windowBytes;
         if (bytes > grantedBytes && grantedBytes - receivedBytes <= windowBytes / 2) {
             grantedBytes = bytes;
@@ -97,7 +97,7 @@ final class ChunkFeed implements SubscriberListener {
         incoming.drain();
     }
 
-    private void later(Runnable event) {
+    private void runOnLoopUnlessCancelled(Runnable event) {
         host.loop().execute(() -> {
             if (!cancelled) {
                 event.run();
@@ -107,19 +107,19 @@ final class ChunkFeed implements SubscriberListener {
 
     @Override
     public void ready() {
-        later(receiver::ready);
+        runOnLoopUnlessCancelled(receiver::ready);
     }
 
     @Override
     public void started(StreamId stream, StreamPosition at, long fromNumber) {
-        later(() -> receiver.started(StreamKey.of(stream), fromNumber));
+        runOnLoopUnlessCancelled(() -> receiver.started(StreamKey.of(stream), fromNumber));
         gap(stream, at, GapReason.RELEASED);
     }
 
     @Override
     public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
-        later(() -> {
-            discard(cutters.put(stream, new ChunkCutter(resume.number())));
+        runOnLoopUnlessCancelled(() -> {
+            subtractHeldBytes(cutters.put(stream, new ChunkCutter(resume.number())));
             receiver.jumped(StreamKey.of(stream), resume.number(), reason);
         });
     }
@@ -132,13 +132,13 @@ final class ChunkFeed implements SubscriberListener {
             if (chunk != null) {
                 receiver.received(StreamKey.of(stream), chunk);
             }
-            grant();
+            grantIfDue();
         });
     }
 
-    private void discard(@Nullable ChunkCutter cutter) {
+    private void subtractHeldBytes(@Nullable ChunkCutter cutter) {
         if (cutter != null) {
-            partialBytes -= cutter.heldBytes();
+            partialBytes -= cutter.bufferedBytes();
         }
     }
 
@@ -148,9 +148,9 @@ final class ChunkFeed implements SubscriberListener {
             if (cutter == null) {
                 return null;
             }
-            int before = cutter.heldBytes();
+            int before = cutter.bufferedBytes();
             Chunk chunk = cutter.add(bytes);
-            partialBytes += cutter.heldBytes() - before;
+            partialBytes += cutter.bufferedBytes() - before;
             if (partialBytes > PARTIAL_BYTES_MAX) {
                 cancel();
                 onClosed.accept(
@@ -169,18 +169,18 @@ final class ChunkFeed implements SubscriberListener {
 
     @Override
     public void ended(StreamId stream, EndCause cause) {
-        later(() -> {
+        runOnLoopUnlessCancelled(() -> {
             ChunkCutter cutter = cutters.remove(stream);
-            discard(cutter);
+            subtractHeldBytes(cutter);
             if (cutter != null) {
-                receiver.ended(StreamKey.of(stream), cutter.number(), cause);
+                receiver.ended(StreamKey.of(stream), cutter.lastNumber(), cause);
             }
         });
     }
 
     @Override
     public void interrupted() {
-        later(receiver::interrupted);
+        runOnLoopUnlessCancelled(receiver::interrupted);
     }
 
     @Override
@@ -190,17 +190,17 @@ final class ChunkFeed implements SubscriberListener {
 
     @Override
     public void dropped(StreamId stream) {
-        later(receiver::dropped);
+        runOnLoopUnlessCancelled(receiver::dropped);
     }
 
     @Override
     public void mayHaveMissed(StreamId stream, long last) {
-        later(() -> receiver.mayHaveMissed(StreamKey.of(stream), last));
+        runOnLoopUnlessCancelled(() -> receiver.mayHaveMissed(StreamKey.of(stream), last));
     }
 
     @Override
     public void closed(String reason, boolean failure) {
-        later(() -> {
+        runOnLoopUnlessCancelled(() -> {
             cutters.clear();
             onClosed.accept(reason, failure);
         });

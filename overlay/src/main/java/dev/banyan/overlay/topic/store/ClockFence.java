@@ -18,11 +18,11 @@ final class ClockFence {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
-    private static final class Peer {
+    private static final class StoreState {
         long clock;
         long askedNanos;
-        boolean asking;
-        boolean failed;
+        boolean hasPendingRequest;
+        boolean lastRequestFailed;
 
         /** Whether the store has capped its clock below the requested time; see {@link StoreClock#of}. */
         boolean behind;
@@ -35,7 +35,7 @@ final class ClockFence {
 
     private final StoreHost host;
     private final StoreClient client;
-    private final Map<KnownStore, Peer> peers = new HashMap<>();
+    private final Map<KnownStore, StoreState> states = new HashMap<>();
 
     ClockFence(StoreHost host, StoreClient client) {
         this.host = host;
@@ -43,43 +43,44 @@ final class ClockFence {
     }
 
     void retainStores(List<KnownStore> stores) {
-        peers.keySet().retainAll(stores);
+        states.keySet().retainAll(stores);
     }
 
     /**
      * Returns true if the store's clock has reached the stamp, or the store has failed or timed out. Asks it to raise
-     * a lower clock. After a result of false, the caller tries again when {@code responded} runs, and at each tick.
+     * a lower clock. After a result of false, the caller tries again when {@code onResponded} runs, and at each tick.
      *
      * @param target the time to which a request raises the clock; at least {@code stamp}
      */
-    boolean tryPass(KnownStore store, long stamp, long target, Runnable responded) {
-        Peer peer = peers.computeIfAbsent(store, _ -> new Peer());
-        if (peer.clock >= stamp) {
+    boolean tryPass(KnownStore store, long stamp, long target, Runnable onResponded) {
+        StoreState state = states.computeIfAbsent(store, _ -> new StoreState());
+        if (state.clock >= stamp) {
             return true;
         }
-        Duration pause = peer.failed ? WAIT_MAX : peer.behind ? RETRY_INTERVAL : Duration.ZERO;
-        if (!peer.asking && (pause.isZero() || host.hasElapsed(pause, peer.askedNanos))) {
-            peer.asking = true;
-            peer.askedNanos = host.nanos();
-            client.ask(store, new StoreMessage.RaiseClock(target), response -> received(peer, target, response));
+        Duration retryDelay = state.lastRequestFailed ? WAIT_MAX : state.behind ? RETRY_INTERVAL : Duration.ZERO;
+        if (!state.hasPendingRequest && (retryDelay.isZero() || host.hasElapsed(retryDelay, state.askedNanos))) {
+            state.hasPendingRequest = true;
+            state.askedNanos = host.nanos();
+            client.ask(store, new StoreMessage.RaiseClock(target), response -> onResponse(state, target, response));
         }
-        if (peer.failed || host.hasElapsed(WAIT_MAX, peer.behind ? peer.behindSinceNanos : peer.askedNanos)) {
+        if (state.lastRequestFailed
+                || host.hasElapsed(WAIT_MAX, state.behind ? state.behindSinceNanos : state.askedNanos)) {
             return true;
         }
-        peer.waiting.add(responded);
+        state.waiting.add(onResponded);
         return false;
     }
 
-    private void received(Peer peer, long stamp, StoreMessage response) {
-        peer.asking = false;
-        peer.failed = !(response instanceof StoreMessage.Clock);
+    private void onResponse(StoreState state, long target, StoreMessage response) {
+        state.hasPendingRequest = false;
+        state.lastRequestFailed = !(response instanceof StoreMessage.Clock);
         if (response instanceof StoreMessage.Clock clock) {
-            peer.clock = clock.micros();
-            peer.behindSinceNanos = peer.behind ? peer.behindSinceNanos : host.nanos();
-            peer.behind = peer.clock < stamp;
+            state.clock = clock.micros();
+            state.behindSinceNanos = state.behind ? state.behindSinceNanos : host.nanos();
+            state.behind = state.clock < target;
         }
-        List<Runnable> woken = List.copyOf(peer.waiting);
-        peer.waiting.clear();
+        List<Runnable> woken = List.copyOf(state.waiting);
+        state.waiting.clear();
         woken.forEach(Runnable::run);
     }
 }

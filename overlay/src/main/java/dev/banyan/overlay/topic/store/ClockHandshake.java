@@ -23,10 +23,10 @@ final class ClockHandshake {
     private final Set<String> answered = new HashSet<>();
 
     /** The delayed writes; bounded by the credit of the store's subscriptions, and by {@link #WAIT_MAX}. */
-    private final Queue<Runnable> held = new ArrayDeque<>();
+    private final Queue<Runnable> heldWrites = new ArrayDeque<>();
 
     private long heldSinceNanos;
-    private boolean storesListed;
+    private boolean hasStoreList;
     private boolean completed;
 
     ClockHandshake(StoreContext context, StoreClock clock) {
@@ -35,8 +35,8 @@ final class ClockHandshake {
     }
 
     /** Records that a neighbour has sent its list of stores. */
-    void storesListed() {
-        storesListed = true;
+    void onStoresListed() {
+        hasStoreList = true;
         tick();
     }
 
@@ -45,32 +45,33 @@ final class ClockHandshake {
      * advanced to when that store went offline. Otherwise, new messages could get stamps older than that store's
      * purges, and be deleted when it returns.
      */
-    void storesListedByParent(List<KnownStore> known) {
+    void onStoresListedByParent(List<KnownStore> known) {
         if (!completed) {
-            Set<String> awaited = pendingStores().stream().map(KnownStore::node).collect(Collectors.toSet());
+            Set<String> awaited =
+                    unansweredStores().stream().map(KnownStore::node).collect(Collectors.toSet());
             known.stream()
                     .filter(store -> !store.online() && awaited.contains(store.node()))
                     .forEach(store -> clock.observe(TimeUnit.MILLISECONDS.toMicros(store.offlineSinceMillis())));
         }
-        storesListed();
+        onStoresListed();
     }
 
     /** Runs a write, or queues it until the handshake is complete. Local publishers do not wait while no other store is pending. */
     void submit(StreamKey stream, Runnable write) {
         if (completed
-                || (held.isEmpty()
+                || (heldWrites.isEmpty()
                         && stream.publisher().node().equals(context.host.node())
-                        && pendingStores().isEmpty())) {
+                        && unansweredStores().isEmpty())) {
             write.run();
             return;
         }
-        if (held.isEmpty()) {
+        if (heldWrites.isEmpty()) {
             heldSinceNanos = context.host.nanos();
         }
-        held.add(write);
+        heldWrites.add(write);
     }
 
-    private List<KnownStore> pendingStores() {
+    private List<KnownStore> unansweredStores() {
         return context.catalog.sharingTopicsWith(context.host.settings().patterns()).stream()
                 .filter(store -> !store.node().equals(context.host.node()) && !answered.contains(store.node()))
                 .toList();
@@ -80,11 +81,11 @@ final class ClockHandshake {
         if (completed) {
             return;
         }
-        List<KnownStore> pending = pendingStores();
-        completed = (storesListed && pending.isEmpty())
-                || (!held.isEmpty() && context.host.hasElapsed(WAIT_MAX, heldSinceNanos));
-        while (completed && !held.isEmpty()) {
-            held.remove().run();
+        List<KnownStore> pending = unansweredStores();
+        completed = (hasStoreList && pending.isEmpty())
+                || (!heldWrites.isEmpty() && context.host.hasElapsed(WAIT_MAX, heldSinceNanos));
+        while (completed && !heldWrites.isEmpty()) {
+            heldWrites.remove().run();
         }
         pending.stream()
                 .filter(store -> store.online() && asked.add(store.node()))

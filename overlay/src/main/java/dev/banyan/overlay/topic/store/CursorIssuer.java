@@ -48,11 +48,11 @@ final class CursorIssuer {
                 && uncovered.size() == UNCOVERED_MAX;
     }
 
-    void deliveredUpTo(long stamp) {
+    void issueCursorUpTo(long stamp) {
         if (request.options().tracksCursor() && stamp > issuedStamp) {
             List<KnownStore> stores = context.awaitedStores(position.key);
             int digest = ReplayCursor.digestOf(stores);
-            if (stores.stream().allMatch(KnownStore::keepsOrder) && coveredStoresDigest.orElse(digest) == digest) {
+            if (stores.stream().allMatch(KnownStore::hasStoreLog) && coveredStoresDigest.orElse(digest) == digest) {
                 issuedStamp = stamp;
                 request.listener().cursorMoved(new ReplayCursor(stamp, digest, position.sinceMicros).encode());
             }

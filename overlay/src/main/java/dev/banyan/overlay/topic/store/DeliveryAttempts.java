@@ -41,7 +41,7 @@ public final class DeliveryAttempts {
 
     // On the disk thread.
     private final Map<MessageId, Integer> counts = new LinkedHashMap<>();
-    private boolean failing;
+    private boolean isWriteFailing;
 
     DeliveryAttempts(Path file, Executor disk) {
         this.file = file;
@@ -68,7 +68,7 @@ public final class DeliveryAttempts {
                     MessageId message = new MessageId(publisher, number);
                     int earlier = counts.getOrDefault(message, 0);
                     if (earlier < limit) {
-                        set(message, earlier + 1);
+                        setAndSave(message, earlier + 1);
                     }
                     return earlier;
                 },
@@ -78,15 +78,15 @@ public final class DeliveryAttempts {
     /** Undoes the attempt that {@link #begin} recorded last. */
     public void retract(PublisherId publisher, long number) {
         MessageId message = new MessageId(publisher, number);
-        disk.execute(() -> set(message, counts.getOrDefault(message, 0) - 1));
+        disk.execute(() -> setAndSave(message, counts.getOrDefault(message, 0) - 1));
     }
 
     /** Forgets a message, because it has been processed. */
     public void clear(PublisherId publisher, long number) {
-        disk.execute(() -> set(new MessageId(publisher, number), 0));
+        disk.execute(() -> setAndSave(new MessageId(publisher, number), 0));
     }
 
-    private void set(MessageId message, int attempts) {
+    private void setAndSave(MessageId message, int attempts) {
         if (counts.remove(message) == null && attempts <= 0) {
             return;
         }
@@ -106,12 +106,12 @@ public final class DeliveryAttempts {
         try {
             byte[] bytes = Checksum.append(Encoding.encode(CODEC, new Saved(VERSION, all)));
             AtomicFile.writeUnsynced(file, file.resolveSibling(file.getFileName() + "-new"), out -> out.write(bytes));
-            failing = false;
+            isWriteFailing = false;
         } catch (IOException e) {
-            if (!failing) {
+            if (!isWriteFailing) {
                 LOG.warn("cannot write {}: {}; a restart will reset the delivery attempts", file, e.getMessage());
             }
-            failing = true;
+            isWriteFailing = true;
         }
     }
 }

@@ -40,7 +40,7 @@ final class DurableNames {
     private final StoreHost host;
     private final Executor disk;
     private final Map<String, ReadPosition> positions = new TreeMap<>();
-    private final Map<String, String> unreadable = new TreeMap<>();
+    private final Map<String, String> errorByUnusableName = new TreeMap<>();
     private final Set<String> inUse = new HashSet<>();
     private final Map<String, DeliveryAttempts> attempts = new ConcurrentHashMap<>();
     private boolean saving;
@@ -73,7 +73,7 @@ final class DurableNames {
             positions.put(name, ReadPosition.restore(saved));
         } catch (IOException | RuntimeException e) {
             LOG.warn("the durable name {} is unusable: cannot read {}: {}", name, file, e.getMessage());
-            unreadable.put(name, "cannot read " + file + ": " + e.getMessage());
+            errorByUnusableName.put(name, "cannot read " + file + ": " + e.getMessage());
         }
     }
 
@@ -106,8 +106,8 @@ final class DurableNames {
         }
         ReadPosition known = positions.get(name);
         String remedy = "; choose another name, or delete one with 'banyan subscriber remove NAME'";
-        if (unreadable.containsKey(name)) {
-            throw new OverlayException(unreadable.get(name) + remedy);
+        if (errorByUnusableName.containsKey(name)) {
+            throw new OverlayException(errorByUnusableName.get(name) + remedy);
         }
         if (known != null && !describe(known.key).equals(describe(key))) {
             throw new OverlayException("the durable name " + name + " belongs to " + describe(known.key) + remedy);
@@ -167,7 +167,7 @@ final class DurableNames {
             existed.completeExceptionally(inUseError(name));
             return;
         }
-        if (positions.remove(name) == null && unreadable.remove(name) == null) {
+        if (positions.remove(name) == null && errorByUnusableName.remove(name) == null) {
             existed.complete(false);
             return;
         }
@@ -179,7 +179,7 @@ final class DurableNames {
                 existed.complete(true);
             } catch (IOException e) {
                 String cause = "cannot delete the durable name " + name + ": " + e;
-                host.loop().execute(() -> unreadable.put(name, cause));
+                host.loop().execute(() -> errorByUnusableName.put(name, cause));
                 existed.completeExceptionally(new OverlayException(cause, e));
             }
         });
@@ -190,12 +190,15 @@ final class DurableNames {
      * even an unused one, because a consumer may acknowledge messages after its Pekko source has ended.
      */
     boolean tick() {
-        long began = host.nanos();
-        if (!saving && began - nextSaveNanos >= 0 && positions.values().stream().anyMatch(position -> position.dirty)) {
+        long startNanos = host.nanos();
+        if (!saving
+                && startNanos - nextSaveNanos >= 0
+                && positions.values().stream().anyMatch(position -> position.dirty)) {
             saving = true;
             saveAll(() -> {
                 saving = false;
-                nextSaveNanos = host.nanos() + Math.min(PAUSE_FACTOR * (host.nanos() - began), PAUSE_MAX.toNanos());
+                nextSaveNanos =
+                        host.nanos() + Math.min(PAUSE_FACTOR * (host.nanos() - startNanos), PAUSE_MAX.toNanos());
             });
         }
         return !positions.isEmpty();

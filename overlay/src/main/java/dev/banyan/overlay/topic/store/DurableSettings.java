@@ -29,7 +29,7 @@ public record DurableSettings(
 
     private static final String AGE_KEY = "durable-max-age";
     private static final String BYTES_KEY = "durable-max-bytes";
-    private static final String RETENTION = "durable-retention";
+    private static final String RETENTION_KEY = "durable-retention";
 
     /** Reads {@code banyan.topic}; errors name the full key. {@code retain} is {@code banyan.live.retain}. */
     public static DurableSettings from(Section topic, int messageBytesMax, Duration retain) {
@@ -63,10 +63,10 @@ public record DurableSettings(
     }
 
     private static List<RetentionRule> readRetention(
-            Section topic, List<String> stored, Duration maxAge, long bytesMin) {
-        List<String> texts = topic.texts(RETENTION, List.of());
+            Section topic, List<String> storedPatterns, Duration maxAge, long bytesMin) {
+        List<String> texts = topic.texts(RETENTION_KEY, List.of());
         if (texts.size() > PATTERNS_MAX) {
-            throw topic.invalid(RETENTION, "must have at most " + PATTERNS_MAX + " rules, had " + texts.size());
+            throw topic.invalid(RETENTION_KEY, "must have at most " + PATTERNS_MAX + " rules, had " + texts.size());
         }
         List<RetentionRule> rules = new ArrayList<>();
         for (String text : texts) {
@@ -74,17 +74,18 @@ public record DurableSettings(
             try {
                 rule = RetentionRule.parse(text, maxAge, bytesMin);
             } catch (IllegalArgumentException e) {
-                throw topic.invalid(RETENTION, "'" + text + "' is not a rule: " + e.getMessage());
+                throw topic.invalid(RETENTION_KEY, "'" + text + "' is not a rule: " + e.getMessage());
             }
             // Each of the two mistakes checked below would silently delete messages that the rule was meant to keep.
             String key = rule.pattern().key();
-            if (!stored.isEmpty() && !KnownStore.covers(stored, key, false)) {
-                throw topic.invalid(RETENTION, "'" + text + "' matches no topic of " + topic.fullPath("durable"));
+            if (!storedPatterns.isEmpty() && !KnownStore.covers(storedPatterns, key, false)) {
+                throw topic.invalid(RETENTION_KEY, "'" + text + "' matches no topic of " + topic.fullPath("durable"));
             }
             if (KnownStore.covers(
                     rules.stream().map(earlier -> earlier.pattern().text()).toList(), key, true)) {
                 throw topic.invalid(
-                        RETENTION, "'" + text + "' never applies, because an earlier rule matches first; move it up");
+                        RETENTION_KEY,
+                        "'" + text + "' never applies, because an earlier rule matches first; move it up");
             }
             rules.add(rule);
         }

@@ -59,9 +59,9 @@ final class DurableSurvey {
     CompletionStage<DurableReport> ask(Collection<String> members) {
         Map<String, byte[]> responses = new ConcurrentHashMap<>();
         // If no member stores durable topics, only this node is queried.
-        Optional<String> only = Optional.of(context.host.node())
+        Optional<String> onlyMember = Optional.of(context.host.node())
                 .filter(_ -> context.catalog.all().isEmpty());
-        return queries.poll(QUERY, TIMEOUT, only, answer -> {
+        return queries.poll(QUERY, TIMEOUT, onlyMember, answer -> {
                     if (answer.failure().isEmpty()) {
                         responses.put(
                                 answer.member(),
@@ -69,8 +69,8 @@ final class DurableSurvey {
                     }
                 })
                 .thenApplyAsync(
-                        _ -> combine(only.isPresent() ? List.of() : members, new TreeMap<>(responses)),
-                        context.host.threads());
+                        _ -> combine(onlyMember.isPresent() ? List.of() : members, new TreeMap<>(responses)),
+                        context.host.blockingExecutor());
     }
 
     private DurableReport combine(Collection<String> members, Map<String, byte[]> responses) {
@@ -115,7 +115,7 @@ final class DurableSurvey {
         }
         List<CompletableFuture<DurableReport.DurableSubscriber>> lags = names.positions().entrySet().stream()
                 .limit(ROWS_MAX)
-                .map(entry -> lag(entry.getKey(), entry.getValue()))
+                .map(entry -> measureLag(entry.getKey(), entry.getValue()))
                 .toList();
         return CompletableFuture.allOf(lags.toArray(CompletableFuture<?>[]::new))
                 .thenCombine(
@@ -129,13 +129,13 @@ final class DurableSurvey {
     }
 
     /** Counts the stored messages that a durable subscriber has not processed. Completes on the loop, within {@link #LAG_TIMEOUT}. */
-    CompletableFuture<DurableReport.DurableSubscriber> lag(String name, ReadPosition position) {
+    CompletableFuture<DurableReport.DurableSubscriber> measureLag(String name, ReadPosition position) {
         return new LagMeasurement(name, position).start();
     }
 
     private byte[] encode(List<DurableReport.StoredTopic> topics, List<DurableReport.DurableSubscriber> subscribers) {
         String node = context.host.node();
-        List<DurableReport.StoringNode> self = store == null
+        List<DurableReport.StoringNode> ownStore = store == null
                 ? List.of()
                 : List.of(new DurableReport.StoringNode(
                         node,
@@ -146,7 +146,7 @@ final class DurableSurvey {
             byte[] bytes = Encoding.encode(
                     CODEC,
                     new DurableReport(
-                            self,
+                            ownStore,
                             topics.stream().limit(rows).toList(),
                             subscribers.stream().limit(rows).toList(),
                             rows > Math.max(topics.size(), subscribers.size()) ? List.of() : List.of(node)));
@@ -159,28 +159,29 @@ final class DurableSurvey {
     /** Measures a subscriber's lag by comparing a copy of its position with the streams that the stores list. */
     private final class LagMeasurement implements StoreListing.Owner {
         private final String name;
-        private final ReadPosition copy;
+        private final ReadPosition positionCopy;
         private final StoreListing listing;
-        private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        private final CompletableFuture<Boolean> isCountComplete = new CompletableFuture<>();
 
         LagMeasurement(String name, ReadPosition position) {
             this.name = name;
-            this.copy = ReadPosition.restore(position.save());
-            this.listing = new StoreListing(context, copy, false, this);
+            this.positionCopy = ReadPosition.restore(position.save());
+            this.listing = new StoreListing(context, positionCopy, false, this);
         }
 
         CompletableFuture<DurableReport.DurableSubscriber> start() {
             advance();
-            return ended.completeOnTimeout(false, LAG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            return isCountComplete
+                    .completeOnTimeout(false, LAG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .thenApplyAsync(
                             complete -> {
                                 listing.cancel();
                                 return new DurableReport.DurableSubscriber(
                                         name,
                                         context.host.node(),
-                                        TopicFilter.display(copy.key),
+                                        TopicFilter.display(positionCopy.key),
                                         names.isInUse(name),
-                                        copy.lag(),
+                                        positionCopy.lag(),
                                         complete);
                             },
                             context.host.loop());
@@ -189,20 +190,21 @@ final class DurableSurvey {
         @Override
         public void pageReceived(List<StreamSummary> streams, boolean forgotten) {
             for (StreamSummary summary : streams) {
-                Bookmark bookmark = copy.recordListed(summary, 0);
+                Bookmark bookmark = positionCopy.recordListed(summary, 0);
                 Removed removed = summary.removed();
                 if (bookmark != null && removed != null) {
-                    bookmark.done = Math.max(bookmark.done, Math.min(bookmark.known, removed.upTo()));
+                    bookmark.processedUpTo =
+                            Math.max(bookmark.processedUpTo, Math.min(bookmark.highestKnown, removed.lastRemoved()));
                 }
             }
-            if (!copy.makeRoom(_ -> false)) {
-                ended.complete(false);
+            if (!positionCopy.makeRoom(_ -> false)) {
+                isCountComplete.complete(false);
             }
         }
 
         @Override
         public void passEnded(boolean complete) {
-            ended.complete(listing.pendingStores().isEmpty());
+            isCountComplete.complete(listing.pendingStores().isEmpty());
         }
 
         @Override

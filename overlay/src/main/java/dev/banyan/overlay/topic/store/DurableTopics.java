@@ -110,17 +110,17 @@ public final class DurableTopics implements PacketListener {
 
     /** Starts to store messages and to track the other stores. */
     public void start() {
-        service.whenStarted(started -> started.start());
+        service.whenStarted(storeService -> storeService.start());
     }
 
     @Override
     public void received(Destination.Path from, byte[] payload) {
-        service.ifStarted().ifPresent(started -> started.received(from, payload));
+        service.ifStarted().ifPresent(storeService -> storeService.received(from, payload));
     }
 
     @Override
     public void undeliverable(byte[] head) {
-        service.ifStarted().ifPresent(started -> started.packetReturned(head));
+        service.ifStarted().ifPresent(storeService -> storeService.packetReturned(head));
     }
 
     private boolean isUnused() {
@@ -129,9 +129,9 @@ public final class DurableTopics implements PacketListener {
 
     /** Runs a task on {@link StoreHost#loop}. The task must complete the future that it receives, which is also returned. */
     private <T> CompletionStage<T> onLoop(BiConsumer<StoreService, CompletableFuture<T>> task) {
-        StoreService started = service.get();
+        StoreService storeService = service.get();
         CompletableFuture<T> result = new CompletableFuture<>();
-        started.host.loop().execute(() -> task.accept(started, result));
+        storeService.host.loop().execute(() -> task.accept(storeService, result));
         return result;
     }
 
@@ -148,14 +148,14 @@ public final class DurableTopics implements PacketListener {
     public CompletionStage<Boolean> discoverStores(String parent) {
         CompletableFuture<Boolean> discovered = new CompletableFuture<>();
         pendingParent.set(parent);
-        ask(parent, discovered, 1);
+        askParentForStores(parent, discovered, 1);
         return discovered;
     }
 
-    private void ask(String parent, CompletableFuture<Boolean> discovered, int attempt) {
+    private void askParentForStores(String parent, CompletableFuture<Boolean> discovered, int attempt) {
         AtomicBoolean responded = new AtomicBoolean();
         long askedNanos = wiring.nanoClock().getAsLong();
-        Consumer<Boolean> end = known -> {
+        Consumer<Boolean> finishDiscovery = known -> {
             pendingParent.updateAndGet(asked -> parent.equals(asked) ? null : asked);
             discovered.complete(known);
         };
@@ -163,7 +163,8 @@ public final class DurableTopics implements PacketListener {
             wiring.queries()
                     .poll(QUERY, this::exportStores, DISCOVERY_TIMEOUT, Optional.of(parent), answer -> {
                         responded.set(true);
-                        var _ = learnStores(parent, answer).whenComplete((_, failure) -> end.accept(failure == null));
+                        var _ = learnStores(parent, answer)
+                                .whenComplete((_, failure) -> finishDiscovery.accept(failure == null));
                     })
                     .thenRun(() -> {
                         if (responded.get()) {
@@ -174,13 +175,13 @@ public final class DurableTopics implements PacketListener {
                                 wiring.nanoClock().getAsLong() - askedNanos >= DISCOVERY_TIMEOUT.toNanos() / 2;
                         if (timedOut && attempt < DISCOVERY_ATTEMPTS && parent.equals(pendingParent.get())) {
                             discovered.complete(false);
-                            ask(parent, discovered, attempt + 1);
+                            askParentForStores(parent, discovered, attempt + 1);
                         } else {
-                            end.accept(false);
+                            finishDiscovery.accept(false);
                         }
                     });
         } catch (OverlayException left) {
-            end.accept(false);
+            finishDiscovery.accept(false);
         }
     }
 
@@ -202,10 +203,10 @@ public final class DurableTopics implements PacketListener {
         }
         StoreContext context = service.get().context;
         List<KnownStore> stores = context.catalog.storesOf(request.key());
-        boolean hasCursors = stores.stream().allMatch(KnownStore::keepsOrder)
+        boolean storesSupportCursors = stores.stream().allMatch(KnownStore::hasStoreLog)
                 && !context.responsiveStores(request.key()).isEmpty();
         boolean usesStores = request.needsStore()
-                || (request.needsInitialCursor() && hasCursors)
+                || (request.needsInitialCursor() && storesSupportCursors)
                 || (!request.start().isLatest() && !stores.isEmpty());
         return usesStores
                 ? Optional.of(new StoredSubscription(context, service.get().names, request))
@@ -297,28 +298,29 @@ public final class DurableTopics implements PacketListener {
 
     /** Returns the latest purges, newest first. */
     public CompletionStage<List<PurgeResult>> purges() {
-        return onLoop((started, results) -> {
-            PurgeHistory.collect(started.context, results);
-            started.startTicks();
+        return onLoop((storeService, results) -> {
+            PurgeHistory.collect(storeService.context, results);
+            storeService.scheduleTick();
         });
     }
 
     /** Saves the position of a durable name, with all acknowledgements so far. */
     public CompletionStage<Void> savePosition(String name) {
-        return onLoop((started, saved) -> started.names.flush(name, saved));
+        return onLoop((storeService, saved) -> storeService.names.flush(name, saved));
     }
 
     /** Returns the state of this node's store and durable names. Does not block. */
     public DurableStatus status() {
         return service.ifStarted()
-                .map(started ->
-                        new DurableStatus(started.store == null ? null : started.store.status(), started.lags.latest()))
+                .map(storeService -> new DurableStatus(
+                        storeService.store == null ? null : storeService.store.status(), storeService.lags.latest()))
                 .orElse(DurableStatus.UNUSED);
     }
 
     /** Starts measuring the durable subscribers' lag for a later {@link #status}, unless recently measured. */
     public void measureLags() {
-        service.ifStarted().ifPresent(started -> started.host.loop().execute(started.lags::measureIfDue));
+        service.ifStarted()
+                .ifPresent(storeService -> storeService.host.loop().execute(storeService.lags::pruneAndMeasureIfDue));
     }
 
     /** Copies this node's stored messages to a new file at an absolute path. Fails if the node has no store. */
@@ -332,12 +334,12 @@ public final class DurableTopics implements PacketListener {
 
     /** Deletes a durable name of this node, and returns whether it existed. Fails while it is in use. */
     public CompletionStage<Boolean> deleteName(String name) {
-        return onLoop((started, existed) -> started.names.delete(name, existed));
+        return onLoop((storeService, existed) -> storeService.names.delete(name, existed));
     }
 
     /** Ends all work, because the node has left the group. Idempotent. */
     public CompletableFuture<Void> stop() {
-        service.whenStarted(started -> started.stop());
+        service.whenStarted(storeService -> storeService.stop());
         return isUnused() ? CompletableFuture.completedFuture(null) : service.get().closed;
     }
 }

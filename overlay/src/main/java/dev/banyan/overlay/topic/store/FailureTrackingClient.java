@@ -27,7 +27,7 @@ final class FailureTrackingClient implements StoreClient {
     }
 
     @Override
-    public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
+    public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> onResponse) {
         long askedNanos = host.nanos();
         RequestKind kind = new RequestKind(store.address(), request.getClass());
         client.ask(store, request, answer -> {
@@ -40,7 +40,7 @@ final class FailureTrackingClient implements StoreClient {
             } else {
                 failing.remove(kind);
             }
-            response.accept(answer);
+            onResponse.accept(answer);
         });
     }
 

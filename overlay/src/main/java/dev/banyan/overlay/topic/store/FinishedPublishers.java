@@ -15,18 +15,18 @@ final class FinishedPublishers {
 
     private final Map<PublisherId, Long> blocks = new LinkedHashMap<>();
 
-    private static Block blockOf(PublisherId publisher) {
+    private static Block singletonBlock(PublisherId publisher) {
         int index = publisher.number() % Long.SIZE;
         return new Block(new PublisherId(publisher.node(), publisher.life(), publisher.number() - index), 1L << index);
     }
 
     boolean contains(PublisherId publisher) {
-        Block block = blockOf(publisher);
+        Block block = singletonBlock(publisher);
         return (blocks.getOrDefault(block.first(), 0L) & block.bits()) != 0;
     }
 
     void add(PublisherId publisher) {
-        addAll(blockOf(publisher));
+        addAll(singletonBlock(publisher));
     }
 
     void addAll(Block block) {

@@ -29,18 +29,19 @@ final class ForgottenStreams {
      * kept, because their messages have yet to arrive.
      */
     void forgetUpTo(long revision) throws SQLException {
-        String forgotten = " FROM streams WHERE messages = 0 AND revision BETWEEN 1 AND ?";
+        String fromTombstones = " FROM streams WHERE messages = 0 AND revision BETWEEN 1 AND ?";
         sql.update(
-                "INSERT INTO forgotten SELECT topic, max(revision), max(micros)" + forgotten
+                "INSERT INTO forgotten SELECT topic, max(revision), max(micros)" + fromTombstones
                         + " GROUP BY topic ON CONFLICT DO UPDATE SET revision = excluded.revision, micros = max(micros, excluded.micros)",
                 revision);
-        sql.update("DELETE" + forgotten, revision);
-        long excess =
+        sql.update("DELETE" + fromTombstones, revision);
+        long mergeUpToRevision =
                 sql.queryLong("SELECT revision FROM forgotten ORDER BY revision DESC LIMIT 1 OFFSET ?", TOPICS_MAX);
-        if (excess > 0) {
-            addForAllTopics(
-                    new Extent(excess, sql.queryLong("SELECT max(micros) FROM forgotten WHERE revision <= ?", excess)));
-            sql.update("DELETE FROM forgotten WHERE revision <= ?", excess);
+        if (mergeUpToRevision > 0) {
+            addForAllTopics(new Extent(
+                    mergeUpToRevision,
+                    sql.queryLong("SELECT max(micros) FROM forgotten WHERE revision <= ?", mergeUpToRevision)));
+            sql.update("DELETE FROM forgotten WHERE revision <= ?", mergeUpToRevision);
         }
     }
 

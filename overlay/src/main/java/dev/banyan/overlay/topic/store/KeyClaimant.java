@@ -35,18 +35,18 @@ final class KeyClaimant implements StoreContext.Activity {
     private final StoreContext context;
     private final ClaimKey request;
     private final Duration timeout;
-    private final Future<?> ended;
+    private final Future<?> publishingEnded;
     private final CompletableFuture<Optional<MessageKeys.Publication>> result = new CompletableFuture<>();
     private final long beganNanos;
     private long renewedNanos;
     private boolean isAsking;
 
-    /** @param ended completes when the request has finished publishing */
-    KeyClaimant(StoreContext context, ClaimKey request, Duration timeout, Future<?> ended) {
+    /** @param publishingEnded completes when the request has finished publishing */
+    KeyClaimant(StoreContext context, ClaimKey request, Duration timeout, Future<?> publishingEnded) {
         this.context = context;
         this.request = request;
         this.timeout = timeout;
-        this.ended = ended;
+        this.publishingEnded = publishingEnded;
         this.beganNanos = context.host.nanos();
     }
 
@@ -62,17 +62,18 @@ final class KeyClaimant implements StoreContext.Activity {
 
     @Override
     public void tick() {
-        if (ended.isDone()) {
+        if (publishingEnded.isDone()) {
             context.remove(this);
         } else if (!result.isDone() && !isAsking) {
             beginRound();
         } else if (result.isDone() && context.host.hasElapsed(RENEWAL_INTERVAL, renewedNanos)) {
             renewedNanos = context.host.nanos();
-            context.askAll(stores().stream().filter(KnownStore::online).toList(), request.renewal(), _ -> {});
+            context.askAll(
+                    keyIndexingStores().stream().filter(KnownStore::online).toList(), request.renewal(), _ -> {});
         }
     }
 
-    private List<KnownStore> stores() {
+    private List<KnownStore> keyIndexingStores() {
         return context.catalog.storesOf(request.topic()).stream()
                 .filter(KnownStore::indexesKeys)
                 .sorted(Comparator.comparing(KnownStore::node))
@@ -80,7 +81,7 @@ final class KeyClaimant implements StoreContext.Activity {
     }
 
     private void beginRound() {
-        List<KnownStore> stores = stores();
+        List<KnownStore> stores = keyIndexingStores();
         List<KnownStore> all = context.catalog.storesOf(request.topic());
         if (all.isEmpty() && !context.isDiscoveryOver(beganNanos)) {
             retryOrTimeOut("this node has not yet learned which nodes store the topic");

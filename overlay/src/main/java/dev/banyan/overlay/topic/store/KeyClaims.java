@@ -22,10 +22,10 @@ final class KeyClaims {
     static final Duration RECOVERY = Duration.ofSeconds(5);
 
     /** How long an expired claim is kept, to warn the next holder that an offline store may have the messages. */
-    private static final Duration LAPSED_RETENTION = Duration.ofMinutes(15);
+    private static final Duration EXPIRED_RETENTION = Duration.ofMinutes(15);
 
     /** With more claims than this, expired claims are forgotten early. */
-    private static final int LAPSED_MAX = 20_000;
+    private static final int EARLY_CLEANUP_THRESHOLD = 20_000;
 
     static final int CLAIMS_MAX = 100_000;
 
@@ -57,7 +57,7 @@ final class KeyClaims {
             String failure) {
         forgetOld(nowNanos);
         Key key = new Key(request.topic(), request.key());
-        Claim last = claims.get(key);
+        Claim existing = claims.get(key);
         if (stored.filter(found -> found.count() >= request.count()).isPresent()) {
             claims.remove(key);
             return KeyState.of(stored.get());
@@ -65,9 +65,9 @@ final class KeyClaims {
         if (!failure.isEmpty()) {
             return KeyState.of(Verdict.FAILING, failure);
         }
-        boolean isHeldByOther = last != null && !last.node().equals(request.node());
-        if (last != null && isHeldByOther && !request.isRenewal() && !isOlderThan(last, LEASE, nowNanos)) {
-            return KeyState.of(Verdict.HELD, last.node());
+        boolean isHeldByOther = existing != null && !existing.node().equals(request.node());
+        if (existing != null && isHeldByOther && !request.isRenewal() && !isOlderThan(existing, LEASE, nowNanos)) {
+            return KeyState.of(Verdict.HELD, existing.node());
         }
         if (stored.isPresent() && !request.isRenewal()) {
             return KeyState.of(stored.get());
@@ -75,7 +75,7 @@ final class KeyClaims {
         if (claims.remove(key) == null && claims.size() >= CLAIMS_MAX) {
             return KeyState.of(Verdict.FAILING, "it has " + CLAIMS_MAX + " keyed requests in progress");
         }
-        boolean isTakenOver = isHeldByOther || (last != null && last.isTakenOver());
+        boolean isTakenOver = isHeldByOther || (existing != null && existing.isTakenOver());
         claims.put(key, new Claim(request.node(), nowNanos, isTakenOver));
         if (hasRunBefore && nowNanos - startedNanos < RECOVERY.toNanos()) {
             return KeyState.of(Verdict.STARTING, "");
@@ -86,7 +86,8 @@ final class KeyClaims {
     private void forgetOld(long nowNanos) {
         Iterator<Claim> oldest = claims.values().iterator();
         while (oldest.hasNext()
-                && isOlderThan(oldest.next(), claims.size() > LAPSED_MAX ? LEASE : LAPSED_RETENTION, nowNanos)) {
+                && isOlderThan(
+                        oldest.next(), claims.size() > EARLY_CLEANUP_THRESHOLD ? LEASE : EXPIRED_RETENTION, nowNanos)) {
             oldest.remove();
         }
     }

@@ -30,7 +30,7 @@ record KnownStore(
     static final int PROTOCOL = 2;
 
     /** Whether the store has a {@link StoreLog}, which cursors need. False if it was last online before protocol version 1. */
-    boolean keepsOrder() {
+    boolean hasStoreLog() {
         return protocol >= 1;
     }
 
@@ -70,8 +70,8 @@ record KnownStore(
         }
     }
 
-    KnownStore withId(long other) {
-        return new KnownStore(node, other, address, patterns, maxAgeMillis, offlineSinceMillis, protocol, rules);
+    KnownStore withId(long newId) {
+        return new KnownStore(node, newId, address, patterns, maxAgeMillis, offlineSinceMillis, protocol, rules);
     }
 
     KnownStore asOffline(long nowMillis) {

@@ -15,7 +15,7 @@ record ListedStores(TopicRules rules) {
     static final String SETTING = "banyan.topic.stores";
 
     private static final String ALL_TOPICS = new TopicFilter(">").key();
-    private static final StoreMessage.Content NOTHING = new StoreMessage.Content(List.of(), 0, 0, null);
+    private static final StoreMessage.Content EMPTY_CONTENT = new StoreMessage.Content(List.of(), 0, 0, null);
 
     /** Whether a store has, and may store, a matching topic. {@link #filterResponse} corrects false positives. */
     boolean storesAnyOf(KnownStore store, String key) {
@@ -91,8 +91,8 @@ record ListedStores(TopicRules rules) {
         if (rules.isEmpty() || rules.permits(ALL_TOPICS, node)) {
             return response;
         }
-        List<StreamKey> asked = streamsOf(request);
-        IntPredicate isPermitted = i -> rules.permits(asked.get(i).topic(), node);
+        List<StreamKey> requestedStreams = streamsOf(request);
+        IntPredicate isPermitted = i -> rules.permits(requestedStreams.get(i).topic(), node);
         return switch (response) {
             case StoreMessage.Page page ->
                 page.withStreams(page.streams().stream()
@@ -101,18 +101,18 @@ record ListedStores(TopicRules rules) {
             case StoreMessage.LogPage page ->
                 page.filter(summary -> rules.permits(summary.stream().topic(), node));
             case StoreMessage.Contents found ->
-                new StoreMessage.Contents(masked(found.contents(), isPermitted, NOTHING));
+                new StoreMessage.Contents(masked(found.contents(), isPermitted, EMPTY_CONTENT));
             case StoreMessage.Found found -> new StoreMessage.Found(masked(found.values(), isPermitted, 0L));
-            case StoreMessage.Content _ when !isPermitted.test(0) -> NOTHING;
+            case StoreMessage.Content _ when !isPermitted.test(0) -> EMPTY_CONTENT;
             case StoreMessage.Confirmed _
             when !isPermitted.test(0) -> new StoreMessage.Failed("it is not listed in " + SETTING);
             default -> response;
         };
     }
 
-    private static <T> List<T> masked(List<T> items, IntPredicate isPermitted, T nothing) {
+    private static <T> List<T> masked(List<T> items, IntPredicate isPermitted, T placeholder) {
         return IntStream.range(0, items.size())
-                .mapToObj(i -> isPermitted.test(i) ? items.get(i) : nothing)
+                .mapToObj(i -> isPermitted.test(i) ? items.get(i) : placeholder)
                 .toList();
     }
 

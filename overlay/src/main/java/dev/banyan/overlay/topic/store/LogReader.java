@@ -62,17 +62,17 @@ final class LogReader {
     private long scannedStamp;
 
     /** Whether every awaited store has answered all requests that led to {@link #afterStamp}. */
-    private boolean complete;
+    private boolean allStoresAnswered;
 
-    private long completeUpTo;
+    private long allAnsweredUpToStamp;
     private boolean caughtUp;
     /** Whether the current round has reached the end of all logs. */
     private boolean exhausted;
     /** Whether {@link #restart} has been called since the current round began. */
-    private boolean outdated;
+    private boolean restartedInRound;
 
-    private boolean asking;
-    private boolean paused;
+    private boolean requestInFlight;
+    private boolean awaitsRetry;
     private boolean cancelled;
 
     LogReader(StoreContext context, ReadPosition position, TurnQueue turns, Owner owner) {
@@ -90,7 +90,7 @@ final class LogReader {
     void restart() {
         afterStamp = caughtUp ? UNSET : afterStamp;
         caughtUp = false;
-        outdated = true;
+        restartedInRound = true;
     }
 
     /** Notes a stream whose next message may precede the unread part of the log, so that reading must rewind. */
@@ -113,7 +113,7 @@ final class LogReader {
     }
 
     void retry() {
-        paused = false;
+        awaitsRetry = false;
     }
 
     void cancel() {
@@ -122,12 +122,12 @@ final class LogReader {
 
     /** Takes the next step, if one is due. Returns whether it has queued messages or caught up. */
     boolean step() {
-        if (caughtUp || asking || paused || cancelled) {
+        if (caughtUp || requestInFlight || awaitsRetry || cancelled) {
             return false;
         }
         if (afterStamp == UNSET) {
             afterStamp = Math.max(position.listedStamp, scannedStamp);
-            complete = afterStamp <= Math.max(position.listedStamp, completeUpTo);
+            allStoresAnswered = afterStamp <= Math.max(position.listedStamp, allAnsweredUpToStamp);
         }
         if (!awaitingFindNumbers.isEmpty()) {
             findNumbers();
@@ -137,8 +137,8 @@ final class LogReader {
             queueRound();
             return true;
         } else if (!turns.hasStoredTurns()) {
-            if (complete && turns.stalled().isEmpty()) {
-                completeUpTo = afterStamp;
+            if (allStoresAnswered && turns.stalled().isEmpty()) {
+                allAnsweredUpToStamp = afterStamp;
                 owner.deliveredUpTo(afterStamp);
             }
             readRound();
@@ -148,16 +148,16 @@ final class LogReader {
 
     private void ask(StoreMessage request, Consumer<List<StoreMessage>> answered) {
         List<KnownStore> stores = context.responsiveStores(position.key);
-        asking = true;
+        requestInFlight = true;
         context.askAll(stores, request, responses -> {
-            asking = false;
+            requestInFlight = false;
             if (cancelled) {
                 return;
             }
             // After a failure, wait for retry(). The request is repeated until the store answers or is unresponsive.
-            paused = responses.stream().anyMatch(StoreMessage.Failed.class::isInstance);
-            if (!paused) {
-                complete &= stores.containsAll(context.awaitedStores(position.key));
+            awaitsRetry = responses.stream().anyMatch(StoreMessage.Failed.class::isInstance);
+            if (!awaitsRetry) {
+                allStoresAnswered &= stores.containsAll(context.awaitedStores(position.key));
                 answered.accept(responses);
             }
             owner.advance();
@@ -169,7 +169,7 @@ final class LogReader {
     }
 
     /** The values other than 0 that the stores have found for one item of a request. */
-    private static LongStream found(List<StoreMessage> responses, int index) {
+    private static LongStream foundValues(List<StoreMessage> responses, int index) {
         return responses.stream()
                 .mapToLong(response -> response instanceof StoreMessage.Found found
                         ? found.values().get(index)
@@ -189,7 +189,7 @@ final class LogReader {
                 stream.skipTo(
                         responses.isEmpty()
                                 ? stream.optionalUpTo
-                                : found(responses, i).max().orElse(0));
+                                : foundValues(responses, i).max().orElse(0));
                 owner.queued(stream);
             }
         });
@@ -199,14 +199,14 @@ final class LogReader {
     private void findStamps() {
         List<MergedStream> batch = batchOf(awaitingFindStamps);
         List<StoreMessage.Read> reads = batch.stream()
-                .map(stream -> stream.readRequest(stream.firstUnqueued(), stream.bookmark.known))
+                .map(stream -> stream.readRequest(stream.firstUnqueued(), stream.bookmark.highestKnown))
                 .toList();
         ask(new StoreMessage.FindStamps(reads), responses -> {
             for (int i = 0; i < batch.size(); i++) {
                 MergedStream stream = batch.get(i);
                 StoreMessage.Read read = reads.get(i);
                 awaitingFindStamps.remove(stream);
-                long stamp = found(responses, i).min().orElse(Long.MAX_VALUE);
+                long stamp = foundValues(responses, i).min().orElse(Long.MAX_VALUE);
                 if (stamp > afterStamp) {
                     continue;
                 }
@@ -220,15 +220,15 @@ final class LogReader {
     }
 
     private void readRound() {
-        outdated = false;
+        restartedInRound = false;
         long from = afterStamp;
-        StoreMessage.ListStreams streams = position.nextPageRequest(0, false);
-        ask(new StoreMessage.ReadLog(streams, from, position.latestClock), responses -> {
+        StoreMessage.ListStreams listRequest = position.nextPageRequest(0, false);
+        ask(new StoreMessage.ReadLog(listRequest, from, position.latestClock), responses -> {
             List<StoreMessage.LogPage> pages = responses.stream()
                     .filter(StoreMessage.LogPage.class::isInstance)
                     .map(StoreMessage.LogPage.class::cast)
                     .toList();
-            exhausted = !outdated && pages.stream().noneMatch(StoreMessage.LogPage::more);
+            exhausted = !restartedInRound && pages.stream().noneMatch(StoreMessage.LogPage::more);
             afterStamp = Math.max(
                     from,
                     pages.stream().mapToLong(StoreMessage.LogPage::upTo).min().orElse(from));
@@ -260,11 +260,11 @@ final class LogReader {
         round.sort(Comparator.comparingLong(Placement::stamp));
         for (Placement placement : round) {
             MergedStream stream = placement.stream();
-            turns.add(stream, Math.min(placement.last(), stream.bookmark.known), false);
+            turns.add(stream, Math.min(placement.last(), stream.bookmark.highestKnown), false);
             owner.queued(stream);
         }
         round.clear();
-        caughtUp = exhausted && !outdated;
+        caughtUp = exhausted && !restartedInRound;
         exhausted = false;
         if (caughtUp) {
             owner.caughtUp();

@@ -36,7 +36,7 @@ final class LossNotices {
         }
     }
 
-    void acknowledged() {
+    void noticeAcknowledged() {
         unacknowledgedCount = Math.max(0, unacknowledgedCount - 1);
         position.owesNotice = unacknowledgedCount > 0;
     }

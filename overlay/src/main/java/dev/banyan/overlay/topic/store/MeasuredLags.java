@@ -18,23 +18,23 @@ final class MeasuredLags {
     static final Duration PAUSE = Duration.ofMinutes(1);
 
     private final StoreHost host;
-    private final DurableNames names;
+    private final DurableNames durableNames;
     private final BiFunction<String, ReadPosition, CompletableFuture<DurableReport.DurableSubscriber>> measureLag;
 
     /** The lags by durable name. The limit on the number of durable names bounds this map. */
     private final Map<String, Long> lags = new ConcurrentSkipListMap<>();
 
     private boolean measuring;
-    private long endedNanos;
+    private long lastRoundEndNanos;
 
     MeasuredLags(
             StoreHost host,
-            DurableNames names,
+            DurableNames durableNames,
             BiFunction<String, ReadPosition, CompletableFuture<DurableReport.DurableSubscriber>> measureLag) {
         this.host = host;
-        this.names = names;
+        this.durableNames = durableNames;
         this.measureLag = measureLag;
-        this.endedNanos = host.nanos() - PAUSE.toNanos();
+        this.lastRoundEndNanos = host.nanos() - PAUSE.toNanos();
     }
 
     /** Returns the last measured lag of each durable name. Any thread. */
@@ -42,18 +42,18 @@ final class MeasuredLags {
         return new TreeMap<>(lags);
     }
 
-    void measureIfDue() {
-        lags.keySet().retainAll(names.positions().keySet());
-        if (!measuring && !names.positions().isEmpty() && host.hasElapsed(PAUSE, endedNanos)) {
+    void pruneAndMeasureIfDue() {
+        lags.keySet().retainAll(durableNames.positions().keySet());
+        if (!measuring && !durableNames.positions().isEmpty() && host.hasElapsed(PAUSE, lastRoundEndNanos)) {
             measuring = true;
-            measureNext(names.positions().keySet().stream().toList().iterator());
+            measureNext(durableNames.positions().keySet().stream().toList().iterator());
         }
     }
 
     private void measureNext(Iterator<String> remaining) {
         while (remaining.hasNext()) {
             String name = remaining.next();
-            ReadPosition position = names.positions().get(name);
+            ReadPosition position = durableNames.positions().get(name);
             if (position != null) {
                 var _ = measureLag
                         .apply(name, position)
@@ -69,6 +69,6 @@ final class MeasuredLags {
             }
         }
         measuring = false;
-        endedNanos = host.nanos();
+        lastRoundEndNanos = host.nanos();
     }
 }

@@ -23,7 +23,7 @@ final class MergedStream {
         /** Whether a message counts as processed once it is delivered. True for a subscription without a durable name. */
         final boolean autoAcknowledges;
 
-        long sentBytes;
+        long deliveredBytes;
         long bufferedBytes;
 
         /** The buffered bytes that must not be dropped. They reduce the credit for live delivery. */
@@ -45,13 +45,13 @@ final class MergedStream {
     final Bookmark bookmark;
 
     /** The number of the last message that has been delivered, reported as a gap, or skipped as unwanted. */
-    long sent;
+    long deliveredUpTo;
 
     /** The number of the last message that is queued for delivery in the {@link TurnQueue}. */
     long queuedUpTo;
 
     /** Like {@link #queuedUpTo}, but without the live turns, which {@link TurnQueue#withdrawLive} may remove. */
-    long firmlyQueuedUpTo;
+    long nonLiveQueuedUpTo;
 
     /** The highest message number that a store's listing has shown. */
     long listedUpTo;
@@ -74,7 +74,7 @@ final class MergedStream {
     private boolean startReported;
 
     /** The messages up to this number have been purged, and are never delivered. */
-    private long purged;
+    private long purgedUpTo;
 
     /** The messages up to this number are delivered only from a store's response, and not from the buffer. */
     private long removedUpTo;
@@ -83,19 +83,19 @@ final class MergedStream {
         this.bookmark = bookmark;
         this.output = output;
         this.id = bookmark.stream.toStreamId();
-        this.sent = bookmark.done;
+        this.deliveredUpTo = bookmark.processedUpTo;
     }
 
     boolean isBehind() {
-        return sent < bookmark.known;
+        return deliveredUpTo < bookmark.highestKnown;
     }
 
     long firstUnqueued() {
-        return Math.max(queuedUpTo, sent) + 1;
+        return Math.max(queuedUpTo, deliveredUpTo) + 1;
     }
 
     boolean needsTurn() {
-        return firstUnqueued() <= bookmark.known;
+        return firstUnqueued() <= bookmark.highestKnown;
     }
 
     Collection<Buffered> buffered() {
@@ -113,13 +113,13 @@ final class MergedStream {
 
     /** Returns the number that precedes the first buffered message; the highest known number if the buffer is empty. */
     long holeEnd() {
-        return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
+        return buffer.isEmpty() ? bookmark.highestKnown : buffer.firstKey() - 1;
     }
 
     /** Records that a store has removed these messages, and drops their live copies from the buffer. */
     void applyRemoved(Removed messages) {
-        purged = Math.max(purged, messages.purged());
-        removedUpTo = Math.max(removedUpTo, messages.upTo());
+        purgedUpTo = Math.max(purgedUpTo, messages.purged());
+        removedUpTo = Math.max(removedUpTo, messages.lastRemoved());
         while (!buffer.isEmpty() && buffer.firstKey() <= removedUpTo) {
             Buffered first = buffer.pollFirstEntry().getValue();
             accountBytes(first, -1);
@@ -129,8 +129,8 @@ final class MergedStream {
 
     /** Reports the purged messages as missing. Returns false if the next message is not purged. */
     boolean skipPurged() {
-        long upTo = Math.min(purged, bookmark.known);
-        if (upTo <= sent) {
+        long upTo = Math.min(purgedUpTo, bookmark.highestKnown);
+        if (upTo <= deliveredUpTo) {
             return false;
         }
         reportGapUpTo(upTo);
@@ -138,18 +138,20 @@ final class MergedStream {
     }
 
     void add(Chunk whole, boolean pinned) {
-        bookmark.known = Math.max(bookmark.known, whole.last());
+        bookmark.highestKnown = Math.max(bookmark.highestKnown, whole.last());
         skipBeforeStartTime(whole);
         if (whole.last() <= removedUpTo) {
             return;
         }
         Chunk chunk = whole.slice(removedUpTo + 1, whole.last());
-        Buffered same = buffer.get(chunk.first());
-        if (chunk.last() > sent && (same == null || same.chunk().last() < chunk.last())) {
-            if (same != null) {
-                accountBytes(same, -1);
+        Buffered existing = buffer.get(chunk.first());
+        if (chunk.last() > deliveredUpTo
+                && (existing == null || existing.chunk().last() < chunk.last())) {
+            if (existing != null) {
+                accountBytes(existing, -1);
             }
-            Buffered added = new Buffered(chunk, pinned || (same != null && same.pinned()), output.nextArrival++);
+            Buffered added =
+                    new Buffered(chunk, pinned || (existing != null && existing.pinned()), output.nextArrival++);
             buffer.put(chunk.first(), added);
             accountBytes(added, 1);
         }
@@ -158,12 +160,12 @@ final class MergedStream {
     /** Skips the messages of the chunk that precede the subscription's start time, and all earlier messages. */
     void skipBeforeStartTime(Chunk chunk) {
         if (bookmark.beforeStartTime) {
-            long wanted = chunk.firstSince(sinceMicros());
-            if (wanted > chunk.first()) {
-                skipTo(wanted - 1);
+            long firstWanted = chunk.firstSince(sinceMicros());
+            if (firstWanted > chunk.first()) {
+                skipTo(firstWanted - 1);
             }
             // After the first wanted message, skipping ends, even if the publisher's clock goes back.
-            bookmark.beforeStartTime = wanted > chunk.last() || wanted > sent + 1;
+            bookmark.beforeStartTime = firstWanted > chunk.last() || firstWanted > deliveredUpTo + 1;
         }
     }
 
@@ -191,22 +193,22 @@ final class MergedStream {
     }
 
     /** Delivers the first buffered chunk, up to a message number. Returns false if the next message is not buffered. */
-    boolean sendBuffered(long upTo) {
+    boolean deliverBuffered(long upTo) {
         Map.Entry<Long, Buffered> first = buffer.firstEntry();
-        return first != null && send(first.getValue().chunk(), upTo);
+        return first != null && deliver(first.getValue().chunk(), upTo);
     }
 
     /** Delivers the messages of a chunk up to a number. Returns false if a hole precedes the chunk. */
-    boolean send(Chunk chunk, long upTo) {
+    boolean deliver(Chunk chunk, long upTo) {
         skipBeforeStartTime(chunk);
-        if (chunk.first() > sent + 1 || sent < purged) {
+        if (chunk.first() > deliveredUpTo + 1 || deliveredUpTo < purgedUpTo) {
             return false;
         }
         long last = Math.min(chunk.last(), upTo);
-        if (last > sent) {
-            byte[] bytes = chunk.slice(sent + 1, last).bytes();
+        if (last > deliveredUpTo) {
+            byte[] bytes = chunk.slice(deliveredUpTo + 1, last).bytes();
             reportStart();
-            output.sentBytes += bytes.length;
+            output.deliveredBytes += bytes.length;
             output.listener.delivered(id, Unpooled.wrappedBuffer(bytes));
             moveTo(last);
         }
@@ -214,8 +216,8 @@ final class MergedStream {
     }
 
     void skipTo(long number) {
-        if (number > sent) {
-            bookmark.skip(sent + 1, number);
+        if (number > deliveredUpTo) {
+            bookmark.skip(deliveredUpTo + 1, number);
             moveTo(number);
         }
     }
@@ -223,7 +225,7 @@ final class MergedStream {
     /** Reports the messages up to a number as missing. */
     void reportGapUpTo(long number) {
         skipTo(Math.min(number, optionalUpTo));
-        if (number > sent) {
+        if (number > deliveredUpTo) {
             reportStart();
             output.listener.gap(id, new StreamPosition(number, 0), hasStore ? GapReason.RELEASED : gapReason);
             moveTo(number);
@@ -231,13 +233,13 @@ final class MergedStream {
     }
 
     private void moveTo(long number) {
-        sent = number;
+        deliveredUpTo = number;
         output.position.dirty = true;
         inFlightSinceNanos = OptionalLong.empty();
         if (output.autoAcknowledges) {
             bookmark.acknowledge(number);
         }
-        while (!buffer.isEmpty() && buffer.firstEntry().getValue().chunk().last() <= sent) {
+        while (!buffer.isEmpty() && buffer.firstEntry().getValue().chunk().last() <= deliveredUpTo) {
             accountBytes(buffer.pollFirstEntry().getValue(), -1);
         }
     }
@@ -247,7 +249,7 @@ final class MergedStream {
         optionalUpTo = 0;
         if (!startReported) {
             startReported = true;
-            output.listener.started(id, new StreamPosition(sent, 0), sent + 1);
+            output.listener.started(id, new StreamPosition(deliveredUpTo, 0), deliveredUpTo + 1);
         }
     }
 
@@ -261,6 +263,9 @@ final class MergedStream {
 
     /** Whether this object can be discarded, because the bookmark has all its state. */
     boolean isDiscardable() {
-        return !live && !isBehind() && bookmark.done >= sent && !(startReported && (bookmark.closed || publisherLost));
+        return !live
+                && !isBehind()
+                && bookmark.processedUpTo >= deliveredUpTo
+                && !(startReported && (bookmark.closed || publisherLost));
     }
 }

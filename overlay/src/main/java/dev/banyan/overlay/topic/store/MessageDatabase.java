@@ -133,10 +133,10 @@ final class MessageDatabase implements AutoCloseable {
 
     /** Returns the recorded outages, plus one if the last heartbeat is too far from the current time. */
     private long outageCount(long nowMillis) throws SQLException {
-        long alive = counters.get("alive");
+        long lastHeartbeatMillis = counters.get("alive");
         return counters.get("outages")
-                + (alive > 0
-                                && Math.abs(nowMillis - alive)
+                + (lastHeartbeatMillis > 0
+                                && Math.abs(nowMillis - lastHeartbeatMillis)
                                         > Math.max(
                                                 2 * HEARTBEAT_MILLIS,
                                                 settings.outageMax().toMillis())
@@ -166,7 +166,7 @@ final class MessageDatabase implements AutoCloseable {
         });
     }
 
-    StoreMessage.Page list(StoreMessage.ListStreams request, long run, long nowMillis) throws SQLException {
+    StoreMessage.Page list(StoreMessage.ListStreams request, long epochRun, long nowMillis) throws SQLException {
         Predicate<StreamSummary> wanted = request.filter();
         List<StreamRow> rows =
                 log.streamsChangedAfter(request.keys(), request.afterRevision(), PAGE_STREAMS_MAX, StreamRow::read);
@@ -188,14 +188,14 @@ final class MessageDatabase implements AutoCloseable {
         }
         // Sort by stamp, because closing a stream raises its revision, but must not move its messages after later ones.
         listed.sort(Comparator.comparingLong(StreamSummary::stamp));
-        ForgottenStreams.Extent unlisted = forgotten.extentFor(request);
+        ForgottenStreams.Extent forgottenExtent = forgotten.extentFor(request);
         return new StoreMessage.Page(
                 listed,
                 revision,
                 rows.size() == PAGE_STREAMS_MAX || bytes >= RESPONSE_BYTES,
-                unlisted.revision(),
-                unlisted.micros(),
-                new StoreEpoch(run, outageCount(nowMillis)),
+                forgottenExtent.revision(),
+                forgottenExtent.micros(),
+                new StoreEpoch(epochRun, outageCount(nowMillis)),
                 clock.next(),
                 false);
     }
@@ -257,13 +257,14 @@ final class MessageDatabase implements AutoCloseable {
 
     StoreMessage.Contents read(StoreMessage.ReadMany request) throws SQLException {
         List<StoreMessage.Content> contents = new ArrayList<>();
-        long room = RESPONSE_BYTES;
+        long remainingBytes = RESPONSE_BYTES;
         for (Iterator<StoreMessage.Read> reads =
                         truncateToBatch(request.reads()).iterator();
-                room > 0 && reads.hasNext(); ) {
-            StoreMessage.Content content = read(reads.next(), room);
+                remainingBytes > 0 && reads.hasNext(); ) {
+            StoreMessage.Content content = read(reads.next(), remainingBytes);
             contents.add(content);
-            room -= content.chunks().stream().mapToLong(Chunk::accountedBytes).sum();
+            remainingBytes -=
+                    content.chunks().stream().mapToLong(Chunk::accountedBytes).sum();
         }
         return new StoreMessage.Contents(contents);
     }
@@ -272,14 +273,14 @@ final class MessageDatabase implements AutoCloseable {
         return read(request, RESPONSE_BYTES);
     }
 
-    private StoreMessage.Content read(StoreMessage.Read request, long roomBytes) throws SQLException {
+    private StoreMessage.Content read(StoreMessage.Read request, long budgetBytes) throws SQLException {
         StreamRow row = StreamRow.find(sql, request.stream()).orElse(null);
         if (row == null) {
             return new StoreMessage.Content(List.of(), 0, 0, null);
         }
         long tooEarly = lastTooEarly(row, request);
         return new StoreMessage.Content(
-                readChunks(row, Math.max(request.from(), tooEarly + 1), request.to(), roomBytes),
+                readChunks(row, Math.max(request.from(), tooEarly + 1), request.to(), budgetBytes),
                 row.summary().last(),
                 tooEarly,
                 removed(row).nullIfNone());
@@ -296,7 +297,7 @@ final class MessageDatabase implements AutoCloseable {
         if (row.expiredMicros() >= request.sinceMicros()) {
             return 0;
         }
-        long wanted = sql.queryLong(
+        long firstWantedChunkEnd = sql.queryLong(
                 "SELECT last FROM chunks WHERE stream = ? AND micros >= ? ORDER BY last LIMIT 1",
                 row.id(),
                 request.sinceMicros());
@@ -305,14 +306,14 @@ final class MessageDatabase implements AutoCloseable {
                 sql.queryLong(
                         "SELECT max(last) FROM chunks WHERE stream = ? AND last < ?",
                         row.id(),
-                        wanted == 0 ? Long.MAX_VALUE : wanted));
+                        firstWantedChunkEnd == 0 ? Long.MAX_VALUE : firstWantedChunkEnd));
     }
 
-    private List<Chunk> readChunks(StreamRow stream, long from, long to, long roomBytes) throws SQLException {
+    private List<Chunk> readChunks(StreamRow stream, long from, long to, long budgetBytes) throws SQLException {
         List<Chunk> chunks = new ArrayList<>();
-        long next = Math.max(from, removed(stream).upTo() + 1);
+        long next = Math.max(from, removed(stream).lastRemoved() + 1);
         long bytes = 0;
-        while (next <= to && bytes < roomBytes) {
+        while (next <= to && bytes < budgetBytes) {
             List<StoredChunk> found = sql.query(
                     "SELECT * FROM chunks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1",
                     StoredChunk::read,

@@ -111,14 +111,18 @@ final class MessageKeys {
 
     /** Deletes one batch of the oldest keys if they are too old or too many. Returns whether more must be deleted. */
     boolean expire(long nowMillis, int keysMax) throws SQLException {
-        String oldest = """
+        String expiredIdsQuery = """
                 SELECT id FROM (SELECT id, stored FROM message_keys ORDER BY id LIMIT ?)
                 WHERE stored <= ? OR id <= (SELECT max(id) FROM message_keys) - ?""";
-        long storedMax = nowMillis - AGE_MAX.toMillis();
-        if (sql.queryLong(oldest, 1, storedMax, keysMax) == 0) {
+        long cutoffMillis = nowMillis - AGE_MAX.toMillis();
+        if (sql.queryLong(expiredIdsQuery, 1, cutoffMillis, keysMax) == 0) {
             return false;
         }
-        sql.update("DELETE FROM message_keys WHERE id IN (" + oldest + ")", DELETE_BATCH_MAX, storedMax, keysMax);
-        return sql.queryLong(oldest, 1, storedMax, keysMax) != 0;
+        sql.update(
+                "DELETE FROM message_keys WHERE id IN (" + expiredIdsQuery + ")",
+                DELETE_BATCH_MAX,
+                cutoffMillis,
+                keysMax);
+        return sql.queryLong(expiredIdsQuery, 1, cutoffMillis, keysMax) != 0;
     }
 }

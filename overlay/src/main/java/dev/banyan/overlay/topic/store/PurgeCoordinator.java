@@ -20,12 +20,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one purge: chooses its stamp from the stores' clocks, sends it to the online stores, and waits up to {@link #WAIT} for them. */
+/** Runs one purge: chooses its stamp from the stores' clocks, sends it to the online stores, and waits up to {@link #TIMEOUT} for them. */
 final class PurgeCoordinator implements StoreContext.Activity {
     /** Shorter than the timeout of a request to the admin API. */
-    private static final Duration WAIT = Duration.ofSeconds(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-    private static final Duration CLOCK_WAIT = Duration.ofSeconds(3);
+    private static final Duration CLOCK_TIMEOUT = Duration.ofSeconds(3);
 
     private final StoreContext context;
     private final String key;
@@ -123,7 +123,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
             return;
         }
         if (purge == null) {
-            readClocks();
+            readClocksAndCreatePurge();
         }
         if (purge != null) {
             advancePurge(purge);
@@ -131,7 +131,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
     }
 
     /** The purge's stamp is the latest of the stores' clocks, which exceeds every confirmed message's stamp. */
-    private void readClocks() {
+    private void readClocksAndCreatePurge() {
         for (KnownStore store : participants()) {
             if (asked.add(store.address())) {
                 context.client.ask(store, new StoreMessage.RaiseClock(0), response -> {
@@ -142,9 +142,9 @@ final class PurgeCoordinator implements StoreContext.Activity {
         }
         List<KnownStore> stores = context.catalog.storesOf(key);
         // Also wait for discovery: a node that has just joined may not know a store, or may think it is offline.
-        boolean late = context.host.hasElapsed(CLOCK_WAIT, startedNanos);
-        if (!late
-                && (!context.isDiscoveryOver(startedNanos - CLOCK_WAIT.toNanos())
+        boolean isTimedOut = context.host.hasElapsed(CLOCK_TIMEOUT, startedNanos);
+        if (!isTimedOut
+                && (!context.isDiscoveryOver(startedNanos - CLOCK_TIMEOUT.toNanos())
                         || clockResponses.size() < asked.size())) {
             return;
         }
@@ -197,27 +197,28 @@ final class PurgeCoordinator implements StoreContext.Activity {
         List<KnownStore> stores = participants();
         Map<String, StoreMessage> outcomes = new HashMap<>(purgeResponses);
         outcomes.putAll(storesAhead);
-        PurgeResult now = resultOf(context, request, outcomes);
-        List<KnownStore> own = context.catalog.storesOf(key);
-        List<KnownStore> refusing = own.stream()
+        PurgeResult currentResult = resultOf(context, request, outcomes);
+        List<KnownStore> topicStores = context.catalog.storesOf(key);
+        List<KnownStore> refusing = topicStores.stream()
                 .filter(store -> refusalOf(purgeResponses.get(store.node()), key) != null)
                 .toList();
         boolean recorded = purgeResponses.values().stream()
                 .anyMatch(response -> response instanceof StoreMessage.Purged && refusalOf(response, key) == null);
-        boolean finished = stores.stream().noneMatch(store -> now.pending().containsKey(store.node()));
-        boolean late = context.host.hasElapsed(WAIT, startedNanos);
+        boolean finished =
+                stores.stream().noneMatch(store -> currentResult.pending().containsKey(store.node()));
+        boolean isTimedOut = context.host.hasElapsed(TIMEOUT, startedNanos);
         boolean othersDecided = stores.stream()
                 .filter(store -> !isLocal(store) && clockResponses.get(store.node()) instanceof StoreMessage.Clock)
                 .allMatch(store -> purgeResponses.containsKey(store.node()));
-        if (!refusing.isEmpty() && (late || othersDecided)) {
-            boolean partial = own.stream()
+        if (!refusing.isEmpty() && (isTimedOut || othersDecided)) {
+            boolean partial = topicStores.stream()
                     .anyMatch(store -> !refusing.contains(store)
                             && purgeResponses.get(store.node()) instanceof StoreMessage.Purged);
             fail(describe(refusing, purgeResponses) + (partial ? "; other stores have accepted it" : ""));
-        } else if (recorded && (finished || late)) {
+        } else if (recorded && (finished || isTimedOut)) {
             context.remove(this);
-            result.complete(now);
-        } else if (late) {
+            result.complete(currentResult);
+        } else if (isTimedOut) {
             fail("no store has confirmed the purge, which may still take effect ("
                     + describe(context.catalog.storesOf(key), purgeResponses) + "); repeat it");
         } else {

@@ -74,16 +74,16 @@ final class PurgeGate {
     /** Returns why a purge is not permitted, and records that rejection; empty if it is permitted. */
     private Optional<String> refusal(Purge purge) {
         TopicRules purgers = host.permissions().purgers();
-        boolean needsDefault = !purgers.restrictsAll(purge.key())
+        boolean usesDefaultAuthors = !purgers.restrictsAll(purge.key())
                 && host.signatures().deployers().isPresent();
-        if (!needsDefault && !purgers.restricts(purge.key())) {
+        if (!usesDefaultAuthors && !purgers.restricts(purge.key())) {
             return Optional.empty();
         }
         Optional<String> reason =
-                purgers.permits(purge.key(), purge.author()) && (!needsDefault || isPermittedByDefault(purge))
+                purgers.permits(purge.key(), purge.author()) && (!usesDefaultAuthors || isPermittedByDefault(purge))
                         ? signatureRefusal(purge).or(() -> stampRefusal(purge))
                         : Optional.of("node " + purge.author() + " is not listed in " + SETTING
-                                + (needsDefault ? ", whose default is the deployers" : ""));
+                                + (usesDefaultAuthors ? ", whose default is the deployers" : ""));
         reason.ifPresent(text -> host.signatures()
                 .recordRejections(Kind.STORE, 1, "a purge of " + TopicFilter.display(purge.key()), text));
         return reason;
@@ -123,9 +123,10 @@ final class PurgeGate {
      * stores, and a malicious one could inflate it so that the purge deletes later messages.
      */
     private Optional<String> stampRefusal(Purge purge) {
-        boolean isListed = host.permissions().purgers().restricts(purge.key())
+        boolean isRestricted = host.permissions().purgers().restricts(purge.key())
                 || host.permissions().stores().restricts(purge.key());
-        return isListed && stampedMillis(purge) - host.permissions().clockSkew().toMillis() > purge.millis()
+        return isRestricted
+                        && stampedMillis(purge) - host.permissions().clockSkew().toMillis() > purge.millis()
                 ? Optional.of(STAMP_AHEAD)
                 : Optional.empty();
     }
@@ -137,8 +138,8 @@ final class PurgeGate {
 
     /** Raises the clock above the stamp; otherwise the purge would cover future messages. Returns a refusal if the stamp is too far ahead. */
     private Optional<String> raiseClockAbove(Purge purge) {
-        boolean isOwn = KnownStore.covers(host.settings().patterns(), purge.key(), false);
-        clock.observe(purge.stamp(), isOwn ? host.permissions().clockSkew() : Duration.ZERO);
+        boolean isStoredHere = KnownStore.covers(host.settings().patterns(), purge.key(), false);
+        clock.observe(purge.stamp(), isStoredHere ? host.permissions().clockSkew() : Duration.ZERO);
         return purge.stamp() < clock.next() ? Optional.empty() : Optional.of(STAMP_AHEAD);
     }
 }

@@ -11,16 +11,17 @@ import java.util.Map;
  * Purge} selects messages by stamp.
  */
 final class PurgeSync {
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** The longest time for which this store delays reads while it awaits the purges of a store that has just come online. */
-    private static final Duration HOLD_MAX = Duration.ofSeconds(2);
+    private static final Duration READ_DELAY_MAX = Duration.ofSeconds(2);
 
     private static final class Peer {
         /** The position in the peer's list of purges up to which they have been copied. */
         long copiedSequence;
+
         long askedNanos;
-        boolean asking;
+        boolean isRequestPending;
         boolean awaitsFirstCopy = true;
     }
 
@@ -28,8 +29,8 @@ final class PurgeSync {
     private final TopicStore store;
     private final long startedNanos;
     private final Map<KnownStore, Peer> peers = new HashMap<>();
-    private long storeId;
-    private long awaitedSinceNanos;
+    private long lastLocalStoreId;
+    private long lastPeerAddedNanos;
 
     PurgeSync(StoreContext context, TopicStore store) {
         this.context = context;
@@ -39,8 +40,8 @@ final class PurgeSync {
 
     /** Polls the online stores, and delays local reads for a limited time while purges may be missing. */
     void tick() {
-        if (storeId != store.id()) {
-            storeId = store.id();
+        if (lastLocalStoreId != store.id()) {
+            lastLocalStoreId = store.id();
             peers.clear();
         }
         List<KnownStore> others = context.catalog.all().stream()
@@ -48,12 +49,12 @@ final class PurgeSync {
                 .toList();
         peers.keySet().retainAll(others);
         others.stream().filter(KnownStore::online).forEach(this::askIfDue);
-        boolean mayComeOnline = others.size() > peers.size()
+        boolean awaitsOfflineStore = others.size() > peers.size()
                 && !context.isDiscoveryOver(startedNanos)
                 && !context.host.hasElapsed(StoreContext.REPLAY_WAIT_MAX, startedNanos);
-        boolean unanswered = peers.values().stream().anyMatch(peer -> peer.awaitsFirstCopy)
-                && !context.host.hasElapsed(HOLD_MAX, awaitedSinceNanos);
-        store.holdReads(mayComeOnline || unanswered);
+        boolean awaitsPurges = peers.values().stream().anyMatch(peer -> peer.awaitsFirstCopy)
+                && !context.host.hasElapsed(READ_DELAY_MAX, lastPeerAddedNanos);
+        store.holdReads(awaitsOfflineStore || awaitsPurges);
     }
 
     private void askIfDue(KnownStore other) {
@@ -61,15 +62,15 @@ final class PurgeSync {
         if (peer == null) {
             peer = new Peer();
             peers.put(other, peer);
-            awaitedSinceNanos = context.host.nanos();
-        } else if (peer.asking || !context.host.hasElapsed(INTERVAL, peer.askedNanos)) {
+            lastPeerAddedNanos = context.host.nanos();
+        } else if (peer.isRequestPending || !context.host.hasElapsed(POLL_INTERVAL, peer.askedNanos)) {
             return;
         }
         ask(other, peer);
     }
 
     private void ask(KnownStore other, Peer peer) {
-        peer.asking = true;
+        peer.isRequestPending = true;
         peer.askedNanos = context.host.nanos();
         context.client.ask(
                 other,
@@ -77,7 +78,7 @@ final class PurgeSync {
                         peer.copiedSequence, false, store.clock().next()),
                 response -> {
                     if (!(response instanceof StoreMessage.Purges page)) {
-                        peer.asking = false;
+                        peer.isRequestPending = false;
                         return;
                     }
                     store.clock().observe(page.clock());
@@ -87,7 +88,7 @@ final class PurgeSync {
                                 return page;
                             },
                             _ -> pageApplied(other, peer, page),
-                            _ -> peer.asking = false);
+                            _ -> peer.isRequestPending = false);
                 });
     }
 
@@ -98,7 +99,7 @@ final class PurgeSync {
             ask(other, peer);
             return;
         }
-        peer.asking = false;
+        peer.isRequestPending = false;
         if (peer.awaitsFirstCopy) {
             peer.awaitsFirstCopy = false;
             tick();

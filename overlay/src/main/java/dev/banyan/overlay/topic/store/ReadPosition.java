@@ -23,7 +23,7 @@ final class ReadPosition {
     /** With more bookmarks than this, those of processed streams are dropped even if the streams may continue. */
     static final int BOOKMARKS_MAX = 200_000;
 
-    private static final int CURSORS_MAX = 1024;
+    private static final int STORE_CURSORS_MAX = 1024;
 
     /** A suffix that no node name has. */
     private static final String UNVERIFIED_SUFFIX = "/unverified";
@@ -85,6 +85,7 @@ final class ReadPosition {
 
     /** The start number of a publisher: the message number after which its stream is read. */
     private final Map<PublisherId, Long> starts;
+
     private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
     /** The latest epochs of the stores that have a cursor. */
     private final Map<Long, StoreEpoch> epochs = new HashMap<>();
@@ -120,12 +121,12 @@ final class ReadPosition {
         position.owesNotice = saved.owesNotice();
         position.listedStamp = saved.listedStamp();
         saved.cursors().forEach(cursor -> position.cursors.put(cursor.store(), cursor));
-        for (SavedBookmark from : saved.bookmarks()) {
-            Bookmark bookmark = position.bookmark(from.stream(), 0);
-            bookmark.done = from.done();
-            bookmark.known = from.known();
-            bookmark.closed = from.closed();
-            bookmark.beforeStartTime = from.early();
+        for (SavedBookmark savedBookmark : saved.bookmarks()) {
+            Bookmark bookmark = position.touchBookmark(savedBookmark.stream(), 0);
+            bookmark.processedUpTo = savedBookmark.done();
+            bookmark.highestKnown = savedBookmark.known();
+            bookmark.closed = savedBookmark.closed();
+            bookmark.beforeStartTime = savedBookmark.early();
         }
         saved.finished().forEach(position.finished::addAll);
         position.dirty = false;
@@ -143,8 +144,12 @@ final class ReadPosition {
                         .toList(),
                 List.copyOf(cursors.values()),
                 bookmarks.values().stream()
-                        .map(mark -> new SavedBookmark(
-                                mark.stream, mark.done, mark.known, mark.closed, mark.beforeStartTime))
+                        .map(bookmark -> new SavedBookmark(
+                                bookmark.stream,
+                                bookmark.processedUpTo,
+                                bookmark.highestKnown,
+                                bookmark.closed,
+                                bookmark.beforeStartTime))
                         .toList(),
                 finished.blocks(),
                 listedStamp);
@@ -160,11 +165,11 @@ final class ReadPosition {
     }
 
     /** Returns the bookmark of a stream, and makes it the most recent one. A new one skips the unwanted messages. */
-    Bookmark bookmark(StreamKey stream, long unwanted) {
+    Bookmark touchBookmark(StreamKey stream, long lastUnwanted) {
         Bookmark bookmark = bookmarks.remove(stream.publisher());
         if (bookmark == null) {
             bookmark = new Bookmark(stream);
-            bookmark.done = starts.getOrDefault(stream.publisher(), unwanted);
+            bookmark.processedUpTo = starts.getOrDefault(stream.publisher(), lastUnwanted);
             bookmark.beforeStartTime = sinceMicros != StoreMessage.ANY_TIME && !starts.containsKey(stream.publisher());
         }
         bookmarks.put(stream.publisher(), bookmark);
@@ -193,11 +198,11 @@ final class ReadPosition {
 
     /** Returns true the first time that a {@linkplain #conflictingBookmark conflicting bookmark} keeps a restricted stream from being delivered. */
     boolean noteConflict(StreamKey stream) {
-        Bookmark rival = conflictingBookmark(stream);
-        if (rival == null || rival.conflictReported || !isRestricted.test(stream.topic())) {
+        Bookmark conflicting = conflictingBookmark(stream);
+        if (conflicting == null || conflicting.conflictReported || !isRestricted.test(stream.topic())) {
             return false;
         }
-        rival.conflictReported = true;
+        conflicting.conflictReported = true;
         return true;
     }
 
@@ -214,23 +219,24 @@ final class ReadPosition {
 
     /** Records a stream that a store has listed. Returns null if the stream is {@linkplain #excludes excluded}. */
     @Nullable
-    Bookmark recordListed(StreamSummary summary, long unwanted) {
+    Bookmark recordListed(StreamSummary summary, long lastUnwanted) {
         if (excludes(summary.stream())) {
             return null;
         }
-        Bookmark bookmark = bookmark(summary.stream(), unwanted);
-        bookmark.closed = summary.last() > bookmark.known ? summary.closed() : bookmark.closed || summary.closed();
-        bookmark.known = Math.max(bookmark.known, summary.last());
+        Bookmark bookmark = touchBookmark(summary.stream(), lastUnwanted);
+        bookmark.closed =
+                summary.last() > bookmark.highestKnown ? summary.closed() : bookmark.closed || summary.closed();
+        bookmark.highestKnown = Math.max(bookmark.highestKnown, summary.last());
         return bookmark;
     }
 
-    private StoreCursor cursor(long store) {
+    private StoreCursor storeCursor(long store) {
         return cursors.getOrDefault(store, new StoreCursor(store, 0, 0, null));
     }
 
     StoreMessage.ListStreams nextPageRequest(long store, boolean withContent) {
         return new StoreMessage.ListStreams(
-                List.of(key), cursor(store).revision(), sinceMicros, starts.keySet(), withContent);
+                List.of(key), storeCursor(store).revision(), sinceMicros, starts.keySet(), withContent);
     }
 
     /** Skips the streams that have not changed since {@link #skipUpToStamp}. The revisions of a store are stamps. */
@@ -242,14 +248,14 @@ final class ReadPosition {
 
     /** Moves past a page, and returns whether the store has forgotten streams that this subscription may have wanted. */
     boolean advance(long store, StoreMessage.Page page) {
-        StoreCursor before = cursor(store);
+        StoreCursor before = storeCursor(store);
         StoreCursor after = new StoreCursor(store, page.revision(), page.forgottenRevision(), before.epoch());
         epochs.put(store, page.epoch());
         latestClock = Math.max(latestClock, page.clock());
         dirty |= !after.equals(before);
         cursors.remove(store);
         cursors.put(store, after);
-        if (cursors.size() > CURSORS_MAX) {
+        if (cursors.size() > STORE_CURSORS_MAX) {
             cursors.remove(cursors.keySet().iterator().next());
             epochs.keySet().retainAll(cursors.keySet());
         }
@@ -259,13 +265,13 @@ final class ReadPosition {
 
     /** Whether a store has recorded messages without a break from {@link #confirmEpochs} to its latest listing. */
     boolean hasRecordedThroughout(long store) {
-        StoreEpoch confirmed = cursor(store).epoch();
+        StoreEpoch confirmed = storeCursor(store).epoch();
         return confirmed != null && confirmed.equals(epochs.get(store));
     }
 
     /** The number of a store's outages between the last {@link #confirmEpochs} and its latest listing; empty if either epoch is unknown. */
     OptionalLong newOutagesOf(long store) {
-        StoreEpoch confirmed = cursor(store).epoch();
+        StoreEpoch confirmed = storeCursor(store).epoch();
         StoreEpoch latest = epochs.get(store);
         return confirmed == null || latest == null
                 ? OptionalLong.empty()
@@ -275,7 +281,7 @@ final class ReadPosition {
     /** Accepts the stores' latest epochs. Call once any messages that they missed have been listed or reported. */
     void confirmEpochs() {
         epochs.forEach((store, epoch) -> {
-            StoreCursor before = cursor(store);
+            StoreCursor before = storeCursor(store);
             dirty |= !epoch.equals(before.epoch());
             cursors.put(store, new StoreCursor(store, before.revision(), before.forgotten(), epoch));
         });
@@ -307,7 +313,7 @@ final class ReadPosition {
     private void dropProcessed(int keep, Predicate<Bookmark> dispensable) {
         for (Iterator<Bookmark> oldest = bookmarks.values().iterator(); bookmarks.size() > keep && oldest.hasNext(); ) {
             Bookmark bookmark = oldest.next();
-            if (bookmark.done >= bookmark.known && dispensable.test(bookmark)) {
+            if (bookmark.processedUpTo >= bookmark.highestKnown && dispensable.test(bookmark)) {
                 oldest.remove();
                 if (bookmark.closed) {
                     finished.add(finishedId(bookmark.stream));
@@ -320,7 +326,7 @@ final class ReadPosition {
     /** The number of known messages that are not processed. */
     long lag() {
         return bookmarks.values().stream()
-                .mapToLong(bookmark -> Math.max(0, bookmark.known - bookmark.done))
+                .mapToLong(bookmark -> Math.max(0, bookmark.highestKnown - bookmark.processedUpTo))
                 .sum();
     }
 }

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 record Removed(long purged, long surplus) {
     static final Removed NONE = new Removed(0, 0);
 
-    long upTo() {
+    long lastRemoved() {
         return Math.max(purged, surplus);
     }
 
     /** Returns null if no message is removed, which keeps responses small. */
     @Nullable
     Removed nullIfNone() {
-        return upTo() == 0 ? null : this;
+        return lastRemoved() == 0 ? null : this;
     }
 }

@@ -24,11 +24,11 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
         String[] fields = text.split("_", -1);
         try {
             return Optional.of(fields)
-                    .filter(found -> found.length == 2 || found.length == 3)
-                    .map(found -> new ReplayCursor(
-                            Long.parseLong(found[0], RADIX),
-                            Integer.parseInt(found[1], RADIX),
-                            found.length == 2 ? StoreMessage.ANY_TIME : Long.parseLong(found[2], RADIX)))
+                    .filter(parts -> parts.length == 2 || parts.length == 3)
+                    .map(parts -> new ReplayCursor(
+                            Long.parseLong(parts[0], RADIX),
+                            Integer.parseInt(parts[1], RADIX),
+                            parts.length == 2 ? StoreMessage.ANY_TIME : Long.parseLong(parts[2], RADIX)))
                     .filter(cursor -> cursor.stamp() > 0);
         } catch (NumberFormatException e) {
             return Optional.empty();
@@ -52,8 +52,8 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
         return response instanceof StoreMessage.Clock clock ? clock.micros() : 0;
     }
 
-    /** Asks the stores for the cursor that follows all stored messages. {@code found} receives empty if no store responds. */
-    static void fetchCurrent(StoreContext context, String key, Consumer<Optional<ReplayCursor>> found) {
+    /** Asks the stores for the cursor that follows all stored messages. {@code callback} receives empty if no store responds. */
+    static void fetchCurrent(StoreContext context, String key, Consumer<Optional<ReplayCursor>> callback) {
         List<KnownStore> stores = context.responsiveStores(key);
         context.askAll(stores, new StoreMessage.RaiseClock(0), clocks -> {
             long latest =
@@ -72,7 +72,7 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
                         stamp = Math.min(stamp, reached);
                     }
                 }
-                found.accept(Optional.of(new ReplayCursor(stamp, digest, StoreMessage.ANY_TIME))
+                callback.accept(Optional.of(new ReplayCursor(stamp, digest, StoreMessage.ANY_TIME))
                         .filter(_ -> latest > 0));
             });
         });

@@ -36,15 +36,15 @@ final class RoutedRequests {
     private static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(10);
 
     private static final class Request {
-        final long call;
+        final long callId;
         final StoreMessage message;
         final int bytes;
         Destination.Path from;
         long receivedNanos;
-        boolean large;
+        boolean hasLargeResponse;
 
-        Request(long call, StoreMessage message, int bytes, Destination.Path from, long receivedNanos) {
-            this.call = call;
+        Request(long callId, StoreMessage message, int bytes, Destination.Path from, long receivedNanos) {
+            this.callId = callId;
             this.message = message;
             this.bytes = bytes;
             this.from = from;
@@ -74,22 +74,22 @@ final class RoutedRequests {
         this.store = store;
     }
 
-    void received(Destination.Path from, long call, StoreMessage message, int bytes) {
-        Request known = waiting.getOrDefault(call, running.get(call));
-        Request answered = sending.get(call);
+    void received(Destination.Path from, long callId, StoreMessage message, int bytes) {
+        Request known = waiting.getOrDefault(callId, running.get(callId));
+        Request answered = sending.get(callId);
         if (known != null) {
             known.from = from;
             known.receivedNanos = host.nanos();
-            if (waiting.containsKey(call)
+            if (waiting.containsKey(callId)
                     && (readingCount == 0 || !host.hasElapsed(STALL_TIMEOUT, readProgressNanos))) {
-                sender.sendControl(from, Segment.PENDING, call);
+                sender.sendControl(from, Segment.PENDING, callId);
             }
         } else if (answered != null && answered.from.equals(from)) {
-            sender.sendControl(from, Segment.PENDING, call);
+            sender.sendControl(from, Segment.PENDING, callId);
         } else {
             // A new request, or one repeated over a new path. In the latter case, stop responding on the broken path.
-            sender.cancel(call);
-            admit(new Request(call, message, bytes, from, host.nanos()));
+            sender.cancel(callId);
+            admit(new Request(callId, message, bytes, from, host.nanos()));
         }
     }
 
@@ -105,12 +105,12 @@ final class RoutedRequests {
     }
 
     private void enqueue(Request request) {
-        waiting.put(request.call, request);
+        waiting.put(request.callId, request);
         waitingBytes += request.bytes;
     }
 
     private void dequeue(Request request) {
-        waiting.remove(request.call);
+        waiting.remove(request.callId);
         waitingBytes -= request.bytes;
     }
 
@@ -130,15 +130,15 @@ final class RoutedRequests {
         }
         return waiting.values().stream()
                 .filter(request -> sender.backlog(request.from) < RESPONSES_PER_CALLER
-                        && (!request.large || sendingLargeBytes < SENDING_BYTES_MAX))
+                        && (!request.hasLargeResponse || sendingLargeBytes < SENDING_BYTES_MAX))
                 .findFirst()
                 .orElse(null);
     }
 
     private void run(Request request) {
-        running.put(request.call, request);
+        running.put(request.callId, request);
         store.accept(request.message, response -> {
-            running.remove(request.call);
+            running.remove(request.callId);
             if (StoreCalls.isRead(request.message)) {
                 readingCount--;
                 readProgressNanos = host.nanos();
@@ -149,32 +149,32 @@ final class RoutedRequests {
     }
 
     private void respond(Request request, StoreMessage response) {
-        byte[] bytes = new StoreCalls.Envelope(request.call, "", response).encode();
-        request.large = bytes.length > LARGE_RESPONSE_BYTES;
-        if (request.large && sendingLargeBytes >= SENDING_BYTES_MAX && StoreCalls.isRead(request.message)) {
+        byte[] bytes = new StoreCalls.Envelope(request.callId, "", response).encode();
+        request.hasLargeResponse = bytes.length > LARGE_RESPONSE_BYTES;
+        if (request.hasLargeResponse && sendingLargeBytes >= SENDING_BYTES_MAX && StoreCalls.isRead(request.message)) {
             // Discard the response, and repeat the read when the budget for large responses allows it.
             enqueue(request);
             return;
         }
         int length = bytes.length;
-        sending.put(request.call, request);
+        sending.put(request.callId, request);
         addSendingBytes(request, length);
-        sender.send(request.from, Segment.RESPONSE, request.call, bytes, () -> {
-            sending.remove(request.call);
+        sender.send(request.from, Segment.RESPONSE, request.callId, bytes, () -> {
+            sending.remove(request.callId);
             addSendingBytes(request, -length);
             startReads();
         });
     }
 
     private void addSendingBytes(Request request, int bytes) {
-        if (request.large) {
+        if (request.hasLargeResponse) {
             sendingLargeBytes += bytes;
         } else {
             sendingBytes += bytes;
         }
     }
 
-    void tick() {
+    void dropAbandoned() {
         waiting.values().stream()
                 .filter(request -> host.hasElapsed(ABANDON_TIMEOUT, request.receivedNanos))
                 .toList()

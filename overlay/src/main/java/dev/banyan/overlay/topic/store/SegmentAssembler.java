@@ -12,14 +12,14 @@ final class SegmentAssembler {
     /** Identifies a message. A retried call can have other content, so segments of different paths are not joined. */
     private record Key(Destination.Path from, long call) {}
 
-    private record Partial(ByteArrayOutputStream bytes, long activeNanos) {
+    private record Partial(ByteArrayOutputStream bytes, long lastSegmentNanos) {
         /** The memory in bytes, with a fixed overhead that also bounds the number of empty messages. */
         long size() {
-            return bytes.size() + ENTRY_BYTES;
+            return bytes.size() + ENTRY_OVERHEAD_BYTES;
         }
     }
 
-    private static final long ENTRY_BYTES = 4 << 10;
+    private static final long ENTRY_OVERHEAD_BYTES = 4 << 10;
 
     private final StoreHost host;
     private final SegmentSender sender;
@@ -40,14 +40,14 @@ final class SegmentAssembler {
     /** Returns the message if this segment completes it, else null. After a lost segment, tells the sender to stop. */
     byte @Nullable [] add(Destination.Path from, Segment segment) {
         Key key = new Key(from, segment.call());
-        Partial begun = remove(key);
+        Partial previous = remove(key);
         ByteArrayOutputStream bytes =
-                begun == null || segment.offset() == 0 ? new ByteArrayOutputStream(0) : begun.bytes();
-        boolean follows = bytes.size() == segment.offset();
+                previous == null || segment.offset() == 0 ? new ByteArrayOutputStream(0) : previous.bytes();
+        boolean isContiguous = bytes.size() == segment.offset();
         if (segment.hasFlag(Segment.ENDS_BURST)) {
-            sender.sendControl(from, follows ? Segment.BURST_ACK : Segment.CANCEL, segment.call());
+            sender.sendControl(from, isContiguous ? Segment.BURST_ACK : Segment.CANCEL, segment.call());
         }
-        if (!follows) {
+        if (!isContiguous) {
             return null;
         }
         ByteBuffer data = segment.data();
@@ -76,7 +76,7 @@ final class SegmentAssembler {
     boolean tick() {
         partials.entrySet().stream()
                 .takeWhile(entry -> host.hasElapsed(
-                        SegmentSender.BURST_TIMEOUT, entry.getValue().activeNanos()))
+                        SegmentSender.BURST_TIMEOUT, entry.getValue().lastSegmentNanos()))
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(this::remove);

@@ -33,31 +33,31 @@ final class SegmentSender {
     /** If a burst is not acknowledged within this time, all messages for its destination are dropped. */
     static final Duration BURST_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final int BURST_LIMITS_MAX = 1024;
+    private static final int TRACKED_DESTINATIONS_MAX = 1024;
 
     private static final class Message {
         final Destination to;
         final int kind;
-        final long call;
+        final long callId;
         final byte[] bytes;
-        final Runnable done;
+        final Runnable onReleased;
         int sentBytes;
         int burstBytes;
         long burstSentNanos;
 
-        Message(Destination to, int kind, long call, byte[] bytes, Runnable done) {
+        Message(Destination to, int kind, long callId, byte[] bytes, Runnable onReleased) {
             this.to = to;
             this.kind = kind;
-            this.call = call;
+            this.callId = callId;
             this.bytes = bytes;
-            this.done = done;
+            this.onReleased = onReleased;
         }
     }
 
     private final StoreHost host;
     private final PacketSender packets;
     private final int segmentBytes;
-    private final Map<Long, Message> byCall = new HashMap<>();
+    private final Map<Long, Message> messagesByCallId = new HashMap<>();
 
     /** No queue is empty, and its first message has a burst in flight. */
     private final Map<Destination, ArrayDeque<Message>> queues = new LinkedHashMap<>();
@@ -73,17 +73,17 @@ final class SegmentSender {
     /**
      * Sends a request or response, replacing any earlier message of the same call. The callers must bound the queued bytes.
      *
-     * @param done runs when the bytes are no longer held, possibly at once
+     * @param onReleased runs when the bytes are no longer held, possibly at once
      */
-    void send(Destination to, int kind, long call, byte[] bytes, Runnable done) {
-        cancel(call);
+    void send(Destination to, int kind, long callId, byte[] bytes, Runnable onReleased) {
+        cancel(callId);
         if (bytes.length <= segmentBytes) {
-            packets.send(to, new Segment(kind | Segment.LAST, call, 0, ByteBuffer.wrap(bytes)).encode(), false);
-            done.run();
+            packets.send(to, new Segment(kind | Segment.LAST, callId, 0, ByteBuffer.wrap(bytes)).encode(), false);
+            onReleased.run();
             return;
         }
-        Message message = new Message(to, kind, call, bytes, done);
-        byCall.put(call, message);
+        Message message = new Message(to, kind, callId, bytes, onReleased);
+        messagesByCallId.put(callId, message);
         ArrayDeque<Message> queue = queues.computeIfAbsent(to, _ -> new ArrayDeque<>());
         queue.add(message);
         if (queue.size() == 1) {
@@ -91,12 +91,12 @@ final class SegmentSender {
         }
     }
 
-    void sendControl(Destination to, int kind, long call) {
-        packets.send(to, new Segment(kind, call, 0, ByteBuffer.allocate(0)).encode(), false);
+    void sendControl(Destination to, int kind, long callId) {
+        packets.send(to, new Segment(kind, callId, 0, ByteBuffer.allocate(0)).encode(), false);
     }
 
-    boolean isSending(long call) {
-        return byCall.containsKey(call);
+    boolean isSending(long callId) {
+        return messagesByCallId.containsKey(callId);
     }
 
     /** The number of messages that are queued or in flight for a destination. */
@@ -120,7 +120,7 @@ final class SegmentSender {
                     | (message.sentBytes == message.bytes.length ? Segment.LAST : 0);
             packets.send(
                     message.to,
-                    new Segment(kind, message.call, offset, ByteBuffer.wrap(message.bytes, offset, bytes)).encode(),
+                    new Segment(kind, message.callId, offset, ByteBuffer.wrap(message.bytes, offset, bytes)).encode(),
                     true);
         }
     }
@@ -129,8 +129,8 @@ final class SegmentSender {
         return burstLimits.getOrDefault(to, FIRST_BURST_BYTES);
     }
 
-    void burstAcknowledged(long call) {
-        Message message = byCall.get(call);
+    void burstAcknowledged(long callId) {
+        Message message = messagesByCallId.get(callId);
         if (message == null || message.sentBytes == 0) {
             return;
         }
@@ -142,19 +142,19 @@ final class SegmentSender {
         if (message.sentBytes < message.bytes.length) {
             sendBurst(message);
         } else {
-            cancel(call);
+            cancel(callId);
         }
     }
 
     private void setBurstLimit(Destination to, int bytes) {
         burstLimits.put(to, Math.min(BURST_BYTES_MAX, bytes));
-        if (burstLimits.size() > BURST_LIMITS_MAX) {
+        if (burstLimits.size() > TRACKED_DESTINATIONS_MAX) {
             burstLimits.remove(burstLimits.keySet().iterator().next());
         }
     }
 
-    void cancel(long call) {
-        Message message = byCall.remove(call);
+    void cancel(long callId) {
+        Message message = messagesByCallId.remove(callId);
         ArrayDeque<Message> queue = message == null ? null : queues.get(message.to);
         if (message == null || queue == null) {
             return;
@@ -165,20 +165,20 @@ final class SegmentSender {
         } else if (message.sentBytes > 0) {
             sendBurst(queue.element());
         }
-        message.done.run();
+        message.onReleased.run();
     }
 
     /** Drops all messages for each destination whose burst has timed out. */
     void tick() {
-        List<Message> lost = queues.values().stream()
+        List<Message> timedOut = queues.values().stream()
                 .filter(queue -> host.hasElapsed(BURST_TIMEOUT, queue.element().burstSentNanos))
                 .flatMap(ArrayDeque::stream)
                 .toList();
-        for (Message message : lost) {
-            byCall.remove(message.call);
+        for (Message message : timedOut) {
+            messagesByCallId.remove(message.callId);
             queues.remove(message.to);
             setBurstLimit(message.to, segmentBytes);
         }
-        lost.forEach(message -> message.done.run());
+        timedOut.forEach(message -> message.onReleased.run());
     }
 }

@@ -26,14 +26,14 @@ final class StoreBackup {
     private final StoreHost host;
     private final StoreFile file;
     private final StoreVolume volume;
-    private final StoreThread disk;
+    private final StoreThread storeThread;
     private final AtomicBoolean running = new AtomicBoolean();
 
-    StoreBackup(StoreHost host, StoreFile file, StoreVolume volume, StoreThread disk) {
+    StoreBackup(StoreHost host, StoreFile file, StoreVolume volume, StoreThread storeThread) {
         this.host = host;
         this.file = file;
         this.volume = volume;
-        this.disk = disk;
+        this.storeThread = storeThread;
     }
 
     /** @param target an absolute path that does not exist */
@@ -42,8 +42,8 @@ final class StoreBackup {
             return CompletableFuture.failedFuture(
                     new OverlayException("another backup of this store is running; wait until it has ended"));
         }
-        return CompletableFuture.supplyAsync(() -> copy(target), disk::executeExclusive)
-                .thenApplyAsync(partial -> verifyAndRename(partial, target), host.threads())
+        return CompletableFuture.supplyAsync(() -> copy(target), storeThread::executeExclusive)
+                .thenApplyAsync(partial -> verifyAndRename(partial, target), host.blockingExecutor())
                 .whenComplete((_, _) -> running.set(false));
     }
 
@@ -58,7 +58,7 @@ final class StoreBackup {
                 source.backup(partial, () -> {
                     // Sync after each step, because one long sync at the end would stall the store throughout.
                     copy.force(false);
-                    disk.runPending();
+                    storeThread.runPending();
                 });
             } catch (IOException | SQLException | RuntimeException e) {
                 discard(partial);

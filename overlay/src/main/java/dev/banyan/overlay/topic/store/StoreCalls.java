@@ -71,7 +71,7 @@ final class StoreCalls implements StoreClient {
         final long id;
         final KnownStore store;
         final StoreMessage request;
-        final Consumer<StoreMessage> response;
+        final Consumer<StoreMessage> onResponse;
 
         /** Wraps the request to demand a signed response; null if no signature is required. */
         StoreMessage.@Nullable Challenge challenge;
@@ -79,15 +79,15 @@ final class StoreCalls implements StoreClient {
         /** The cause to report if no acceptable response arrives. */
         String timeoutCause = "it does not respond";
 
-        boolean repeated;
-        long activeNanos;
-        long repeatNanos;
+        boolean retried;
+        long lastActivityNanos;
+        long retryAtNanos;
 
-        Call(long id, KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
+        Call(long id, KnownStore store, StoreMessage request, Consumer<StoreMessage> onResponse) {
             this.id = id;
             this.store = store;
             this.request = request;
-            this.response = response;
+            this.onResponse = onResponse;
         }
 
         byte[] encode() {
@@ -101,14 +101,14 @@ final class StoreCalls implements StoreClient {
 
     private final StoreHost host;
     private final StoreCatalog catalog;
-    private final ListedStores listed;
+    private final ListedStores listedStores;
     private final ResponseSignatures signatures;
-    private final String address;
+    private final String localAddress;
     private final SegmentSender sender;
     private final SegmentAssembler requestAssembler;
     private final SegmentAssembler responseAssembler;
     private final @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> localStore;
-    private final @Nullable RoutedRequests requests;
+    private final @Nullable RoutedRequests incomingRequests;
     private final Queue<Call> queued = new ArrayDeque<>();
     private final Map<Long, Call> sent = new LinkedHashMap<>();
     private final Map<String, Integer> readsByStore = new HashMap<>();
@@ -121,19 +121,19 @@ final class StoreCalls implements StoreClient {
             StoreHost host,
             StoreCatalog catalog,
             PacketSender packets,
-            String address,
+            String localAddress,
             @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> localStore,
             ResponseSignatures signatures) {
-        this.listed = host.listedStores();
+        this.listedStores = host.listedStores();
         this.signatures = signatures;
         this.host = host;
         this.catalog = catalog;
-        this.address = address;
+        this.localAddress = localAddress;
         this.localStore = localStore;
         this.sender = new SegmentSender(host, packets);
         this.requestAssembler = new SegmentAssembler(host, sender, PARTIAL_REQUEST_BYTES_MAX);
         this.responseAssembler = new SegmentAssembler(host, sender, PARTIAL_RESPONSE_BYTES_MAX);
-        this.requests = localStore == null ? null : new RoutedRequests(host, sender, this::serve);
+        this.incomingRequests = localStore == null ? null : new RoutedRequests(host, sender, this::serve);
     }
 
     /**
@@ -162,7 +162,7 @@ final class StoreCalls implements StoreClient {
     @Override
     public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
         Call call = new Call(++lastId, store, request, response);
-        if (!call.storeAddress().equals(address) && listed.mustSign(store.node(), request)) {
+        if (!call.storeAddress().equals(localAddress) && listedStores.mustSign(store.node(), request)) {
             call.challenge = ResponseSignatures.challenge(request);
         }
         send(call);
@@ -184,9 +184,9 @@ final class StoreCalls implements StoreClient {
         if (isRead(call.request)) {
             readsByStore.merge(call.storeAddress(), 1, Integer::sum);
         }
-        if (localStore != null && call.storeAddress().equals(address)) {
+        if (localStore != null && call.storeAddress().equals(localAddress)) {
             localStore.accept(call.request, response -> complete(call, response));
-        } else if (!catalog.isOnline(call.storeAddress()) || call.storeAddress().equals(address)) {
+        } else if (!catalog.isOnline(call.storeAddress()) || call.storeAddress().equals(localAddress)) {
             host.loop().execute(() -> complete(call, new StoreMessage.Failed("it is offline")));
         } else {
             transmit(call);
@@ -194,17 +194,17 @@ final class StoreCalls implements StoreClient {
     }
 
     private void transmit(Call call) {
-        call.repeatNanos = host.nanos() + RETRY_INTERVAL.toNanos();
+        call.retryAtNanos = host.nanos() + RETRY_INTERVAL.toNanos();
         byte[] request = call.encode();
         sender.send(new Destination.Member(call.store.node()), Segment.REQUEST, call.id, request, () -> {});
     }
 
     private void resetTimers(Call call) {
-        call.activeNanos = host.nanos();
-        call.repeatNanos = call.activeNanos + RETRY_INTERVAL.toNanos();
+        call.lastActivityNanos = host.nanos();
+        call.retryAtNanos = call.lastActivityNanos + RETRY_INTERVAL.toNanos();
     }
 
-    private boolean withdraw(Call call) {
+    private boolean removeFromSent(Call call) {
         if (sent.remove(call.id) == null) {
             return false;
         }
@@ -216,11 +216,11 @@ final class StoreCalls implements StoreClient {
     }
 
     private void complete(Call call, StoreMessage response) {
-        if (withdraw(call)) {
+        if (removeFromSent(call)) {
             if (isRead(call.request)) {
                 sendQueued();
             }
-            call.response.accept(listed.filterResponse(call.store.node(), call.request, response));
+            call.onResponse.accept(listedStores.filterResponse(call.store.node(), call.request, response));
         }
     }
 
@@ -234,7 +234,7 @@ final class StoreCalls implements StoreClient {
         // hung disk still sends, and the end of a signed response, which may be a forgery.
         if (call != null
                 && !segment.isKind(Segment.CANCEL)
-                && !(segment.isKind(Segment.BURST_ACK) && call.repeated)
+                && !(segment.isKind(Segment.BURST_ACK) && call.retried)
                 && !(call.challenge != null && segment.hasFlag(Segment.LAST))) {
             resetTimers(call);
         }
@@ -259,8 +259,8 @@ final class StoreCalls implements StoreClient {
         if (bytes == null || request == null) {
             return;
         }
-        if (requests != null && request.replyTo().equals(address)) {
-            requests.received(from, request.id(), request.message(), bytes.length);
+        if (incomingRequests != null && request.replyTo().equals(localAddress)) {
+            incomingRequests.received(from, request.id(), request.message(), bytes.length);
         } else {
             // The address is that of an earlier run of the store. Refuse the request, because the store may have been
             // erased since, which would invalidate the caller's revisions.
@@ -277,9 +277,9 @@ final class StoreCalls implements StoreClient {
     void packetReturned(byte[] head) {
         Segment segment = Segment.decode(head);
         Call call = segment == null ? null : sent.get(segment.call());
-        if (call != null && !call.storeAddress().equals(address)) {
+        if (call != null && !call.storeAddress().equals(localAddress)) {
             sender.cancel(call.id);
-            call.repeatNanos = host.nanos();
+            call.retryAtNanos = host.nanos();
         }
     }
 
@@ -294,7 +294,7 @@ final class StoreCalls implements StoreClient {
 
     /** Completes a call with its response. If the signature is rejected, the call stays open for the authentic response. */
     private void responseReceived(Call call, StoreMessage received) {
-        if (call.storeAddress().equals(address)) {
+        if (call.storeAddress().equals(localAddress)) {
             return;
         }
         StoreMessage response = received;
@@ -315,12 +315,12 @@ final class StoreCalls implements StoreClient {
 
     /** Retries or times out calls, and sends queued ones. Returns whether further ticks are needed. */
     boolean tick() {
-        if (requests != null) {
-            requests.tick();
+        if (incomingRequests != null) {
+            incomingRequests.dropAbandoned();
         }
         sender.tick();
         for (Call call : List.copyOf(sent.values())) {
-            if (!call.storeAddress().equals(address)) {
+            if (!call.storeAddress().equals(localAddress)) {
                 timeOutOrRetry(call);
             }
         }
@@ -331,10 +331,10 @@ final class StoreCalls implements StoreClient {
     }
 
     private void timeOutOrRetry(Call call) {
-        if (host.hasElapsed(TIMEOUT, call.activeNanos) || !catalog.isOnline(call.storeAddress())) {
+        if (host.hasElapsed(TIMEOUT, call.lastActivityNanos) || !catalog.isOnline(call.storeAddress())) {
             complete(call, new StoreMessage.Failed(call.timeoutCause));
-        } else if (host.nanos() - call.repeatNanos >= 0 && !sender.isSending(call.id)) {
-            call.repeated = true;
+        } else if (host.nanos() - call.retryAtNanos >= 0 && !sender.isSending(call.id)) {
+            call.retried = true;
             transmit(call);
         }
     }

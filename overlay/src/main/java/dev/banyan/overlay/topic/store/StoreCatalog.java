@@ -81,15 +81,15 @@ final class StoreCatalog {
     /** Returns a test (not thread-safe) of whether a topic has a store, online or not. It caches a false result. */
     BooleanSupplier hasStoreTest(String topic) {
         return new BooleanSupplier() {
-            private List<KnownStore> unrelated = List.of();
+            private List<KnownStore> storesAtLastMiss = List.of();
 
             @Override
             public boolean getAsBoolean() {
                 List<KnownStore> current = stores;
-                if (!current.equals(unrelated) && !storesOf(topic).isEmpty()) {
+                if (!current.equals(storesAtLastMiss) && !storesOf(topic).isEmpty()) {
                     return true;
                 }
-                unrelated = current;
+                storesAtLastMiss = current;
                 return false;
             }
         };
@@ -141,8 +141,8 @@ final class StoreCatalog {
     }
 
     /** Sets the stores that are online, and marks all others as offline. */
-    synchronized void online(List<KnownStore> online) {
-        replace(
+    synchronized void setOnline(List<KnownStore> online) {
+        replaceAndSave(
                 online.stream()
                         .filter(store -> store.isValid() && store.online() && TopicFilter.isInternal(store.address()))
                         .toList(),
@@ -160,7 +160,7 @@ final class StoreCatalog {
                 .flatMap(List::stream)
                 .filter(store -> store != null && store.isValid())
                 .toList();
-        replace(
+        replaceAndSave(
                 stores.stream().filter(KnownStore::online).toList(),
                 Stream.concat(all().stream(), learned.stream()).toList());
         return learned;
@@ -168,8 +168,10 @@ final class StoreCatalog {
 
     /** Encodes the stores, halving the list until it fits. No stores give no bytes, to avoid loading Jackson. */
     byte[] export(int bytesMax) {
-        for (List<KnownStore> some = all(); !some.isEmpty(); some = some.subList(0, some.size() / 2)) {
-            byte[] bytes = Encoding.encode(CODEC, new Saved(VERSION, some));
+        for (List<KnownStore> included = all();
+                !included.isEmpty();
+                included = included.subList(0, included.size() / 2)) {
+            byte[] bytes = Encoding.encode(CODEC, new Saved(VERSION, included));
             if (bytes.length <= bytesMax) {
                 return bytes;
             }
@@ -177,7 +179,7 @@ final class StoreCatalog {
         return new byte[0];
     }
 
-    private void replace(List<KnownStore> online, List<KnownStore> others) {
+    private void replaceAndSave(List<KnownStore> online, List<KnownStore> others) {
         Map<String, KnownStore> byNode = new TreeMap<>();
         online.forEach(store -> byNode.put(store.node(), store));
         for (KnownStore store : others) {

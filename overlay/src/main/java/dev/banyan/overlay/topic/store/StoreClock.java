@@ -40,7 +40,7 @@ final class StoreClock {
     private final LongSupplier nanoClock;
     private final LongSupplier millisClock;
     private final long claimLeadMicrosMax;
-    private final MonotonicTime running;
+    private final MonotonicTime currentTime;
     private final MonotonicTime trustedTime;
     private long lastMicros;
 
@@ -52,7 +52,7 @@ final class StoreClock {
         this.nanoClock = nanoClock;
         this.millisClock = millisClock;
         this.claimLeadMicrosMax = claimLeadMicrosMax;
-        this.running = new MonotonicTime();
+        this.currentTime = new MonotonicTime();
         this.trustedTime = new MonotonicTime();
     }
 
@@ -81,7 +81,7 @@ final class StoreClock {
     /** Returns a time above every time that this clock has returned or accepted. */
     synchronized long next() {
         observeTrusted(wallMicros());
-        lastMicros = Math.max(lastMicros + 1, running.micros());
+        lastMicros = Math.max(lastMicros + 1, currentTime.micros());
         return lastMicros;
     }
 
@@ -111,7 +111,7 @@ final class StoreClock {
 
     private long raise(long micros) {
         long accepted = Math.min(micros, wallMicros() + LEAD_MICROS_MAX);
-        running.raise(accepted);
+        currentTime.raise(accepted);
         lastMicros = Math.max(lastMicros, accepted);
         return accepted;
     }

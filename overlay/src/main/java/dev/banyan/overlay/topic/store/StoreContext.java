@@ -35,25 +35,21 @@ final class StoreContext {
     final StoreCatalog catalog;
     final StoreClient client;
     final ClockFence fence;
-    private final FailureTrackingClient failures;
-    private final BooleanSupplier awaitsContact;
+    private final FailureTrackingClient failureTracker;
+    private final BooleanSupplier isIsolated;
     private final Runnable startTicks;
     private final Set<Activity> activities = new LinkedHashSet<>();
     private long lastIsolatedNanos;
     private boolean stopped;
 
     StoreContext(
-            StoreHost host,
-            StoreCatalog catalog,
-            StoreClient client,
-            BooleanSupplier awaitsContact,
-            Runnable startTicks) {
+            StoreHost host, StoreCatalog catalog, StoreClient client, BooleanSupplier isIsolated, Runnable startTicks) {
         this.host = host;
         this.catalog = catalog;
-        this.failures = new FailureTrackingClient(host, client);
-        this.client = failures;
+        this.failureTracker = new FailureTrackingClient(host, client);
+        this.client = failureTracker;
         this.fence = new ClockFence(host, client);
-        this.awaitsContact = awaitsContact;
+        this.isIsolated = isIsolated;
         this.startTicks = startTicks;
         this.lastIsolatedNanos = host.nanos();
     }
@@ -63,7 +59,7 @@ final class StoreContext {
      * this node was last without contact to its group.
      */
     boolean isDiscoveryOver(long sinceNanos) {
-        if (awaitsContact.getAsBoolean()) {
+        if (isIsolated.getAsBoolean()) {
             lastIsolatedNanos = host.nanos();
         }
         return host.hasElapsed(DISCOVERY_TIME, sinceNanos) && host.hasElapsed(DISCOVERY_TIME, lastIsolatedNanos);
@@ -81,13 +77,13 @@ final class StoreContext {
 
     /** Whether a store is online, and has not been failing continuously for {@link #REPLAY_WAIT_MAX}. Any thread. */
     boolean isResponsive(KnownStore store) {
-        return store.online() && !failures.hasFailedFor(store, REPLAY_WAIT_MAX);
+        return store.online() && !failureTracker.hasFailedFor(store, REPLAY_WAIT_MAX);
     }
 
     /** As {@link StoreCatalog#isAwaited}, but a store that keeps failing counts as offline. */
     boolean isAwaited(KnownStore store) {
         return catalog.isAwaited(store)
-                && !failures.hasFailedFor(store, host.settings().storeWait());
+                && !failureTracker.hasFailedFor(store, host.settings().storeWait());
     }
 
     List<KnownStore> awaitedStores(String key) {

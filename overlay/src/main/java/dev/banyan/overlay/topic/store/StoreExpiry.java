@@ -110,14 +110,14 @@ final class StoreExpiry {
         return true;
     }
 
-    private long deleteOverSizeLimit(long comingBytes) throws SQLException {
+    private long deleteOverSizeLimit(long incomingBytes) throws SQLException {
         for (int rule = 1; rule <= settings.retention().size(); rule++) {
             long limit = settings.rule(rule).maxBytes();
             if (limit != RetentionRule.UNLIMITED && counters.get("bytes-" + rule) > limit) {
                 return deleteOldest(rule, Long.MAX_VALUE);
             }
         }
-        return counters.get("bytes") + comingBytes > settings.maxBytes() ? evict() : 0;
+        return counters.get("bytes") + incomingBytes > settings.maxBytes() ? evict() : 0;
     }
 
     /** Evicts from the rule that holds the most bytes, so that busy topics displace only their own rule's messages. */
@@ -131,19 +131,19 @@ final class StoreExpiry {
                 return trimmed;
             }
         }
-        long unruled = counters.get("bytes");
-        int largest = 0;
+        long bytesWithoutRule = counters.get("bytes");
+        int largestRule = 0;
         long largestWeight = 0;
         for (int rule = 1; rule <= settings.retention().size(); rule++) {
             long bytes = counters.get("bytes-" + rule);
             long weight = settings.rule(rule).limitsMessages() ? bytes / COUNT_LIMITED_DIVISOR : bytes;
-            unruled -= bytes;
+            bytesWithoutRule -= bytes;
             if (weight > largestWeight) {
-                largest = rule;
+                largestRule = rule;
                 largestWeight = weight;
             }
         }
-        return deleteOldest(unruled >= largestWeight ? 0 : largest, Long.MAX_VALUE);
+        return deleteOldest(bytesWithoutRule >= largestWeight ? 0 : largestRule, Long.MAX_VALUE);
     }
 
     /** Before schema version 3, only the chunks are indexed by age, not the streams. */
@@ -159,7 +159,7 @@ final class StoreExpiry {
             }
             for (Map.Entry<Long, String> stream : oldest) {
                 if (!settings.rule(settings.ruleNumberOf(stream.getValue())).limitsMessages()) {
-                    return deleter.deleteHead(stream.getKey(), Long.MAX_VALUE);
+                    return deleter.deleteFromFirstChunk(stream.getKey(), Long.MAX_VALUE);
                 }
             }
         }
@@ -168,7 +168,7 @@ final class StoreExpiry {
     private long deleteOldest(int rule, long storedMillisMax) throws SQLException {
         long stream = sql.queryLong(
                 "SELECT id FROM streams WHERE rule = ? AND oldest <= ? ORDER BY oldest LIMIT 1", rule, storedMillisMax);
-        return stream == 0 ? 0 : deleter.deleteHead(stream, Long.MAX_VALUE);
+        return stream == 0 ? 0 : deleter.deleteFromFirstChunk(stream, Long.MAX_VALUE);
     }
 
     private long deleteTooOld(long nowMillis) throws SQLException {
@@ -186,7 +186,8 @@ final class StoreExpiry {
                 row -> Map.entry(row.getLong(1), row.getLong(2)));
         return due.isEmpty()
                 ? 0
-                : deleter.deleteHead(due.getFirst().getKey(), due.getFirst().getValue());
+                : deleter.deleteFromFirstChunk(
+                        due.getFirst().getKey(), due.getFirst().getValue());
     }
 
     /** Deletes a topic's messages beyond {@code max-messages}, up to the size of a transaction. Returns the deleted bytes. */
@@ -198,7 +199,7 @@ final class StoreExpiry {
                 break;
             }
             sql.update("UPDATE streams SET trimmed = max(trimmed, ?) WHERE id = ?", stream.getValue(), stream.getKey());
-            repeatUpTo(() -> deleter.deleteHead(stream.getKey(), stream.getValue()), left);
+            repeatUpTo(() -> deleter.deleteFromFirstChunk(stream.getKey(), stream.getValue()), left);
         }
         return before - counters.get("bytes");
     }
@@ -234,23 +235,23 @@ final class StoreExpiry {
         if (!more.get()) {
             forgetTombstones(tombstonesMax);
         }
-        boolean purgesDeleted =
+        boolean allPurgedDeleted =
                 sql.queryLong("SELECT id FROM streams INDEXED BY unerased WHERE head <= purged LIMIT 1") == 0;
-        return scrubber.step(nowMillis, deleter.deletions(), purgesDeleted) || more.get();
+        return scrubber.step(nowMillis, deleter.deletions(), allPurgedDeleted) || more.get();
     }
 
     private void forgetTombstones(int tombstonesMax) throws SQLException {
-        long state = counters.get("revision") + deleter.deletions();
-        if (state == changesAtTombstoneCheck && tombstonesMax == TOMBSTONES_MAX) {
+        long changes = counters.get("revision") + deleter.deletions();
+        if (changes == changesAtTombstoneCheck && tombstonesMax == TOMBSTONES_MAX) {
             return;
         }
-        long excess = sql.queryLong(
+        long newestExcessRevision = sql.queryLong(
                 "SELECT revision FROM streams WHERE messages = 0 ORDER BY revision DESC LIMIT 1 OFFSET ?",
                 tombstonesMax);
-        if (excess > 0) {
-            sql.transaction(() -> new ForgottenStreams(sql).forgetUpTo(excess));
+        if (newestExcessRevision > 0) {
+            sql.transaction(() -> new ForgottenStreams(sql).forgetUpTo(newestExcessRevision));
         }
-        changesAtTombstoneCheck = state;
+        changesAtTombstoneCheck = changes;
     }
 
     /** Whether no purged message is left in the file or its write-ahead log. */

@@ -42,10 +42,10 @@ final class StoreFile {
     private final StoreVolume volume;
     private final StoreSpace space;
     private final StoreClock clock;
-    private @Nullable OpenDatabase open;
+    private @Nullable OpenDatabase openDatabase;
     private boolean damaged;
     private boolean salvaging;
-    private long retryNanos;
+    private long nextRetryNanos;
     private long replacedNanos;
     private volatile String unavailableReason = "it is not open";
     private volatile long id;
@@ -61,7 +61,7 @@ final class StoreFile {
         this.space = new StoreSpace(
                 host, file, volume, () -> !isOnlyCopy.getAsBoolean() && deleteDamagedCopy("to make room"));
         this.clock = StoreClock.of(host);
-        this.retryNanos = host.nanos();
+        this.nextRetryNanos = host.nanos();
         this.replacedNanos = host.nanos() - REPLACEMENT_PAUSE.toNanos();
     }
 
@@ -94,10 +94,10 @@ final class StoreFile {
     }
 
     private OpenDatabase requireOpen() throws SQLException {
-        if (open == null || !unavailableReason.isEmpty()) {
+        if (openDatabase == null || !unavailableReason.isEmpty()) {
             throw new SQLException(unavailableReason);
         }
-        return open;
+        return openDatabase;
     }
 
     void requireSpace(List<StoreUpdate> updates) throws SQLException {
@@ -118,12 +118,12 @@ final class StoreFile {
         tryOpen(false);
     }
 
-    /** Repeats a failed {@link #open} or replaces a damaged file, if that is due. Returns whether the database has become usable. */
+    /** Repeats a failed {@link #openDatabase} or replaces a damaged file, if that is due. Returns whether the database has become usable. */
     boolean recover() {
         expireDamagedCopy();
         boolean due = damaged
                 ? host.hasElapsed(REPLACEMENT_PAUSE, replacedNanos)
-                : open == null && host.nanos() - retryNanos >= 0;
+                : openDatabase == null && host.nanos() - nextRetryNanos >= 0;
         if (due) {
             tryOpen(damaged);
         }
@@ -156,7 +156,7 @@ final class StoreFile {
                 setAside();
             }
             OpenDatabase opened = connect();
-            open = opened;
+            openDatabase = opened;
             if (salvaging || (Files.exists(damagedCopy) && new StoreCounters(opened.sql()).get(SALVAGING) != 0)) {
                 salvage(opened);
             }
@@ -166,7 +166,7 @@ final class StoreFile {
             close();
             unavailableReason = "cannot open " + file + ": " + e.getMessage();
             recordFailure(e);
-            retryNanos = host.nanos() + Math.max(RETRY_PAUSE.toNanos(), RETRY_FACTOR * (host.nanos() - beganNanos));
+            nextRetryNanos = host.nanos() + Math.max(RETRY_PAUSE.toNanos(), RETRY_FACTOR * (host.nanos() - beganNanos));
         }
     }
 
@@ -174,7 +174,7 @@ final class StoreFile {
         AtomicFile.at(Objects.requireNonNull(file.getParent()))
                 .withPermissions("rwx------")
                 .createDirectories();
-        Sqlite sql = connectWithEmptyLog();
+        Sqlite sql = connectWithEmptyWal();
         try {
             if (StoreSchema.isOutdated(sql)) {
                 space.prepareMigration(sql);
@@ -193,14 +193,14 @@ final class StoreFile {
             return new OpenDatabase(sql, database);
         } catch (IOException | SQLException | RuntimeException e) {
             if (Sqlite.isFull(e)) {
-                space.migrationDidNotFit();
+                space.raiseMigrationEstimate();
             }
             sql.close();
             throw e;
         }
     }
 
-    private Sqlite connectWithEmptyLog() throws IOException, SQLException {
+    private Sqlite connectWithEmptyWal() throws IOException, SQLException {
         StuckLog.applyDetached(file, FileChannel::open);
         Sqlite sql = new Sqlite(file);
         long stuckFrames;
@@ -247,15 +247,15 @@ final class StoreFile {
     private void salvage(OpenDatabase into) throws SQLException {
         StoreCounters counters = new StoreCounters(into.sql());
         counters.set(SALVAGING, 1);
-        boolean alone = isOnlyCopy.getAsBoolean();
-        if (alone) {
+        boolean lacksOtherStore = isOnlyCopy.getAsBoolean();
+        if (lacksOtherStore) {
             into.database().recordUnknownLoss(host.millis());
         }
         long messages = 0;
         boolean fits = true;
         try (StoreSalvage salvage = new StoreSalvage(damagedCopy)) {
             into.database().purges().apply(salvage.purges());
-            List<StoreUpdate> first = alone || hasRoomForSalvage() ? salvage.nextBatch() : List.of();
+            List<StoreUpdate> first = lacksOtherStore || hasRoomForSalvage() ? salvage.nextBatch() : List.of();
             for (List<StoreUpdate> batch = first; !batch.isEmpty(); batch = salvage.nextBatch()) {
                 if (!hasRoomForBatch(into, batch)) {
                     fits = false;
@@ -308,8 +308,8 @@ final class StoreFile {
     }
 
     void close() {
-        OpenDatabase closing = open;
-        open = null;
+        OpenDatabase closing = openDatabase;
+        openDatabase = null;
         if (unavailableReason.isEmpty()) {
             unavailableReason = "it is closed";
         }

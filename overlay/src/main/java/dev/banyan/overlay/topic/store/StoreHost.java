@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  *
  * @param directory for this group's files; empty without a state directory
  * @param loop runs one task at a time, none of which blocks
- * @param threads runs tasks that block
+ * @param blockingExecutor runs tasks that block
  * @param millisClock milliseconds since 1970
  */
 record StoreHost(
@@ -26,7 +26,7 @@ record StoreHost(
         DurableSettings settings,
         LiveStreams streams,
         Executor loop,
-        Executor threads,
+        Executor blockingExecutor,
         LongSupplier nanoClock,
         LongSupplier millisClock,
         String group,

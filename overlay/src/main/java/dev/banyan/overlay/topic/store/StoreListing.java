@@ -20,7 +20,7 @@ final class StoreListing {
         void pageReceived(List<StreamSummary> streams, boolean forgotten);
 
         /** Ends a pass, which is complete if every store that is still awaited has responded. */
-        void passEnded(boolean complete);
+        void passEnded(boolean passComplete);
 
         /** Called after each response, so that the owner can make progress and request the next page. */
         void advance();
@@ -30,23 +30,23 @@ final class StoreListing {
     private final ReadPosition position;
     private final Owner owner;
     private final boolean withContent;
-    private final Queue<KnownStore> remaining = new ArrayDeque<>();
+    private final Queue<KnownStore> storesLeftInPass = new ArrayDeque<>();
 
     /** By node, the ID of the store whose last page has been received at least once. */
     private final Map<String, Long> listedStoreIds = new HashMap<>();
 
     private Duration pause = Duration.ZERO;
-    private long endedNanos;
+    private long pauseStartNanos;
     /** The lowest logical clock value that the stores reported with their last pages in this pass. */
     private long passClock;
 
     private long backoffResetNanos;
-    private boolean due = true;
-    private boolean complete;
-    private boolean asking;
+    private boolean anotherPassWanted = true;
+    private boolean passComplete;
+    private boolean requestOutstanding;
 
     /** Whether the outstanding request was sent before the last call of {@link #invalidate}. */
-    private boolean stale;
+    private boolean requestStale;
 
     private boolean cancelled;
 
@@ -55,37 +55,37 @@ final class StoreListing {
         this.position = position;
         this.withContent = withContent;
         this.owner = owner;
-        this.endedNanos = context.host.nanos();
-        this.backoffResetNanos = endedNanos;
+        this.pauseStartNanos = context.host.nanos();
+        this.backoffResetNanos = pauseStartNanos;
     }
 
     /** Requests a pass without a pause, and resets the backoff. */
     void requestPassNow() {
         pause = Duration.ZERO;
         backoffResetNanos = context.host.nanos();
-        due = true;
+        anotherPassWanted = true;
     }
 
     /** Requests one more pass, after the current pause. */
     void requestPassLater() {
-        if (!due) {
-            due = true;
-            endedNanos = context.host.nanos();
+        if (!anotherPassWanted) {
+            anotherPassWanted = true;
+            pauseStartNanos = context.host.nanos();
         }
     }
 
-    boolean isAsking() {
-        return asking;
+    boolean hasOutstandingRequest() {
+        return requestOutstanding;
     }
 
     boolean isInPass() {
-        return !remaining.isEmpty();
+        return !storesLeftInPass.isEmpty();
     }
 
     /** Makes every store {@linkplain #pendingStores pending} until a later request has returned its last page. */
     void invalidate() {
         listedStoreIds.clear();
-        stale = true;
+        requestStale = true;
     }
 
     void cancel() {
@@ -101,67 +101,71 @@ final class StoreListing {
 
     /** Requests the next page, if one is due. */
     void requestNextPage() {
-        if (asking || cancelled || (remaining.isEmpty() && !(due && context.host.hasElapsed(pause, endedNanos)))) {
+        if (requestOutstanding
+                || cancelled
+                || (storesLeftInPass.isEmpty()
+                        && !(anotherPassWanted && context.host.hasElapsed(pause, pauseStartNanos)))) {
             return;
         }
-        if (remaining.isEmpty()) {
+        if (storesLeftInPass.isEmpty()) {
             List<KnownStore> stores = context.catalog.storesOf(position.key);
-            stores.stream().filter(KnownStore::online).forEach(remaining::add);
-            complete = stores.stream().allMatch(store -> store.online() || !context.isAwaited(store));
+            stores.stream().filter(KnownStore::online).forEach(storesLeftInPass::add);
+            passComplete = stores.stream().allMatch(store -> store.online() || !context.isAwaited(store));
             passClock = Long.MAX_VALUE;
             // Keep polling: a store can still obtain earlier messages for as long as other nodes retain them.
-            due = !context.host.hasElapsed(context.host.settings().outageMax().multipliedBy(2), backoffResetNanos)
-                    || pause.toNanos() < BACKOFF.maxNanos();
+            anotherPassWanted =
+                    !context.host.hasElapsed(context.host.settings().outageMax().multipliedBy(2), backoffResetNanos)
+                            || pause.toNanos() < BACKOFF.maxNanos();
             pause = Duration.ofNanos(BACKOFF.nextNanos(pause.toNanos()));
         }
-        KnownStore store = remaining.peek();
+        KnownStore store = storesLeftInPass.peek();
         if (store == null) {
             endPass();
         } else {
-            asking = true;
-            stale = false;
+            requestOutstanding = true;
+            requestStale = false;
             position.startListing(store);
             // Ask for inline messages only if no store is responsive; otherwise read them in the stored order.
             boolean inline =
                     withContent && context.responsiveStores(position.key).isEmpty();
             context.client.ask(
-                    store, position.nextPageRequest(store.id(), inline), response -> received(store, response));
+                    store, position.nextPageRequest(store.id(), inline), response -> onResponse(store, response));
         }
     }
 
-    private void received(KnownStore store, StoreMessage response) {
-        asking = false;
+    private void onResponse(KnownStore store, StoreMessage response) {
+        requestOutstanding = false;
         if (cancelled) {
             return;
         }
         if (response instanceof StoreMessage.Page page) {
-            due |= page.unwritten();
+            anotherPassWanted |= page.unwritten();
             owner.pageReceived(page.streams(), position.advance(store.id(), page));
-            if (!page.more() && !stale) {
+            if (!page.more() && !requestStale) {
                 listedStoreIds.put(store.node(), store.id());
                 passClock = Math.min(passClock, page.clock());
-                remaining.remove();
+                storesLeftInPass.remove();
             }
         } else {
-            complete &= !context.isAwaited(store);
-            due = true;
+            passComplete &= !context.isAwaited(store);
+            anotherPassWanted = true;
             if (context.isResponsive(store)) {
                 pause = Duration.ofNanos(BACKOFF.firstNanos());
             }
-            remaining.remove();
+            storesLeftInPass.remove();
         }
-        if (remaining.isEmpty()) {
+        if (storesLeftInPass.isEmpty()) {
             endPass();
         }
         owner.advance();
     }
 
     private void endPass() {
-        endedNanos = context.host.nanos();
-        due |= !complete;
-        if (complete && passClock != Long.MAX_VALUE) {
+        pauseStartNanos = context.host.nanos();
+        anotherPassWanted |= !passComplete;
+        if (passComplete && passClock != Long.MAX_VALUE) {
             position.listedStamp = passClock;
         }
-        owner.passEnded(complete);
+        owner.passEnded(passComplete);
     }
 }

@@ -31,11 +31,11 @@ final class StoreLog {
 
     /** Adds a mark, unless an earlier one covers it, and deletes the marks that the new mark makes redundant. In the caller's transaction. */
     void add(long stream, String topic, long last, long stamp) throws SQLException {
-        long known = stampOf(stream, last);
-        if (known != 0 && known <= stamp) {
+        long existingStamp = stampOf(stream, last);
+        if (existingStamp != 0 && existingStamp <= stamp) {
             return;
         }
-        if (known != 0) {
+        if (existingStamp != 0) {
             sql.update(
                     "DELETE FROM marks WHERE stream = ? AND last > ? AND last <= ?",
                     stream,

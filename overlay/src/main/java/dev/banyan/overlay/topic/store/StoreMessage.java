@@ -139,12 +139,12 @@ sealed interface StoreMessage {
             long clock,
             boolean unwritten)
             implements StoreMessage {
-        Page withStreams(List<StreamSummary> some) {
-            return new Page(some, revision, more, forgottenRevision, forgottenMicros, epoch, clock, unwritten);
+        Page withStreams(List<StreamSummary> newStreams) {
+            return new Page(newStreams, revision, more, forgottenRevision, forgottenMicros, epoch, clock, unwritten);
         }
 
-        Page withUnwritten(boolean some) {
-            return new Page(streams, revision, more, forgottenRevision, forgottenMicros, epoch, clock, some);
+        Page withUnwritten(boolean hasUnwritten) {
+            return new Page(streams, revision, more, forgottenRevision, forgottenMicros, epoch, clock, hasUnwritten);
         }
 
         @Override

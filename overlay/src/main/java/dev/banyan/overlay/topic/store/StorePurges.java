@@ -45,13 +45,13 @@ final class StorePurges {
                 row.getString("proof"));
     }
 
-    private long stampOf(String key) throws SQLException {
+    private long purgeStampOf(String key) throws SQLException {
         return sql.queryLong("SELECT stamp FROM purges WHERE key = ?", (Object) encodeKey(key));
     }
 
     /** Whether a purge is valid, and later than any known purge with the same key. */
     boolean isNew(Purge purge) throws SQLException {
-        return purge.isValid() && purge.stamp() > stampOf(purge.key());
+        return purge.isValid() && purge.stamp() > purgeStampOf(purge.key());
     }
 
     /** Applies the purges that are new, each in one transaction. */
@@ -91,8 +91,8 @@ final class StorePurges {
                         .filter(pattern::matches)
                         .toList();
         for (String topic : topics) {
-            for (long stream : sql.query("SELECT id FROM streams WHERE topic = ?", row -> row.getLong(1), topic)) {
-                purgeUpTo(stream, log.lastAt(stream, purge.stamp()));
+            for (long streamId : sql.query("SELECT id FROM streams WHERE topic = ?", row -> row.getLong(1), topic)) {
+                markPurgedUpTo(streamId, log.lastAt(streamId, purge.stamp()));
             }
         }
     }
@@ -121,18 +121,18 @@ final class StorePurges {
      * Applies the known purges to messages with a past stamp, from another store's mark or from a write that is
      * retried. Runs in the caller's transaction.
      */
-    void applyToMark(long stream, String topic, long last, long stamp) throws SQLException {
-        boolean covered = stamp <= stampOf(topic)
+    void applyToMark(long streamId, String topic, long last, long stamp) throws SQLException {
+        boolean covered = stamp <= purgeStampOf(topic)
                 || sql.query("SELECT * FROM purges WHERE pattern = 1 AND stamp >= ?", StorePurges::read, stamp).stream()
                         .anyMatch(purge -> TopicFilter.selects(purge.key(), topic));
         if (covered) {
-            purgeUpTo(stream, last);
+            markPurgedUpTo(streamId, last);
         }
     }
 
     /** Also raises the revision to notify subscriptions, or they could get the messages from other nodes' memory. */
-    private void purgeUpTo(long stream, long last) throws SQLException {
-        if (last > sql.queryLong("SELECT purged FROM streams WHERE id = ?", stream)) {
+    private void markPurgedUpTo(long streamId, long last) throws SQLException {
+        if (last > sql.queryLong("SELECT purged FROM streams WHERE id = ?", streamId)) {
             long revision = clock.next();
             counters.raise("revision", revision);
             counters.add(StoreScrubber.UNSCRUBBED, 1);
@@ -140,7 +140,7 @@ final class StorePurges {
                     "UPDATE streams SET purged = ?1, last = max(coalesce(last, 0), ?1), revision = ?2 WHERE id = ?3",
                     last,
                     revision,
-                    stream);
+                    streamId);
         }
     }
 

@@ -60,7 +60,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
         write(StoreUpdate.ofChunk(stream, chunk), _ -> {
             unsyncedBytes -= chunk.bytes().length;
             if (feed != null) {
-                feed.grant();
+                feed.grantIfDue();
             }
         });
     }

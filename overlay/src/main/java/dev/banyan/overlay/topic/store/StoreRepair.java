@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreRepair {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private record Hole(StreamSummary source, long from, long to) {}
+    private record Hole(StreamSummary peerSummary, long from, long to) {}
 
     private final StoreHost host;
     private final TopicStore store;
@@ -27,7 +27,7 @@ final class StoreRepair {
     private final KnownStore progressKey;
 
     private @Nullable Runnable nextStep = this::startRound;
-    private long pausedNanos;
+    private long pauseStartNanos;
     private long marksCopiedUpTo;
     private long storeId;
     /** The revision after which the current page begins. */
@@ -39,12 +39,12 @@ final class StoreRepair {
         this.client = client;
         this.peer = peer;
         this.progressKey = peer.withId(peer.id() + host.listedStores().digestFor(peer.node()));
-        this.pausedNanos = host.nanos() - INTERVAL.toNanos();
+        this.pauseStartNanos = host.nanos() - INTERVAL.toNanos();
     }
 
     void tick() {
         Runnable step = nextStep;
-        if (step != null && host.hasElapsed(INTERVAL, pausedNanos)) {
+        if (step != null && host.hasElapsed(INTERVAL, pauseStartNanos)) {
             nextStep = null;
             step.run();
         }
@@ -52,7 +52,7 @@ final class StoreRepair {
 
     private void continueAfterPause(Runnable step) {
         nextStep = step;
-        pausedNanos = host.nanos();
+        pauseStartNanos = host.nanos();
     }
 
     /** Accesses the database. Restarts the round if that fails, or if the database has been replaced since the round began. */
@@ -129,7 +129,7 @@ final class StoreRepair {
     private void copyPage(StoreMessage.Page page) {
         write(
                 page.streams().stream()
-                        .map(source -> StoreUpdate.ofPeerCopy(source, source.content()))
+                        .map(peerSummary -> StoreUpdate.ofPeerCopy(peerSummary, peerSummary.content()))
                         .toList(),
                 () -> access(database -> findHoles(database, page), holes -> fillHoles(holes, page.revision())));
     }
@@ -146,11 +146,11 @@ final class StoreRepair {
 
     private static Deque<Hole> findHoles(MessageDatabase database, StoreMessage.Page page) throws SQLException {
         Deque<Hole> holes = new ArrayDeque<>();
-        for (StreamSummary source : page.streams()) {
-            NumberRanges own = database.syncedRanges(source.stream());
-            for (NumberRanges.Range range : source.synced().ranges()) {
+        for (StreamSummary peerSummary : page.streams()) {
+            NumberRanges own = database.syncedRanges(peerSummary.stream());
+            for (NumberRanges.Range range : peerSummary.synced().ranges()) {
                 own.missing(range.from(), range.to())
-                        .forEach(missing -> holes.add(new Hole(source, missing.from(), missing.to())));
+                        .forEach(missing -> holes.add(new Hole(peerSummary, missing.from(), missing.to())));
             }
         }
         return holes;
@@ -164,7 +164,7 @@ final class StoreRepair {
         }
         client.ask(
                 peer,
-                new StoreMessage.Read(hole.source().stream(), hole.from(), hole.to(), StoreMessage.ANY_TIME),
+                new StoreMessage.Read(hole.peerSummary().stream(), hole.from(), hole.to(), StoreMessage.ANY_TIME),
                 response -> {
                     if (!(response instanceof StoreMessage.Content content)) {
                         continueAfterPause(this::startRound);
@@ -175,9 +175,11 @@ final class StoreRepair {
                             ? (content.last() >= hole.from() ? content.last() : hole.to())
                             : chunks.getLast().last();
                     if (reached < hole.to()) {
-                        holes.addFirst(new Hole(hole.source(), reached + 1, hole.to()));
+                        holes.addFirst(new Hole(hole.peerSummary(), reached + 1, hole.to()));
                     }
-                    write(List.of(StoreUpdate.ofPeerCopy(hole.source(), chunks)), () -> fillHoles(holes, revision));
+                    write(
+                            List.of(StoreUpdate.ofPeerCopy(hole.peerSummary(), chunks)),
+                            () -> fillHoles(holes, revision));
                 });
     }
 }

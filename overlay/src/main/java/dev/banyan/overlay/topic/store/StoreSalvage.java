@@ -24,7 +24,7 @@ final class StoreSalvage implements AutoCloseable {
     private boolean ended;
 
     /** The end updates of partly read streams. Returned last, or all of a stream's messages would get one stamp. */
-    private final Map<StreamKey, StoreUpdate> unfinished = new HashMap<>();
+    private final Map<StreamKey, StoreUpdate> deferredStreamEnds = new HashMap<>();
 
     private final List<UnwrittenUpdates.Arrival> marks = new ArrayList<>();
 
@@ -63,8 +63,8 @@ final class StoreSalvage implements AutoCloseable {
             }
         }
         if (ended) {
-            batch.addAll(unfinished.values());
-            unfinished.clear();
+            batch.addAll(deferredStreamEnds.values());
+            deferredStreamEnds.clear();
         }
         return batch;
     }
@@ -103,34 +103,35 @@ final class StoreSalvage implements AutoCloseable {
     }
 
     /** Returns a stream's last purged number. Purged messages may still be in the file, because deletion follows some time after the purge. */
-    private long lastPurged(long stream) {
+    private long lastPurged(long streamRowId) {
         try {
-            return sql.queryLong("SELECT purged FROM streams WHERE id = ?", stream);
+            return sql.queryLong("SELECT purged FROM streams WHERE id = ?", streamRowId);
         } catch (SQLException unknown) {
             return 0;
         }
     }
 
-    private Optional<StoreUpdate> toUpdate(long stream, Chunk chunk) {
+    private Optional<StoreUpdate> toUpdate(long streamRowId, Chunk chunk) {
         try {
             return sql.queryFirst(
                             "SELECT topic, node, life, number, last, closed FROM streams WHERE id = ?",
                             row -> StoreUpdate.ofLastNumber(StreamRow.readKey(row), row.getLong(5), row.getBoolean(6)),
-                            stream)
-                    .map(end -> toUpdate(end, chunk));
+                            streamRowId)
+                    .map(streamEnd -> toUpdate(streamEnd, chunk));
         } catch (SQLException | RuntimeException unreadable) {
-            return Optional.ofNullable(readKeyIndex().get(stream)).map(key -> StoreUpdate.ofChunk(key, chunk));
+            return Optional.ofNullable(readKeyIndex().get(streamRowId)).map(key -> StoreUpdate.ofChunk(key, chunk));
         }
     }
 
-    private StoreUpdate toUpdate(StoreUpdate end, Chunk chunk) {
-        boolean isLast = chunk.last() >= end.last();
+    private StoreUpdate toUpdate(StoreUpdate streamEnd, Chunk chunk) {
+        boolean isLast = chunk.last() >= streamEnd.last();
         if (isLast) {
-            unfinished.remove(end.stream());
-        } else if (unfinished.size() < STREAMS_MAX) {
-            unfinished.put(end.stream(), end);
+            deferredStreamEnds.remove(streamEnd.stream());
+        } else if (deferredStreamEnds.size() < STREAMS_MAX) {
+            deferredStreamEnds.put(streamEnd.stream(), streamEnd);
         }
-        return new StoreUpdate(end.stream(), List.of(chunk), chunk.last(), isLast && end.closed(), chunk.micros());
+        return new StoreUpdate(
+                streamEnd.stream(), List.of(chunk), chunk.last(), isLast && streamEnd.closed(), chunk.micros());
     }
 
     /** Reads the streams' keys from the table's unique index, which may have survived if the table is unreadable. */

@@ -123,8 +123,8 @@ final class StoreSchema {
 
     /** Whether the file is of an earlier release. Blocks. */
     static boolean isOutdated(Sqlite sql) throws SQLException {
-        long found = sql.queryLong("PRAGMA user_version");
-        return found > 0 && found < MIGRATIONS.size();
+        long fileVersion = sql.queryLong("PRAGMA user_version");
+        return fileVersion > 0 && fileVersion < MIGRATIONS.size();
     }
 
     /** Gives the store a new ID. Blocks. */
@@ -138,18 +138,18 @@ final class StoreSchema {
      * @throws IOException if the file is of a later release
      */
     static void migrate(Sqlite sql) throws SQLException, IOException {
-        int found = (int) sql.queryLong("PRAGMA user_version");
-        if (found < 0 || found >= MIGRATIONS.size()) {
-            Encoding.checkVersion(found, MIGRATIONS.size());
+        int fileVersion = (int) sql.queryLong("PRAGMA user_version");
+        if (fileVersion < 0 || fileVersion >= MIGRATIONS.size()) {
+            Encoding.checkVersion(fileVersion, MIGRATIONS.size());
             sql.executeScript(ADD_KEYS);
             return;
         }
         sql.transaction(() -> {
-            for (String script : MIGRATIONS.subList(found, MIGRATIONS.size())) {
+            for (String script : MIGRATIONS.subList(fileVersion, MIGRATIONS.size())) {
                 sql.executeScript(script);
             }
             sql.executeScript(ADD_KEYS);
-            if (found == 0) {
+            if (fileVersion == 0) {
                 assignId(sql);
             }
             sql.executeScript("PRAGMA user_version = " + MIGRATIONS.size());

@@ -45,13 +45,14 @@ final class StoreScrubber {
      * Continues a pass, shrinks the file or truncates its log, as needed. Returns whether more work is due.
      *
      * @param deletions changes whenever messages are deleted
-     * @param purgesDeleted whether no purged message is still stored
+     * @param allPurgedDeleted whether no purged message is still stored
      */
-    boolean step(long nowMillis, long deletions, boolean purgesDeleted) throws SQLException {
+    boolean step(long nowMillis, long deletions, boolean allPurgedDeleted) throws SQLException {
         passStartMillis = passStartMillis == 0 ? nowMillis : passStartMillis;
-        long purges = purgesDeleted ? counters.get(UNSCRUBBED) : 0;
-        boolean expired = deletions != deletionsAtPass && Math.abs(nowMillis - passStartMillis) >= PASS_INTERVAL_MILLIS;
-        if (purges > passPurges || (nextPage == 0 && (purges > 0 || expired))) {
+        long purges = allPurgedDeleted ? counters.get(UNSCRUBBED) : 0;
+        boolean isPeriodicPassDue =
+                deletions != deletionsAtPass && Math.abs(nowMillis - passStartMillis) >= PASS_INTERVAL_MILLIS;
+        if (purges > passPurges || (nextPage == 0 && (purges > 0 || isPeriodicPassDue))) {
             nextPage = UnusedSpace.FIRST_MAP_PAGE;
             passPurges = purges;
             deletionsAtPass = deletions;

@@ -28,17 +28,17 @@ final class StoreSearch {
 
     private final StoreContext context;
     private final StoreMessage.Read request;
-    private final Consumer<Finding> done;
+    private final Consumer<Finding> onDone;
     private final Iterator<KnownStore> stores;
-    private List<Chunk> earliest = List.of();
+    private List<Chunk> earliestChunks = List.of();
     private long missingTo;
     private Removed removed = Removed.NONE;
     private Outlook outlook = Outlook.GONE;
 
-    StoreSearch(StoreContext context, StoreMessage.Read request, Consumer<Finding> done) {
+    StoreSearch(StoreContext context, StoreMessage.Read request, Consumer<Finding> onDone) {
         this.context = context;
         this.request = request;
-        this.done = done;
+        this.onDone = onDone;
         this.stores = context.catalog.storesOf(request.stream().topic()).iterator();
         this.missingTo = request.to();
     }
@@ -47,15 +47,15 @@ final class StoreSearch {
         while (stores.hasNext()) {
             KnownStore store = stores.next();
             if (store.online()) {
-                context.client.ask(store, request, response -> received(store, response));
+                context.client.ask(store, request, response -> onResponse(store, response));
                 return;
             }
             noteNoResponse(store);
         }
-        Finding finding = removed.upTo() >= request.from()
-                ? new Finding(earliest, 0, Math.min(missingTo, removed.upTo()), Outlook.GONE)
-                : new Finding(earliest, 0, missingTo, outlook);
-        context.host.loop().execute(() -> done.accept(finding));
+        Finding finding = removed.lastRemoved() >= request.from()
+                ? new Finding(earliestChunks, 0, Math.min(missingTo, removed.lastRemoved()), Outlook.GONE)
+                : new Finding(earliestChunks, 0, missingTo, outlook);
+        context.host.loop().execute(() -> onDone.accept(finding));
     }
 
     private void noteNoResponse(KnownStore store) {
@@ -66,23 +66,23 @@ final class StoreSearch {
         }
     }
 
-    private void received(KnownStore store, StoreMessage response) {
+    private void onResponse(KnownStore store, StoreMessage response) {
         if (response instanceof StoreMessage.Content content) {
             long first = content.chunks().isEmpty()
                     ? Long.MAX_VALUE
                     : content.chunks().getFirst().first();
             if (first <= request.from() || content.tooEarly() >= request.from()) {
-                done.accept(new Finding(content.chunks(), content.tooEarly(), 0, Outlook.GONE));
+                onDone.accept(new Finding(content.chunks(), content.tooEarly(), 0, Outlook.GONE));
                 return;
             }
             Removed reported = Objects.requireNonNullElse(content.removed(), Removed.NONE);
             if (reported.purged() >= request.from()) {
-                done.accept(new Finding(content.chunks(), 0, reported.purged(), Outlook.GONE));
+                onDone.accept(new Finding(content.chunks(), 0, reported.purged(), Outlook.GONE));
                 return;
             }
-            removed = reported.upTo() > removed.upTo() ? reported : removed;
+            removed = reported.lastRemoved() > removed.lastRemoved() ? reported : removed;
             if (first - 1 <= missingTo) {
-                earliest = content.chunks();
+                earliestChunks = content.chunks();
                 missingTo = first - 1;
             }
             if (content.last() >= request.from()) {

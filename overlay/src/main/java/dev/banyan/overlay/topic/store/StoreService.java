@@ -52,7 +52,7 @@ final class StoreService {
     private final boolean startedWithoutStores;
     private final long joinedNanos;
     private Optional<KnownStore> announcement;
-    private boolean ticking;
+    private boolean isTickScheduled;
     private boolean stopped;
 
     /**
@@ -62,7 +62,7 @@ final class StoreService {
      */
     StoreService(DurableTopics.Wiring wiring, long joinedNanos, BooleanSupplier awaitsContact) {
         Executor serial = new SerialExecutor(ListenerThreads.POOL);
-        Executor files = new SerialExecutor(ListenerThreads.POOL);
+        Executor fileExecutor = new SerialExecutor(ListenerThreads.POOL);
         DurableSettings settings = wiring.settings();
         this.host = new StoreHost(
                 wiring.node(),
@@ -78,15 +78,15 @@ final class StoreService {
                 wiring.signatures());
 
         this.announcements = wiring.tables().reservedTable(DurableTopics.TABLE, TopicCodec.cbor(KnownStore.class));
-        this.catalog = new StoreCatalog(host, files, joinedNanos);
-        this.names = new DurableNames(host, files);
+        this.catalog = new StoreCatalog(host, fileExecutor, joinedNanos);
+        this.names = new DurableNames(host, fileExecutor);
         this.store = settings.patterns().isEmpty() ? null : open(host, StoreVolume.of(wiring.budget()), catalog);
         String address = TopicFilter.INTERNAL_PREFIX
                 + Long.toHexString(ThreadLocalRandom.current().nextLong());
         // A node that no longer stores topics must announce that, or the other nodes would wait for its store.
-        boolean advertises = store != null
+        boolean mustAnnounce = store != null
                 || catalog.all().stream().anyMatch(known -> known.node().equals(wiring.node()));
-        this.announcement = advertises
+        this.announcement = mustAnnounce
                 ? Optional.of(new KnownStore(
                         wiring.node(),
                         store == null ? 0 : announcedId(store, catalog, wiring.node()),
@@ -105,14 +105,14 @@ final class StoreService {
                 store == null ? null : store::serve,
                 new ResponseSignatures(host, () -> announcement, store == null ? null : store.clock()));
         this.client = new VerifyingClient(host, wiring.verifier(), calls);
-        this.context = new StoreContext(host, catalog, client, awaitsContact, this::startTicks);
+        this.context = new StoreContext(host, catalog, client, awaitsContact, this::scheduleTick);
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
         this.purgeSync = store == null ? null : new PurgeSync(context, store);
-        this.lags = new MeasuredLags(host, names, survey::lag);
+        this.lags = new MeasuredLags(host, names, survey::measureLag);
         this.startedWithoutStores = catalog.all().isEmpty();
         this.joinedNanos = joinedNanos;
-        catalog.online(announcement.stream().toList());
+        catalog.setOnline(announcement.stream().toList());
     }
 
     /** Returns the store ID to announce. A store that cannot be opened keeps its last ID, because its messages may yet become readable. */
@@ -188,9 +188,9 @@ final class StoreService {
                     if (startedWithoutStores
                             && childStores.length > 0
                             && !host.hasElapsed(host.settings().storeWait(), joinedNanos)) {
-                        learn("a child", childStores);
+                        importStoreList("a child", childStores);
                     }
-                    Optional.ofNullable(handshake).ifPresent(ClockHandshake::storesListed);
+                    Optional.ofNullable(handshake).ifPresent(ClockHandshake::onStoresListed);
                     return catalog.export(bytesMax);
                 },
                 host.loop());
@@ -199,13 +199,13 @@ final class StoreService {
     CompletableFuture<Void> learnFromParent(String parent, byte[] stores) {
         return CompletableFuture.runAsync(
                 () -> runGuarded(() -> {
-                    List<KnownStore> known = learn(parent, stores);
-                    Optional.ofNullable(handshake).ifPresent(waiting -> waiting.storesListedByParent(known));
+                    List<KnownStore> known = importStoreList(parent, stores);
+                    Optional.ofNullable(handshake).ifPresent(waiting -> waiting.onStoresListedByParent(known));
                 }),
                 host.loop());
     }
 
-    private List<KnownStore> learn(String from, byte[] stores) {
+    private List<KnownStore> importStoreList(String from, byte[] stores) {
         List<KnownStore> learned = List.of();
         try {
             learned = catalog.importStores(stores);
@@ -218,7 +218,7 @@ final class StoreService {
 
     private void storesChanged() {
         if (!stopped) {
-            catalog.online(Stream.concat(
+            catalog.setOnline(Stream.concat(
                             announcements.all().stream()
                                     .filter(entry -> entry.alive()
                                             && entry.member()
@@ -232,12 +232,12 @@ final class StoreService {
         }
     }
 
-    void startTicks() {
-        if (!ticking) {
-            ticking = true;
+    void scheduleTick() {
+        if (!isTickScheduled) {
+            isTickScheduled = true;
             CompletableFuture.delayedExecutor(TICK.toMillis(), TimeUnit.MILLISECONDS, host.loop())
                     .execute(() -> {
-                        ticking = false;
+                        isTickScheduled = false;
                         tick();
                     });
         }
@@ -256,13 +256,13 @@ final class StoreService {
                     .contains(true);
         } finally {
             if (busy) {
-                startTicks();
+                scheduleTick();
             }
         }
     }
 
-    private void maintain(TopicStore own) {
-        own.tick();
+    private void maintain(TopicStore ownStore) {
+        ownStore.tick();
         Optional.ofNullable(purgeSync).ifPresent(PurgeSync::tick);
         recorders.forEach(StoreRecorder::tick);
         Optional.ofNullable(handshake).ifPresent(ClockHandshake::tick);
@@ -271,8 +271,8 @@ final class StoreService {
                 .toList();
         repairs.keySet().retainAll(peers);
         peers.forEach(peer ->
-                repairs.computeIfAbsent(peer, _ -> startRepair(own, peer)).tick());
-        own.setPeerProgress(peerProgress());
+                repairs.computeIfAbsent(peer, _ -> startRepair(ownStore, peer)).tick());
+        ownStore.setPeerProgress(peerProgress());
     }
 
     /**
@@ -287,28 +287,29 @@ final class StoreService {
         }
     }
 
-    private StoreRepair startRepair(TopicStore own, KnownStore peer) {
+    private StoreRepair startRepair(TopicStore ownStore, KnownStore peer) {
         if (peer.disagreesWith(host.settings())) {
             LOG.warn(
                     "node {} stores the same topics with other rules in banyan.topic.durable-retention, so some messages will have fewer copies; give all stores the same rules",
                     peer.node());
         }
-        return new StoreRepair(host, own, client, peer);
+        return new StoreRepair(host, ownStore, client, peer);
     }
 
     private PeerProgress peerProgress() {
         // Until discovery is over, there may be unknown peers, so the progress over all peers is 0.
-        long online = Long.MAX_VALUE;
-        long all = context.isDiscoveryOver(joinedNanos) ? Long.MAX_VALUE : 0;
+        long copiedFromResponsive = Long.MAX_VALUE;
+        long copiedFromAll = context.isDiscoveryOver(joinedNanos) ? Long.MAX_VALUE : 0;
         for (KnownStore peer : catalog.sharingTopicsWith(host.settings().patterns())) {
             if (!peer.node().equals(host.node())) {
                 StoreRepair repair = repairs.get(peer);
                 long copied = repair == null ? 0 : repair.marksCopiedUpTo();
-                all = Math.min(all, copied);
-                online = context.isResponsive(peer) ? Math.min(online, copied) : online;
+                copiedFromAll = Math.min(copiedFromAll, copied);
+                copiedFromResponsive =
+                        context.isResponsive(peer) ? Math.min(copiedFromResponsive, copied) : copiedFromResponsive;
             }
         }
-        return new PeerProgress(online, all);
+        return new PeerProgress(copiedFromResponsive, copiedFromAll);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // closing the store does not fail

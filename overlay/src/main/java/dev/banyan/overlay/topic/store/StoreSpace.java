@@ -63,10 +63,10 @@ final class StoreSpace {
         sql.checkpoint();
         // At durable-max-bytes, each write deletes as many old bytes as it adds, so the file does not grow.
         boolean atLimit = storedBytes(sql) + bytes / 2 > host.settings().maxBytes();
-        if (atLimit || mayGrow(sql, bytes) || reclaim(headroomBytes(room()) + 2 * bytes)) {
+        if (atLimit || mayGrow(sql, bytes) || tryEvictOtherContent(headroomBytes(diskSpace()) + 2 * bytes)) {
             return;
         }
-        if (sql.reusableBytes() < bytes && room().spareBytes() < 2 * bytes - sql.reusableBytes()) {
+        if (sql.reusableBytes() < bytes && diskSpace().spareBytes() < 2 * bytes - sql.reusableBytes()) {
             throw new SQLException("the disk is full; free some space in " + directory
                     + " (see 'banyan store usage'), delete messages with 'banyan topic purge', or set"
                     + " banyan.topic.durable-max-bytes or durable-max-age to delete the oldest ones");
@@ -74,29 +74,31 @@ final class StoreSpace {
     }
 
     private boolean mayGrow(Sqlite sql, long bytes) throws SQLException {
-        StoreVolume.Space room = room();
+        StoreVolume.Space space = diskSpace();
         long onlyInLog = Math.max(0, sql.sizeBytes() - file.toFile().length());
-        return room.spareBytes() - onlyInLog >= headroomBytes(room) + 2 * bytes;
+        return space.spareBytes() - onlyInLog >= headroomBytes(space) + 2 * bytes;
     }
 
     /** Makes room for a migration, or fails. */
     void prepareMigration(Sqlite sql) throws SQLException {
-        long added = MIGRATION_BASE_BYTES
+        long growthBytes = MIGRATION_BASE_BYTES
                 + migrationRowBytes
                         * sql.queryLong("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
         // The log of the migration is temporary, so it may use the reserve.
-        long wanted = added + Math.max(headroomBytes(room()), added - room().reserveBytes());
-        if (room().spareBytes() >= wanted) {
+        long neededSpareBytes = growthBytes
+                + Math.max(headroomBytes(diskSpace()), growthBytes - diskSpace().reserveBytes());
+        if (diskSpace().spareBytes() >= neededSpareBytes) {
             return;
         }
         sql.truncateWal();
-        if (room().spareBytes() >= wanted || reclaim(wanted)) {
+        if (diskSpace().spareBytes() >= neededSpareBytes || tryEvictOtherContent(neededSpareBytes)) {
             return;
         }
-        shrink(sql, wanted - room().spareBytes());
-        if (room().freeBytes() < 2 * added) {
+        shrink(sql, neededSpareBytes - diskSpace().spareBytes());
+        if (diskSpace().freeBytes() < 2 * growthBytes) {
             throw new SQLException(
-                    "its migration needs " + 2 * added + " bytes, but the disk has " + room().freeBytes()
+                    "its migration needs " + 2 * growthBytes + " bytes, but the disk has "
+                            + diskSpace().freeBytes()
                             + "; free some space, or set banyan.topic.durable-max-bytes below the store's size to delete the oldest messages");
         }
     }
@@ -120,23 +122,23 @@ final class StoreSpace {
     }
 
     /** Raises the estimate for the next {@link #prepareMigration}. */
-    void migrationDidNotFit() {
+    void raiseMigrationEstimate() {
         migrationRowBytes = Math.min(2 * migrationRowBytes, MIGRATION_ROW_BYTES_MAX);
     }
 
-    private boolean reclaim(long spareBytes) {
+    private boolean tryEvictOtherContent(long spareBytes) {
         if (!host.hasElapsed(RECLAIM_RETRY_PAUSE, reclaimFailedNanos)) {
             return false;
         }
         boolean enough = volume.reclaim(directory, spareBytes)
-                || (deleteDamagedCopy.getAsBoolean() && room().spareBytes() >= spareBytes);
+                || (deleteDamagedCopy.getAsBoolean() && diskSpace().spareBytes() >= spareBytes);
         if (!enough) {
             reclaimFailedNanos = host.nanos();
         }
         return enough;
     }
 
-    private StoreVolume.Space room() {
+    private StoreVolume.Space diskSpace() {
         return volume.spaceOf(directory);
     }
 
@@ -144,11 +146,11 @@ final class StoreSpace {
         return new StoreCounters(sql).get("bytes");
     }
 
-    private static long headroomBytes(StoreVolume.Space room) {
-        return Math.min(HEADROOM_BYTES_MAX, room.sizeBytes() / HEADROOM_DIVISOR);
+    private static long headroomBytes(StoreVolume.Space space) {
+        return Math.min(HEADROOM_BYTES_MAX, space.sizeBytes() / HEADROOM_DIVISOR);
     }
 
     private long stepBytes() {
-        return Math.clamp(room().freeBytes() / 4, STEP_BYTES_MIN, STEP_BYTES_MAX);
+        return Math.clamp(diskSpace().freeBytes() / 4, STEP_BYTES_MIN, STEP_BYTES_MAX);
     }
 }

@@ -16,8 +16,9 @@ record StoreUpdate(StreamKey stream, List<Chunk> chunks, long last, boolean clos
         return new StoreUpdate(stream, List.of(), last, closed, StreamSummary.UNKNOWN_TIME);
     }
 
-    static StoreUpdate ofPeerCopy(StreamSummary source, List<Chunk> chunks) {
-        return new StoreUpdate(source.stream(), chunks, source.last(), source.closed(), source.micros());
+    static StoreUpdate ofPeerCopy(StreamSummary peerSummary, List<Chunk> chunks) {
+        return new StoreUpdate(
+                peerSummary.stream(), chunks, peerSummary.last(), peerSummary.closed(), peerSummary.micros());
     }
 
     static Stream<Chunk> chunksOf(List<StoreUpdate> updates) {

@@ -155,8 +155,8 @@ final class StoreWriter {
     /** Adds the marks of another store, in the caller's transaction. */
     void addMarks(StoreMessage.LogPage page) throws SQLException {
         List<StreamRow> rows = new ArrayList<>();
-        for (StreamSummary source : page.streams()) {
-            rows.add(findOrCreate(source.stream()));
+        for (StreamSummary summary : page.streams()) {
+            rows.add(findOrCreate(summary.stream()));
         }
         // Cap the stamps at the present; a future one would advance this store's clock at the next start.
         long now = clock.next();

@@ -36,7 +36,7 @@ public final class StoredAcks implements StoreContext.Activity {
     /** The responses of one store since its last start. */
     private static final class Replica {
         StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "", 0);
-        boolean asked;
+        boolean isRequestOutstanding;
 
         /** Like {@link #failure}, but kept until the next response, so that a timeout can report the cause. */
         String lastFailure = "";
@@ -45,13 +45,13 @@ public final class StoredAcks implements StoreContext.Activity {
         @Nullable
         String failure;
 
-        boolean has(PendingRange waiting) {
-            return confirmed.synced().contains(waiting.from(), waiting.to());
+        boolean has(PendingRange range) {
+            return confirmed.synced().contains(range.from(), range.to());
         }
 
-        boolean failedToWrite(PendingRange waiting) {
-            return confirmed.failedUpTo() >= waiting.from()
-                    && !confirmed.synced().contains(waiting.from(), Math.min(waiting.to(), confirmed.failedUpTo()));
+        boolean failedToWrite(PendingRange range) {
+            return confirmed.failedUpTo() >= range.from()
+                    && !confirmed.synced().contains(range.from(), Math.min(range.to(), confirmed.failedUpTo()));
         }
     }
 
@@ -62,7 +62,7 @@ public final class StoredAcks implements StoreContext.Activity {
     private final Executor callbacks;
 
     /** Bounded by the publisher, which checks {@link #pending}. */
-    private final Queue<PendingRange> queue = new ConcurrentLinkedQueue<>();
+    private final Queue<PendingRange> undecided = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicBoolean wakeScheduled = new AtomicBoolean();
@@ -97,7 +97,7 @@ public final class StoredAcks implements StoreContext.Activity {
     /** As {@link #await(long, long, CompletableFuture)}, with a timeout that began earlier. */
     public void await(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {
         pending.incrementAndGet();
-        queue.add(new PendingRange(from, to, sinceNanos, copies));
+        undecided.add(new PendingRange(from, to, sinceNanos, copies));
         if (wakeScheduled.compareAndSet(false, true)) {
             context.host.loop().execute(this::wake);
         }
@@ -147,12 +147,12 @@ public final class StoredAcks implements StoreContext.Activity {
     @Override
     public void tick() {
         advance();
-        if (queue.isEmpty() && decided.isEmpty()) {
+        if (undecided.isEmpty() && decided.isEmpty()) {
             active = false;
             context.remove(this);
         }
         replicas.values().forEach(replica -> replica.failure = null);
-        replicas.forEach(this::ask);
+        replicas.forEach(this::requestConfirmation);
     }
 
     @Override
@@ -165,9 +165,9 @@ public final class StoredAcks implements StoreContext.Activity {
         List<Runnable> results = new ArrayList<>();
         long from = Long.MAX_VALUE;
         long to = 0;
-        while (!queue.isEmpty() && tryDecide(queue.element(), results)) {
-            from = Math.min(from, queue.element().from());
-            to = queue.remove().to();
+        while (!undecided.isEmpty() && tryDecide(undecided.element(), results)) {
+            from = Math.min(from, undecided.element().from());
+            to = undecided.remove().to();
         }
         if (!results.isEmpty()) {
             long stamp = replicas.values().stream()
@@ -181,7 +181,7 @@ public final class StoredAcks implements StoreContext.Activity {
             pending.addAndGet(-released.size());
             callbacks.execute(() -> released.forEach(Runnable::run));
         }
-        replicas.forEach(this::ask);
+        replicas.forEach(this::requestConfirmation);
     }
 
     /** Whether the stores' clocks have passed the messages' stamp. A store that has the messages needs no check. */
@@ -198,32 +198,32 @@ public final class StoredAcks implements StoreContext.Activity {
         return passed;
     }
 
-    private boolean tryDecide(PendingRange waiting, List<Runnable> results) {
-        int having = 0;
-        int refusing = 0;
+    private boolean tryDecide(PendingRange range, List<Runnable> results) {
+        int syncedCount = 0;
+        int failedCount = 0;
         for (Replica replica : replicas.values()) {
-            having += replica.has(waiting) ? 1 : 0;
-            refusing += replica.failedToWrite(waiting) ? 1 : 0;
+            syncedCount += replica.has(range) ? 1 : 0;
+            failedCount += replica.failedToWrite(range) ? 1 : 0;
         }
-        int copies = having;
+        int copies = syncedCount;
         if (copies >= requiredCopies) {
-            results.add(() -> waiting.copies().complete(copies));
+            results.add(() -> range.copies().complete(copies));
             return true;
         }
         boolean cannotSucceed = replicas.size() < requiredCopies
-                ? context.isDiscoveryOver(waiting.sinceNanos())
-                : replicas.size() - refusing < requiredCopies;
-        if (stopReason == null && !cannotSucceed && !context.host.hasElapsed(timeout, waiting.sinceNanos())) {
+                ? context.isDiscoveryOver(range.sinceNanos())
+                : replicas.size() - failedCount < requiredCopies;
+        if (stopReason == null && !cannotSucceed && !context.host.hasElapsed(timeout, range.sinceNanos())) {
             return false;
         }
-        String text = "message " + waiting.to() + " of publisher " + stream.publisher() + " on topic " + stream.topic()
-                + " is stored on " + copies + " of the " + requiredCopies + " required nodes: " + failureCause(waiting)
+        String text = "message " + range.to() + " of publisher " + stream.publisher() + " on topic " + stream.topic()
+                + " is stored on " + copies + " of the " + requiredCopies + " required nodes: " + failureCause(range)
                 + "; subscribers may still receive it";
-        results.add(() -> waiting.copies().completeExceptionally(new OverlayException(text)));
+        results.add(() -> range.copies().completeExceptionally(new OverlayException(text)));
         return true;
     }
 
-    private String failureCause(PendingRange waiting) {
+    private String failureCause(PendingRange range) {
         if (stopReason != null) {
             return stopReason;
         }
@@ -238,11 +238,11 @@ public final class StoredAcks implements StoreContext.Activity {
         }
         List<String> causes = new ArrayList<>();
         replicas.forEach((store, replica) -> {
-            if (replica.failedToWrite(waiting)) {
+            if (replica.failedToWrite(range)) {
                 causes.add(store.node() + " cannot write: " + replica.confirmed.cause());
             } else if (!store.online()) {
                 causes.add(store.node() + " is offline");
-            } else if (!replica.has(waiting)) {
+            } else if (!replica.has(range)) {
                 causes.add(store.node() + " has not confirmed it"
                         + (replica.lastFailure.isEmpty() ? "" : ": " + replica.lastFailure));
             }
@@ -250,28 +250,27 @@ public final class StoredAcks implements StoreContext.Activity {
         return String.join(", ", causes);
     }
 
-    private void ask(KnownStore store, Replica replica) {
-        if (replica.asked || replica.failure != null || !store.online()) {
+    private void requestConfirmation(KnownStore store, Replica replica) {
+        if (replica.isRequestOutstanding || replica.failure != null || !store.online()) {
             return;
         }
-        queue.stream()
-                .filter(waiting -> !replica.has(waiting) && !replica.failedToWrite(waiting))
+        undecided.stream()
+                .filter(range -> !replica.has(range) && !replica.failedToWrite(range))
                 .findFirst()
-                .ifPresent(waiting -> {
-                    replica.asked = true;
-                    context.client.ask(
-                            store, new StoreMessage.Confirm(stream, waiting.from(), waiting.to()), response -> {
-                                replica.asked = false;
-                                if (response instanceof StoreMessage.Confirmed confirmed) {
-                                    replica.confirmed = confirmed;
-                                } else {
-                                    replica.failure = response instanceof StoreMessage.Failed failed
-                                            ? failed.cause()
-                                            : "its response is invalid";
-                                }
-                                replica.lastFailure = Objects.requireNonNullElse(replica.failure, "");
-                                advance();
-                            });
+                .ifPresent(range -> {
+                    replica.isRequestOutstanding = true;
+                    context.client.ask(store, new StoreMessage.Confirm(stream, range.from(), range.to()), response -> {
+                        replica.isRequestOutstanding = false;
+                        if (response instanceof StoreMessage.Confirmed confirmed) {
+                            replica.confirmed = confirmed;
+                        } else {
+                            replica.failure = response instanceof StoreMessage.Failed failed
+                                    ? failed.cause()
+                                    : "its response is invalid";
+                        }
+                        replica.lastFailure = Objects.requireNonNullElse(replica.failure, "");
+                        advance();
+                    });
                 });
     }
 }

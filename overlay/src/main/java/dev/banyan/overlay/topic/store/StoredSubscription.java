@@ -24,7 +24,7 @@ public final class StoredSubscription implements IncomingStreams {
     private static final Duration NAME_RELEASE_WAIT = Duration.ofSeconds(2);
 
     private final StoreContext context;
-    private final DurableNames names;
+    private final DurableNames durableNames;
     private final ReplayRequest request;
     private final long openedNanos;
     private final Lifecycle lifecycle = new Lifecycle();
@@ -41,9 +41,9 @@ public final class StoredSubscription implements IncomingStreams {
     private boolean liveDrained;
     private boolean closed;
 
-    StoredSubscription(StoreContext context, DurableNames names, ReplayRequest request) {
+    StoredSubscription(StoreContext context, DurableNames durableNames, ReplayRequest request) {
         this.context = context;
-        this.names = names;
+        this.durableNames = durableNames;
         this.request = request;
         this.openedNanos = context.host.nanos();
         context.start(lifecycle);
@@ -69,44 +69,46 @@ public final class StoredSubscription implements IncomingStreams {
             return;
         }
         Optional<String> name = request.options().durableName();
-        if (name.filter(names::isInUse).isPresent() && !context.host.hasElapsed(NAME_RELEASE_WAIT, openedNanos)) {
+        if (name.filter(durableNames::isInUse).isPresent()
+                && !context.host.hasElapsed(NAME_RELEASE_WAIT, openedNanos)) {
             return;
         }
         Optional<ReadPosition> saved;
         Optional<ReplayCursor> cursor;
         try {
             cursor = request.cursor().filter(_ -> name.isEmpty());
-            saved = name.flatMap(claimed -> names.claim(claimed, request.key()));
+            saved = name.flatMap(claimed -> durableNames.claim(claimed, request.key()));
         } catch (OverlayException e) {
             close(String.valueOf(e.getMessage()), true);
             return;
         }
-        ReadPosition opened = saved.orElseGet(request::newPosition);
-        position = opened;
+        ReadPosition initialPosition = saved.orElseGet(request::newPosition);
+        position = initialPosition;
         if (saved.isPresent()) {
-            run(opened, new StartAt(1));
+            run(initialPosition, new StartAt(1));
         } else if (cursor.isPresent()) {
             // If a store has all the topics, live delivery can start at the latest message, which saves a lookup for
             // each retained stream.
-            boolean covered = context.catalog.isFullyStored(request.key());
+            boolean isFullyStored = context.catalog.isFullyStored(request.key());
             ReplayCursor.fetchCurrent(
                     context,
                     request.key(),
-                    now -> runFrom(
-                            opened,
-                            now.map(cursor.get()::resetIfAfter).orElse(cursor.get()),
-                            covered ? StartAt.LATEST : request.start()));
+                    currentCursor -> runFrom(
+                            initialPosition,
+                            currentCursor.map(cursor.get()::resetIfAfter).orElse(cursor.get()),
+                            isFullyStored ? StartAt.LATEST : request.start()));
         } else if (request.needsInitialCursor()) {
             ReplayCursor.fetchCurrent(
                     context,
                     request.key(),
                     found -> found.ifPresentOrElse(
-                            now -> runFrom(opened, now, StartAt.LATEST),
+                            currentCursor -> runFrom(initialPosition, currentCursor, StartAt.LATEST),
                             () -> close("no store of the topic responds", true)));
         } else if (request.start().isLatest()) {
-            skipper = new BacklogSkipper(context, opened, request.options().startsWithLast(), () -> saveAndRun(opened));
+            skipper = new BacklogSkipper(
+                    context, initialPosition, request.options().startsWithLast(), () -> saveAndRun(initialPosition));
         } else {
-            saveAndRun(opened);
+            saveAndRun(initialPosition);
         }
     }
 
@@ -139,7 +141,7 @@ public final class StoredSubscription implements IncomingStreams {
 
     /** Returns the delivery attempts of the durable name. Any thread, once the subscription has delivered something. */
     public DeliveryAttempts attempts() {
-        return names.attempts(request.options().durableName().orElseThrow());
+        return durableNames.attempts(request.options().durableName().orElseThrow());
     }
 
     /**
@@ -149,8 +151,8 @@ public final class StoredSubscription implements IncomingStreams {
         return aborted;
     }
 
-    private void runFrom(ReadPosition opened, ReplayCursor cursor, StartAt start) {
-        ReadPosition from = opened.after(cursor);
+    private void runFrom(ReadPosition initialPosition, ReplayCursor cursor, StartAt start) {
+        ReadPosition from = initialPosition.after(cursor);
         position = from;
         initialCursor = cursor.encode();
         run(from, start);
@@ -167,7 +169,7 @@ public final class StoredSubscription implements IncomingStreams {
         request.options()
                 .durableName()
                 .ifPresentOrElse(
-                        name -> names.create(
+                        name -> durableNames.create(
                                 name, created, () -> run(created, request.start()), cause -> close(cause, true)),
                         () -> run(created, request.start()));
     }
@@ -176,15 +178,15 @@ public final class StoredSubscription implements IncomingStreams {
         if (closed) {
             return;
         }
-        StreamMerger running = new StreamMerger(context, from, request, start, this::mergerAdvanced);
-        merger = running;
+        StreamMerger newMerger = new StreamMerger(context, from, request, start, this::mergerAdvanced);
+        merger = newMerger;
         feed = new ChunkFeed(
                 context.host,
                 listener -> context.host.streams().subscribe(request.key(), start, request.policy(), listener),
                 request.bufferBytes(),
-                running,
+                newMerger,
                 this::liveClosed);
-        running.grant(grantedBytes);
+        newMerger.grant(grantedBytes);
     }
 
     private void liveClosed(String reason, boolean failure) {
@@ -200,7 +202,7 @@ public final class StoredSubscription implements IncomingStreams {
         if (merger == null || feed == null) {
             return;
         }
-        feed.grant();
+        feed.grantIfDue();
         if (!merger.makeRoom()) {
             close(
                     "more than " + ReadPosition.BOOKMARKS_MAX
@@ -255,7 +257,7 @@ public final class StoredSubscription implements IncomingStreams {
                 request.options()
                         .durableName()
                         .filter(_ -> position != null)
-                        .ifPresentOrElse(name -> names.release(name, released), () -> released.complete(null));
+                        .ifPresentOrElse(name -> durableNames.release(name, released), () -> released.complete(null));
             });
         }
         return released;
@@ -290,7 +292,8 @@ public final class StoredSubscription implements IncomingStreams {
     }
 
     private void updateBookmark(PublisherId publisher, Consumer<Bookmark> change) {
-        updatePosition(changed -> Optional.ofNullable(changed.find(publisher)).ifPresent(change));
+        updatePosition(currentPosition ->
+                Optional.ofNullable(currentPosition.find(publisher)).ifPresent(change));
     }
 
     private void updatePosition(Consumer<ReadPosition> change) {

@@ -99,11 +99,11 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
             notices.report();
         }
         position.bookmarks().stream()
-                .filter(bookmark -> bookmark.done < bookmark.known)
-                .forEach(bookmark -> expectListed(stream(bookmark, false), bookmark.known));
+                .filter(bookmark -> bookmark.processedUpTo < bookmark.highestKnown)
+                .forEach(bookmark -> expectListed(getOrCreateStream(bookmark, false), bookmark.highestKnown));
     }
 
-    private MergedStream stream(Bookmark bookmark, boolean isNew) {
+    private MergedStream getOrCreateStream(Bookmark bookmark, boolean isNew) {
         PublisherId publisher = bookmark.stream.publisher();
         return streams.computeIfAbsent(publisher, _ -> {
             MergedStream stream = new MergedStream(bookmark, output);
@@ -128,7 +128,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     /** Records that stores have the stream up to {@code last}; rereads the log for messages without a turn. */
     private void expectListed(MergedStream stream, long last) {
         stream.listedUpTo = Math.max(stream.listedUpTo, last);
-        if (stream.listedUpTo > stream.sent) {
+        if (stream.listedUpTo > stream.deliveredUpTo) {
             behindListing.add(stream);
         }
         if (stream.listedUpTo >= stream.firstUnqueued()) {
@@ -156,7 +156,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     }
 
     void noticeAcknowledged() {
-        notices.acknowledged();
+        notices.noticeAcknowledged();
     }
 
     /** Live delivery covers all new messages from now on, so a listing finds the rest. */
@@ -194,21 +194,22 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
             listing.requestPassNow();
             return;
         }
-        long before = fromNumber == LiveEffect.StreamStarted.AFTER_LAST_DELIVERED ? 0 : fromNumber - 1;
-        boolean byNumber = !start.isLatest() && start.number() > 1;
-        MergedStream stream =
-                stream(known != null ? known : position.bookmark(key, byNumber || !stored ? before : 0), isNew);
+        long lastBeforeStart = fromNumber == LiveEffect.StreamStarted.AFTER_LAST_DELIVERED ? 0 : fromNumber - 1;
+        boolean startsAtNumber = !start.isLatest() && start.number() > 1;
+        MergedStream stream = getOrCreateStream(
+                known != null ? known : position.touchBookmark(key, startsAtNumber || !stored ? lastBeforeStart : 0),
+                isNew);
         stream.live = true;
         stream.publisherLost = false;
         if (isNew && !cursors.isResumed()) {
-            stream.optionalUpTo = before;
+            stream.optionalUpTo = lastBeforeStart;
         }
     }
 
     @Override
     public void jumped(StreamKey key, long number, GapReason reason) {
         update(key, stream -> {
-            stream.bookmark.known = Math.max(stream.bookmark.known, number);
+            stream.bookmark.highestKnown = Math.max(stream.bookmark.highestKnown, number);
             stream.gapReason = reason;
             queueOrDefer(stream);
         });
@@ -217,12 +218,12 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     @Override
     public void received(StreamKey key, Chunk chunk) {
         update(key, stream -> {
-            stream.bookmark.closed &= chunk.last() <= stream.bookmark.known;
+            stream.bookmark.closed &= chunk.last() <= stream.bookmark.highestKnown;
             stream.add(
                     chunk,
                     request.policy() == SlowPolicy.BLOCK
                             || !stream.hasStore
-                            || (!stream.storeOnline && stream.holeEnd() <= stream.sent));
+                            || (!stream.storeOnline && stream.holeEnd() <= stream.deliveredUpTo));
             if (!firstPass && start.isLatest() && chunk.first() == 1) {
                 logReader.cancelSkip(stream);
             }
@@ -255,7 +256,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         if (!stream.needsTurn()) {
             queued(stream);
         } else if (!stream.hasStore && turns.size() < TURNS_MAX) {
-            turns.add(stream, stream.bookmark.known, false);
+            turns.add(stream, stream.bookmark.highestKnown, false);
         } else {
             unqueued.add(stream);
             if (isLive()) {
@@ -329,7 +330,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         claimedEnds.entrySet().removeIf(claim -> {
             Bookmark bookmark = position.find(claim.getKey().publisher());
             return excludes(claim.getKey())
-                    || (bookmark != null && bookmark.known >= claim.getValue().last());
+                    || (bookmark != null
+                            && bookmark.highestKnown >= claim.getValue().last());
         });
         if (claimedEnds.values().stream()
                 .anyMatch(end -> draining || context.host.hasElapsed(TurnQueue.IN_FLIGHT_MAX, end.sinceNanos()))) {
@@ -357,7 +359,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
             notices.report();
         }
         for (StreamSummary summary : summaries) {
-            MergedStream stream = streamOf(summary);
+            MergedStream stream = recordSummary(summary);
             if (stream != null) {
                 summary.content().forEach(chunk -> stream.add(chunk, false));
                 expectListed(stream, summary.last());
@@ -369,13 +371,13 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         return firstPass && start.equals(StartAt.EARLIEST);
     }
 
-    private @Nullable MergedStream streamOf(StreamSummary summary) {
+    private @Nullable MergedStream recordSummary(StreamSummary summary) {
         boolean isNew = position.find(summary.stream().publisher()) == null;
         Bookmark bookmark = excludes(summary.stream()) ? null : position.recordListed(summary, lastUnwanted(summary));
         if (bookmark == null) {
             return null;
         }
-        MergedStream stream = stream(bookmark, isNew);
+        MergedStream stream = getOrCreateStream(bookmark, isNew);
         Removed removed = summary.removed();
         if (removed != null) {
             // A subscription that follows a topic live gets every message, however few the stores keep.
@@ -383,15 +385,15 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
         if (isNew && isFirstPassFromEarliest()) {
             stream.optionalUpTo = summary.last();
-        } else if (removed != null && isFirstPassFromEarliest() && stream.sent == 0) {
-            stream.optionalUpTo = Math.max(stream.optionalUpTo, removed.upTo());
+        } else if (removed != null && isFirstPassFromEarliest() && stream.deliveredUpTo == 0) {
+            stream.optionalUpTo = Math.max(stream.optionalUpTo, removed.lastRemoved());
         }
         return stream;
     }
 
     @Override
     public @Nullable MergedStream discovered(StreamSummary summary) {
-        MergedStream stream = draining ? find(summary.stream()) : streamOf(summary);
+        MergedStream stream = draining ? find(summary.stream()) : recordSummary(summary);
         if (stream != null && stream.needsTurn()) {
             unqueued.add(stream);
         }
@@ -403,7 +405,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         if (!stream.needsTurn()) {
             unqueued.remove(stream);
         }
-        if (stream.sent >= stream.listedUpTo || !stream.hasStore) {
+        if (stream.deliveredUpTo >= stream.listedUpTo || !stream.hasStore) {
             behindListing.remove(stream);
         }
         if (!stream.isBehind()) {
@@ -427,7 +429,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
                 Chunk chunk = arrival.buffered().chunk();
                 turns.add(stream, chunk.last(), stream.hasStore && chunk.first() <= stream.firstUnqueued());
             }
-            unqueued.forEach(stream -> turns.add(stream, stream.bookmark.known, false));
+            unqueued.forEach(stream -> turns.add(stream, stream.bookmark.highestKnown, false));
         }
         unqueued.removeIf(stream -> !stream.needsTurn());
     }
@@ -435,7 +437,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     @Override
     public void deliveredUpTo(long stamp) {
         if (!draining) {
-            cursors.deliveredUpTo(stamp);
+            cursors.issueCursorUpTo(stamp);
         }
     }
 
@@ -445,9 +447,9 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         if (!cursors.finishPass()) {
             notices.report();
         }
-        List<KnownStore> unlisted = listing.pendingStores();
-        allListed = replaying && liveReady && unlisted.stream().noneMatch(context::isAwaited);
-        notices.passEnded(complete, allListed, replaying, unlisted);
+        List<KnownStore> pendingStores = listing.pendingStores();
+        allListed = replaying && liveReady && pendingStores.stream().noneMatch(context::isAwaited);
+        notices.passEnded(complete, allListed, replaying, pendingStores);
         if (notices.isDeferred() || (replaying && !allListed)) {
             listing.requestPassLater();
         }
@@ -455,8 +457,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     /** Returns the number before the requested start; 0 (as in live delivery) if an open stream is not that far. */
     private long lastUnwanted(StreamSummary summary) {
-        long before = firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0;
-        return summary.closed() || summary.last() >= before ? before : 0;
+        long lastBeforeStart = firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0;
+        return summary.closed() || summary.last() >= lastBeforeStart ? lastBeforeStart : 0;
     }
 
     private void endFirstPass() {
@@ -543,7 +545,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     private boolean mayReadLog() {
         return !logReader.isCaughtUp()
-                && (!firstPass || (listingEnabled && !listing.isAsking()))
+                && (!firstPass || (listingEnabled && !listing.hasOutstandingRequest()))
                 && !context.mayHaveUndiscoveredStores(position.key, openedNanos);
     }
 

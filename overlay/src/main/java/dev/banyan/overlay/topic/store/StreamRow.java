@@ -16,7 +16,7 @@ record StreamRow(long id, StreamSummary summary, long bytes, long expired, long 
                 readKey(row),
                 row.getLong("revision"),
                 // Removed messages count as stored ("synced"), so that the store neither records nor copies them again.
-                removed.upTo() == 0 ? synced : synced.plus(1, removed.upTo()),
+                removed.lastRemoved() == 0 ? synced : synced.plus(1, removed.lastRemoved()),
                 row.getLong("last"),
                 row.getBoolean("closed"),
                 row.getLong("micros"),

@@ -43,33 +43,33 @@ final class StuckLog {
     }
 
     /** SQLite would mistake the modified log for a torn one and discard it, so the log gets another name. */
-    private static Path detachedPath(Path file) {
-        return Path.of(file + "-checkpoint");
+    private static Path detachedPath(Path databaseFile) {
+        return Path.of(databaseFile + "-checkpoint");
     }
 
     /** Truncates the log to its committed frames, and renames it. {@link #applyDetached} must succeed before the database is opened again. */
-    static void detach(Path file, long committedFrames) throws IOException {
-        Path wal = Sqlite.walOf(file);
+    static void detach(Path databaseFile, long committedFrames) throws IOException {
+        Path wal = Sqlite.walOf(databaseFile);
         try (FileChannel log = FileChannel.open(wal, READ, WRITE)) {
             int pageBytes = read(log, PAGE_SIZE_OFFSET, Integer.BYTES).getInt();
             log.truncate(HEADER_BYTES + committedFrames * (FRAME_HEADER_BYTES + pageBytes));
             log.force(true);
         }
-        AtomicFile.at(detachedPath(file)).moveFrom(wal);
+        AtomicFile.at(detachedPath(databaseFile)).moveFrom(wal);
     }
 
     /** Applies a detached log, if there is one. */
-    static void applyDetached(Path file, AtomicFile.Opener opener) throws IOException {
-        if (!Files.exists(detachedPath(file))) {
+    static void applyDetached(Path databaseFile, AtomicFile.Opener opener) throws IOException {
+        if (!Files.exists(detachedPath(databaseFile))) {
             return;
         }
-        if (Files.exists(file)) {
-            try (FileChannel log = opener.open(detachedPath(file), Set.of(READ, WRITE));
-                    FileChannel database = opener.open(file, Set.of(READ, WRITE))) {
+        if (Files.exists(databaseFile)) {
+            try (FileChannel log = opener.open(detachedPath(databaseFile), Set.of(READ, WRITE));
+                    FileChannel database = opener.open(databaseFile, Set.of(READ, WRITE))) {
                 new StuckLog(log, database).apply();
             }
         }
-        AtomicFile.at(detachedPath(file)).delete();
+        AtomicFile.at(detachedPath(databaseFile)).delete();
     }
 
     private void apply() throws IOException {
@@ -78,7 +78,7 @@ final class StuckLog {
             IOException failure = null;
             for (int frame = 0; frame < pages.size(); frame++) {
                 try {
-                    write(database, Integer.toUnsignedLong(pages.get(frame) - 1) * pageBytes, page(frame));
+                    write(database, Integer.toUnsignedLong(pages.get(frame) - 1) * pageBytes, readPage(frame));
                     written.add(frame);
                 } catch (IOException full) {
                     failure = full;
@@ -124,7 +124,7 @@ final class StuckLog {
                 do {
                     last--;
                 } while (pages[last] == UNUSED);
-                write(log, frameOffset(frame) + FRAME_HEADER_BYTES, page(last));
+                write(log, frameOffset(frame) + FRAME_HEADER_BYTES, readPage(last));
                 pages[frame] = pages[last];
             }
             kept.add(pages[frame]);
@@ -143,7 +143,7 @@ final class StuckLog {
         return HEADER_BYTES + (long) frame * (FRAME_HEADER_BYTES + pageBytes);
     }
 
-    private ByteBuffer page(int frame) throws IOException {
+    private ByteBuffer readPage(int frame) throws IOException {
         return read(log, frameOffset(frame) + FRAME_HEADER_BYTES, pageBytes);
     }
 

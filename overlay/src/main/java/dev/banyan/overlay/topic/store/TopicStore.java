@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 final class TopicStore {
     private static final Logger LOG = LoggerFactory.getLogger(TopicStore.class);
-    private static final Duration CONFIRM_WAIT = Duration.ofSeconds(2);
-    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
     private static final int REQUESTS_MAX = 8192;
     private static final int FAILED_STREAMS_MAX = 4096;
 
@@ -55,7 +55,7 @@ final class TopicStore {
     private final StoreHealth health = new StoreHealth();
     private volatile boolean closed;
 
-    private volatile PeerProgress copyProgress = PeerProgress.NONE;
+    private volatile PeerProgress peerProgress = PeerProgress.NONE;
 
     /** At most {@link #REQUESTS_MAX}. */
     private final Queue<Runnable> heldReads = new ArrayDeque<>();
@@ -70,6 +70,7 @@ final class TopicStore {
     // On the disk thread.
     /** Part of the {@link StoreEpoch}. It changes whenever the store may have missed messages. */
     private long epochRun = ThreadLocalRandom.current().nextLong();
+
     private final KeyClaims claims;
     private boolean interruptionUnsaved;
     private UnwrittenUpdates unwritten = new UnwrittenUpdates();
@@ -79,7 +80,7 @@ final class TopicStore {
     TopicStore(StoreHost host, StoreFile file, StoreVolume volume) {
         this.host = host;
         this.file = file;
-        this.disk = new StoreThread(host.threads());
+        this.disk = new StoreThread(host.blockingExecutor());
         this.backup = new StoreBackup(host, file, volume, disk);
         this.maintainedNanos = host.nanos();
         this.claims = new KeyClaims(maintainedNanos);
@@ -184,7 +185,8 @@ final class TopicStore {
                 batch.stream().flatMap(write -> write.updates().stream()).toList();
         boolean synced = tryWrite(updates);
         Set<StreamKey> touched = updates.stream().map(StoreUpdate::stream).collect(Collectors.toSet());
-        pendingConfirms.removeIf(waiter -> touched.contains(waiter.request().stream()) && tryAnswer(waiter));
+        pendingConfirms.removeIf(
+                pendingConfirm -> touched.contains(pendingConfirm.request().stream()) && tryAnswer(pendingConfirm));
         host.loop().execute(() -> batch.forEach(write -> write.done().accept(synced)));
     }
 
@@ -226,7 +228,7 @@ final class TopicStore {
     }
 
     void setPeerProgress(PeerProgress progress) {
-        copyProgress = progress;
+        peerProgress = progress;
     }
 
     /** Starts or stops delaying the requests for messages. They are delayed while the store may have missed a purge. */
@@ -238,24 +240,24 @@ final class TopicStore {
     }
 
     /** See {@link PurgeGate#apply}. Call it from an {@link Access}. */
-    Map<String, String> applyPurges(MessageDatabase stored, List<Purge> purges) throws SQLException {
-        return new PurgeGate(host, clock()).apply(stored.purges(), purges);
+    Map<String, String> applyPurges(MessageDatabase database, List<Purge> purges) throws SQLException {
+        return new PurgeGate(host, clock()).apply(database.purges(), purges);
     }
 
-    private StoreMessage purge(MessageDatabase stored, StoreMessage.ApplyPurges request) throws SQLException {
-        Map<String, String> refused = applyPurges(stored, request.purges());
+    private StoreMessage purge(MessageDatabase database, StoreMessage.ApplyPurges request) throws SQLException {
+        Map<String, String> refused = applyPurges(database, request.purges());
         return new StoreMessage.Purged(
-                stored.expiry().isScrubbed() ? copyProgress.online() : 0,
-                stored.purges().unmatchedKeys(request.purges()),
+                database.expiry().isScrubbed() ? peerProgress.online() : 0,
+                database.purges().unmatchedKeys(request.purges()),
                 refused);
     }
 
-    private StoreMessage claim(MessageDatabase stored, StoreMessage.ClaimKey request) throws SQLException {
+    private StoreMessage claim(MessageDatabase database, StoreMessage.ClaimKey request) throws SQLException {
         return claims.claim(
                 host.nanos(),
                 request,
-                stored.keys().find(request.topic(), request.key()),
-                stored.hasRunBefore(),
+                database.keys().find(request.topic(), request.key()),
+                database.hasRunBefore(),
                 unwritten.isEmpty() ? "" : health.currentFailure());
     }
 
@@ -286,33 +288,33 @@ final class TopicStore {
                                     : new StoreMessage.Failed(unavailable)));
         } else if (request instanceof StoreMessage.ListStreams list) {
             access(
-                    stored -> stored.list(list, epochRun, host.millis()).withUnwritten(!unwritten.isEmpty()),
+                    database -> database.list(list, epochRun, host.millis()).withUnwritten(!unwritten.isEmpty()),
                     response,
                     failed);
         } else if (request instanceof StoreMessage.Read read) {
-            access(stored -> stored.read(read), response, failed);
+            access(database -> database.read(read), response, failed);
         } else if (request instanceof StoreMessage.ReadMany reads) {
-            access(stored -> stored.read(reads), response, failed);
+            access(database -> database.read(reads), response, failed);
         } else if (request instanceof StoreMessage.ReadLog read) {
-            access(stored -> stored.readLog(read), response, failed);
+            access(database -> database.readLog(read), response, failed);
         } else if (request instanceof StoreMessage.FindStamps find) {
-            access(stored -> stored.findStamps(find), response, failed);
+            access(database -> database.findStamps(find), response, failed);
         } else if (request instanceof StoreMessage.FindNumbers find) {
-            access(stored -> stored.findNumbers(find), response, failed);
+            access(database -> database.findNumbers(find), response, failed);
         } else if (request instanceof StoreMessage.ListPurges list) {
-            access(stored -> stored.purges().list(list), response, failed);
+            access(database -> database.purges().list(list), response, failed);
         } else if (request instanceof StoreMessage.ApplyPurges apply) {
-            access(stored -> purge(stored, apply), response, failed);
+            access(database -> purge(database, apply), response, failed);
         } else if (request instanceof StoreMessage.ClaimKey claim) {
-            access(stored -> claim(stored, claim), response, failed);
+            access(database -> claim(database, claim), response, failed);
         } else if (request instanceof StoreMessage.RaiseClock raise) {
             clock().observe(raise.micros());
             host.loop().execute(() -> response.accept(new StoreMessage.Clock(clock().next())));
         } else if (request instanceof StoreMessage.Confirm confirm) {
-            PendingConfirm waiter = new PendingConfirm(confirm, host.nanos(), response);
+            PendingConfirm pendingConfirm = new PendingConfirm(confirm, host.nanos(), response);
             disk.execute(() -> {
-                if (!tryAnswer(waiter)) {
-                    pendingConfirms.add(waiter);
+                if (!tryAnswer(pendingConfirm)) {
+                    pendingConfirms.add(pendingConfirm);
                 }
             });
         } else {
@@ -333,28 +335,29 @@ final class TopicStore {
     }
 
     /** Responds and returns true, unless the request must wait longer for its messages to be synced. */
-    private boolean tryAnswer(PendingConfirm waiter) {
-        StoreMessage.Confirm request = waiter.request();
+    private boolean tryAnswer(PendingConfirm pendingConfirm) {
+        StoreMessage.Confirm request = pendingConfirm.request();
         try {
             NumberRanges synced = file.database().syncedRanges(request.stream());
             FailedWrite failed = failureOf(request);
             if (!synced.contains(request.from(), request.to())
                     && failed.upTo() < request.to()
-                    && !host.hasElapsed(CONFIRM_WAIT, waiter.sinceNanos())) {
+                    && !host.hasElapsed(CONFIRM_TIMEOUT, pendingConfirm.sinceNanos())) {
                 return false;
             }
             host.loop()
-                    .execute(() -> waiter.response()
+                    .execute(() -> pendingConfirm
+                            .response()
                             .accept(new StoreMessage.Confirmed(synced, failed.upTo(), failed.cause(), clock().next())));
         } catch (SQLException | RuntimeException e) {
             String cause = recordFailure(e, false);
-            host.loop().execute(() -> waiter.response().accept(new StoreMessage.Failed(cause)));
+            host.loop().execute(() -> pendingConfirm.response().accept(new StoreMessage.Failed(cause)));
         }
         return true;
     }
 
     void tick() {
-        if (!maintaining && host.hasElapsed(EXPIRY_INTERVAL, maintainedNanos)) {
+        if (!maintaining && host.hasElapsed(MAINTENANCE_INTERVAL, maintainedNanos)) {
             recover();
             maintain(true);
         }
@@ -384,17 +387,17 @@ final class TopicStore {
         maintainedNanos = host.nanos();
         if (due) {
             access(
-                    stored -> {
+                    database -> {
                         if (!unwritten.isEmpty()) {
                             tryWrite(List.of());
                         }
                         pendingConfirms.removeIf(this::tryAnswer);
-                        boolean more = stored.expiry()
+                        boolean more = database.expiry()
                                 .expire(
                                         host.millis(),
-                                        copyProgress.finalOrderStamp(clock().next()),
+                                        peerProgress.finalOrderStamp(clock().next()),
                                         StoreExpiry.TOMBSTONES_MAX);
-                        more |= stored.keys().expire(host.millis(), MessageKeys.KEYS_MAX);
+                        more |= database.keys().expire(host.millis(), MessageKeys.KEYS_MAX);
                         heartbeat();
                         health.expirySucceeded();
                         return more;

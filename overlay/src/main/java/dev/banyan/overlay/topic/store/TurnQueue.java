@@ -24,7 +24,7 @@ final class TurnQueue {
     private static final class Turn {
         final MergedStream stream;
         final long from;
-        final boolean stored;
+        final boolean hasStore;
 
         /** Whether the turn was queued when live chunks arrived. Such a turn can be withdrawn in favour of the stored order. */
         final boolean live;
@@ -40,12 +40,12 @@ final class TurnQueue {
             this.stream = stream;
             this.from = from;
             this.upTo = upTo;
-            this.stored = stream.hasStore;
+            this.hasStore = stream.hasStore;
             this.live = live;
         }
 
         boolean isDone() {
-            return stream.sent >= upTo;
+            return stream.deliveredUpTo >= upTo;
         }
     }
 
@@ -58,8 +58,8 @@ final class TurnQueue {
 
     private int storedTurns;
     private int retryTurns;
-    private boolean reading;
-    private boolean paused;
+    private boolean isRequestOutstanding;
+    private boolean pausedAfterFailure;
     private boolean cancelled;
 
     /**
@@ -82,7 +82,7 @@ final class TurnQueue {
         }
         stream.queuedUpTo = upTo;
         if (!live) {
-            stream.firmlyQueuedUpTo = upTo;
+            stream.nonLiveQueuedUpTo = upTo;
         }
         Turn last = turns.peekLast();
         if (last != null && last.stream.equals(stream) && last.live == live && !last.retry) {
@@ -93,8 +93,8 @@ final class TurnQueue {
     }
 
     void requeue(MergedStream stream) {
-        stream.queuedUpTo = stream.sent;
-        add(stream, stream.bookmark.known, false);
+        stream.queuedUpTo = stream.deliveredUpTo;
+        add(stream, stream.bookmark.highestKnown, false);
     }
 
     private void append(Turn turn) {
@@ -103,7 +103,7 @@ final class TurnQueue {
     }
 
     private void adjustCounts(Turn turn, int sign) {
-        storedTurns += turn.stored && !turn.retry ? sign : 0;
+        storedTurns += turn.hasStore && !turn.retry ? sign : 0;
         retryTurns += turn.retry ? sign : 0;
     }
 
@@ -115,7 +115,7 @@ final class TurnQueue {
             if (turn.live) {
                 all.remove();
                 adjustCounts(turn, -1);
-                turn.stream.queuedUpTo = turn.stream.firmlyQueuedUpTo;
+                turn.stream.queuedUpTo = turn.stream.nonLiveQueuedUpTo;
                 withdrawn.add(turn.stream);
             }
         }
@@ -138,10 +138,10 @@ final class TurnQueue {
 
     /** Resumes after a failure, and queues a new attempt for each stalled stream. */
     void retry() {
-        paused = false;
+        pausedAfterFailure = false;
         if (retryTurns == 0) {
             for (MergedStream stream : stalled) {
-                Turn turn = new Turn(stream, stream.sent + 1, stream.firmlyQueuedUpTo, false);
+                Turn turn = new Turn(stream, stream.deliveredUpTo + 1, stream.nonLiveQueuedUpTo, false);
                 turn.retry = true;
                 turn.prefetched = true;
                 append(turn);
@@ -151,7 +151,7 @@ final class TurnQueue {
 
     /** Delivers until the listener has been sent this many bytes in total, or a request to a store is necessary. */
     void serve(long grantedBytes) {
-        while (!cancelled && !reading && !paused && !turns.isEmpty()) {
+        while (!cancelled && !isRequestOutstanding && !pausedAfterFailure && !turns.isEmpty()) {
             Turn turn = turns.element();
             MergedStream stream = turn.stream;
             if (turn.isDone()) {
@@ -159,15 +159,15 @@ final class TurnQueue {
                 if (turn.retry) {
                     stalled.remove(stream);
                     // Further turns of the stream may have been dropped while it was stalled.
-                    long goal = stream.firmlyQueuedUpTo;
-                    if (goal > stream.sent) {
-                        turns.addFirst(new Turn(stream, stream.sent + 1, goal, false));
+                    long goal = stream.nonLiveQueuedUpTo;
+                    if (goal > stream.deliveredUpTo) {
+                        turns.addFirst(new Turn(stream, stream.deliveredUpTo + 1, goal, false));
                         adjustCounts(turns.element(), 1);
                     }
                 }
             } else if (!turn.retry && stalled.contains(stream)) {
                 stall(turn);
-            } else if (output.sentBytes >= grantedBytes) {
+            } else if (output.deliveredBytes >= grantedBytes) {
                 return;
             } else if ((stream.bookmark.beforeStartTime || !stream.skipPurged()) && !sendFromMemory(turn)) {
                 fillHole(turn);
@@ -178,8 +178,8 @@ final class TurnQueue {
     private static boolean sendFromMemory(Turn turn) {
         List<Chunk> content = turn.content;
         turn.content = List.of();
-        content.forEach(chunk -> turn.stream.send(chunk, turn.upTo));
-        return !content.isEmpty() || turn.stream.sendBuffered(turn.upTo);
+        content.forEach(chunk -> turn.stream.deliver(chunk, turn.upTo));
+        return !content.isEmpty() || turn.stream.deliverBuffered(turn.upTo);
     }
 
     private void end(Turn turn) {
@@ -190,7 +190,7 @@ final class TurnQueue {
     }
 
     private void stall(Turn turn) {
-        turn.stream.firmlyQueuedUpTo = Math.max(turn.stream.firmlyQueuedUpTo, turn.upTo);
+        turn.stream.nonLiveQueuedUpTo = Math.max(turn.stream.nonLiveQueuedUpTo, turn.upTo);
         stalled.add(turn.stream);
         end(turn);
     }
@@ -201,7 +201,7 @@ final class TurnQueue {
             if (turn.prefetched || !prefetch(turn)) {
                 search(turn);
             }
-        } else if (stream.bookmark.beforeStartTime && stream.live && stream.holeEnd() == stream.bookmark.known) {
+        } else if (stream.bookmark.beforeStartTime && stream.live && stream.holeEnd() == stream.bookmark.highestKnown) {
             // Report no gap yet: only the next message shows whether the missing ones precede the start time.
             end(turn);
         } else {
@@ -222,19 +222,20 @@ final class TurnQueue {
         if (store == null) {
             return false;
         }
-        Set<MergedStream> early = new HashSet<>();
+        Set<MergedStream> seekingStart = new HashSet<>();
         // Request only one turn of a stream that must seek its start time: that is costly, and once is enough.
         List<Turn> batch = turns.stream()
                 .limit(StoreMessage.BATCH_MAX)
-                .filter(turn -> turn.equals(first) || (turn.stored && !turn.live && !turn.prefetched && !turn.isDone()))
-                .filter(turn -> !turn.stream.bookmark.beforeStartTime || early.add(turn.stream))
+                .filter(turn ->
+                        turn.equals(first) || (turn.hasStore && !turn.live && !turn.prefetched && !turn.isDone()))
+                .filter(turn -> !turn.stream.bookmark.beforeStartTime || seekingStart.add(turn.stream))
                 .toList();
         List<StoreMessage.Read> reads = batch.stream()
                 .map(turn -> turn.equals(first)
-                        ? turn.stream.readRequest(turn.stream.sent + 1, holeEnd(turn))
-                        : turn.stream.readRequest(Math.max(turn.from, turn.stream.sent + 1), turn.upTo))
+                        ? turn.stream.readRequest(turn.stream.deliveredUpTo + 1, holeEnd(turn))
+                        : turn.stream.readRequest(Math.max(turn.from, turn.stream.deliveredUpTo + 1), turn.upTo))
                 .toList();
-        reading = true;
+        isRequestOutstanding = true;
         context.client.ask(
                 store,
                 new StoreMessage.ReadMany(reads),
@@ -251,8 +252,8 @@ final class TurnQueue {
     }
 
     private void search(Turn turn) {
-        reading = true;
-        long sent = turn.stream.sent;
+        isRequestOutstanding = true;
+        long sent = turn.stream.deliveredUpTo;
         new StoreSearch(
                         context,
                         turn.stream.readRequest(sent + 1, holeEnd(turn)),
@@ -261,7 +262,7 @@ final class TurnQueue {
     }
 
     private void handleResponse(Runnable result) {
-        reading = false;
+        isRequestOutstanding = false;
         if (!cancelled) {
             result.run();
             onResponse.run();
@@ -271,18 +272,18 @@ final class TurnQueue {
     private void searchEnded(Turn turn, long sentBefore, StoreSearch.Finding finding) {
         MergedStream stream = turn.stream;
         stream.skipTo(finding.tooEarly());
-        finding.chunks().forEach(chunk -> stream.send(chunk, turn.upTo));
-        if (stream.sent > sentBefore || stream.skipPurged() || stream.holeEnd() <= stream.sent) {
+        finding.chunks().forEach(chunk -> stream.deliver(chunk, turn.upTo));
+        if (stream.deliveredUpTo > sentBefore || stream.skipPurged() || stream.holeEnd() <= stream.deliveredUpTo) {
             return;
         }
         if (finding.outlook() == StoreSearch.Outlook.FAILING && !turn.retry) {
-            paused = true;
+            pausedAfterFailure = true;
         } else if (mayStillArrive(stream, finding.outlook())) {
             stall(turn);
         } else {
             stream.reportGapUpTo(Math.min(finding.missingTo(), stream.holeEnd()));
             // Deliver these chunks now: by the next request they could have expired too, and so on forever.
-            finding.chunks().forEach(chunk -> stream.send(chunk, turn.upTo));
+            finding.chunks().forEach(chunk -> stream.deliver(chunk, turn.upTo));
         }
     }
 

@@ -44,21 +44,21 @@ final class UnusedSpace {
     /**
      * Zeroes the unused bytes of the pages that one pointer map lists. Call outside a transaction.
      *
-     * @param map {@link #FIRST_MAP_PAGE}, or an earlier result
-     * @return the page number of the next map, or {@code map} if the checkpoint was blocked; 0 at the end of the file
+     * @param mapPage {@link #FIRST_MAP_PAGE}, or an earlier result
+     * @return the page number of the next map, or {@code mapPage} if the checkpoint was blocked; 0 at the end of the file
      */
-    static long clear(Sqlite sql, long map) throws SQLException {
+    static long clear(Sqlite sql, long mapPage) throws SQLException {
         if (sql.queryLong("PRAGMA auto_vacuum") == 0) {
             throw new SQLException("cannot erase deleted messages, because auto_vacuum has been turned off");
         }
         // The database file is up to date only while the write-ahead log is empty.
         if (sql.queryLong("PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
-            return map;
+            return mapPage;
         }
         try {
             return new UnusedSpace(
                             sql.rawFile(), (int) sql.queryLong("PRAGMA page_size"), sql.queryLong("PRAGMA page_count"))
-                    .clearMap(map);
+                    .clearMap(mapPage);
         } catch (IOException e) {
             throw new SQLException("cannot erase deleted messages: " + e.getMessage(), e);
         } finally {
@@ -67,28 +67,28 @@ final class UnusedSpace {
         }
     }
 
-    private long clearMap(long nominal) throws IOException {
+    private long clearMap(long nominalMapPage) throws IOException {
         long lockPage = LOCK_BYTE_OFFSET / pageBytes + 1;
-        long map = nominal == lockPage ? nominal + 1 : nominal;
-        long next = nominal + pageBytes / MAP_ENTRY_BYTES + 1;
-        if (map > pageCount) {
+        long mapPage = nominalMapPage == lockPage ? nominalMapPage + 1 : nominalMapPage;
+        long nextMapPage = nominalMapPage + pageBytes / MAP_ENTRY_BYTES + 1;
+        if (mapPage > pageCount) {
             return 0;
         }
-        ByteBuffer types = read(map, pageBytes);
+        ByteBuffer types = read(mapPage, pageBytes);
         Set<Long> trunks = freelistTrunks();
-        for (long page = map + 1; page < next && page <= pageCount; page++) {
-            byte type = page == lockPage ? 0 : types.get((int) (page - map - 1) * MAP_ENTRY_BYTES);
+        for (long page = mapPage + 1; page < nextMapPage && page <= pageCount; page++) {
+            byte type = page == lockPage ? 0 : types.get((int) (page - mapPage - 1) * MAP_ENTRY_BYTES);
             if (type == ROOT_PAGE || type == TREE_PAGE) {
                 clearTreePage(page, read(page, pageBytes));
             } else if (type == FREE_PAGE) {
                 ByteBuffer content = read(page, pageBytes);
-                long used = trunks.contains(page)
+                long usedBytes = trunks.contains(page)
                         ? TRUNK_HEADER_BYTES + Integer.BYTES * unsignedInt(content, Integer.BYTES)
                         : 0;
-                zero(page, content, (int) Math.min(used, pageBytes), pageBytes);
+                zero(page, content, (int) Math.min(usedBytes, pageBytes), pageBytes);
             }
         }
-        return next > pageCount ? 0 : next;
+        return nextMapPage > pageCount ? 0 : nextMapPage;
     }
 
     /** The free pages that list the other free pages. */
@@ -113,23 +113,23 @@ final class UnusedSpace {
                 || cellsStart > pageBytes) {
             return;
         }
-        BitSet cells = new BitSet(pageBytes);
+        BitSet cellOffsets = new BitSet(pageBytes);
         for (int pointer = headerBytes; pointer < pointersEnd; pointer += Character.BYTES) {
-            cells.set(content.getChar(pointer));
+            cellOffsets.set(content.getChar(pointer));
         }
-        if (cells.previousSetBit(cellsStart - 1) >= 0) {
+        if (cellOffsets.previousSetBit(cellsStart - 1) >= 0) {
             return;
         }
         zero(page, content, pointersEnd, cellsStart);
-        int floor = cellsStart;
+        int blockEnd = cellsStart;
         for (int block = content.getChar(1);
-                block >= floor && block <= pageBytes - FREEBLOCK_HEADER_BYTES;
+                block >= blockEnd && block <= pageBytes - FREEBLOCK_HEADER_BYTES;
                 block = content.getChar(block)) {
-            floor = block + Math.max(FREEBLOCK_HEADER_BYTES, content.getChar(block + Character.BYTES));
-            if (floor > pageBytes || cells.previousSetBit(floor - 1) >= block) {
+            blockEnd = block + Math.max(FREEBLOCK_HEADER_BYTES, content.getChar(block + Character.BYTES));
+            if (blockEnd > pageBytes || cellOffsets.previousSetBit(blockEnd - 1) >= block) {
                 return;
             }
-            zero(page, content, block + FREEBLOCK_HEADER_BYTES, floor);
+            zero(page, content, block + FREEBLOCK_HEADER_BYTES, blockEnd);
         }
     }
 

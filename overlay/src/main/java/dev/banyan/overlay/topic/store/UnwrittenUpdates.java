@@ -20,18 +20,18 @@ final class UnwrittenUpdates {
     record Arrival(StreamKey stream, long last, long stamp) {}
 
     private final List<Arrival> arrivals = new ArrayList<>();
-    private final List<StoreUpdate> messages = new ArrayList<>();
-    private final Map<StreamKey, StoreUpdate> endsByStream = new LinkedHashMap<>();
+    private final List<StoreUpdate> updatesWithChunks = new ArrayList<>();
+    private final Map<StreamKey, StoreUpdate> metadataByStream = new LinkedHashMap<>();
     private long bytes;
     private boolean overflowed;
 
     void add(StoreUpdate update, long stamp) {
-        if (endsByStream.size() >= STREAMS_MAX && !endsByStream.containsKey(update.stream())) {
+        if (metadataByStream.size() >= STREAMS_MAX && !metadataByStream.containsKey(update.stream())) {
             overflowed = true;
             return;
         }
-        StoreUpdate known = endsByStream.getOrDefault(update.stream(), update);
-        endsByStream.put(
+        StoreUpdate known = metadataByStream.getOrDefault(update.stream(), update);
+        metadataByStream.put(
                 update.stream(),
                 new StoreUpdate(
                         update.stream(),
@@ -43,7 +43,7 @@ final class UnwrittenUpdates {
                 .mapToLong(chunk -> chunk.bytes().length + CHUNK_OVERHEAD_BYTES)
                 .sum();
         if (cost > 0 && bytes + cost <= BYTES_MAX) {
-            messages.add(update);
+            updatesWithChunks.add(update);
             arrivals.add(new Arrival(update.stream(), update.last(), stamp));
             bytes += cost;
         }
@@ -54,7 +54,7 @@ final class UnwrittenUpdates {
     }
 
     boolean isEmpty() {
-        return endsByStream.isEmpty();
+        return metadataByStream.isEmpty();
     }
 
     /** Whether updates were dropped, because they concerned more than {@link #STREAMS_MAX} streams. */
@@ -66,7 +66,7 @@ final class UnwrittenUpdates {
     List<StoreUpdate> followedBy(List<StoreUpdate> newer) {
         return isEmpty()
                 ? newer
-                : Stream.of(messages, endsByStream.values(), newer)
+                : Stream.of(updatesWithChunks, metadataByStream.values(), newer)
                         .flatMap(Collection::stream)
                         .toList();
     }

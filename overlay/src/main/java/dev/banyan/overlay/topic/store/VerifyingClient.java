@@ -74,7 +74,7 @@ final class VerifyingClient implements StoreClient {
 
     private Optional<StreamSummary> verified(KnownStore store, StreamSummary summary) {
         if (!isPermitted(summary)) {
-            verifier.rejectedAsUnlisted(summary.stream().toStreamId(), 1);
+            verifier.countUnlisted(summary.stream().toStreamId(), 1);
             return Optional.empty();
         }
         if (summary.content().isEmpty()) {

@@ -12,8 +12,9 @@ class CommandShellTest {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "a b", "it's", "$HOME", "a\\b", "\"x\"", "", "*"})
     void aPosixWordReachesTheProgramUnchanged(String text) throws IOException {
-        Process shell =
-                new ProcessBuilder(CommandShell.POSIX.command("printf %s " + CommandShell.POSIX.word(text))).start();
+        Process shell = new ProcessBuilder(
+                        CommandShell.POSIX.command("printf %s " + CommandShell.POSIX.quoteIfNeeded(text)))
+                .start();
 
         assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .isEqualTo(text);
@@ -36,6 +37,6 @@ class CommandShellTest {
                 "say \"no\"            | \"say \"\"no\"\"\""
             })
     void windowsWordsUseDoubleQuotes(String text, String word) {
-        assertThat(CommandShell.CMD.word(text)).isEqualTo(word);
+        assertThat(CommandShell.CMD.quoteIfNeeded(text)).isEqualTo(word);
     }
 }

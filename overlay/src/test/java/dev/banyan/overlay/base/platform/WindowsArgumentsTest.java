@@ -33,7 +33,7 @@ class WindowsArgumentsTest {
     @Test
     void readsTheWordsThatCommandsPrint() {
         for (String word : List.of("a \"b\" c", "a b\\", "\\\"", "\"\"")) {
-            assertThat(recover("Ł " + CommandShell.CMD.word(word))).contains(List.of("Ł", word));
+            assertThat(recover("Ł " + CommandShell.CMD.quoteIfNeeded(word))).contains(List.of("Ł", word));
         }
     }
 

@@ -117,7 +117,7 @@ final class Fleet {
 
     private boolean deploy(Supplier<Assignment> origin, String selector, Strategy strategy, boolean supersede) {
         return world.command(console, environment, survey(selector), (commands, stamp) -> {
-            commands.selection(selector).requireNoOverlap(console.ledgersExcept(environment));
+            commands.selectorCheck(selector).requireNoOverlap(console.ledgersExcept(environment));
             Assignment build = origin.get();
             return commands.deploy(
                     stamp,

@@ -230,7 +230,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
         String driver = asked.get().turn().driver();
         if (world.member(driver).side == side && world.member(driver).drives(environment)) {
             // Stands for the survey of the driver alone.
-            standby.step(now(), unfinished(environment).orElseThrow(), world.surveyDriver(driver));
+            standby.onSurvey(now(), unfinished(environment).orElseThrow(), world.surveyDriver(driver));
             whenRunning(6000, () -> standBy(environment, standby));
             return;
         }
@@ -238,7 +238,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
             unfinished(environment)
                     .filter(head -> standby.equals(standbys.get(environment))
                             && Position.of(head).equals(asked))
-                    .ifPresent(head -> survey.flatMap(fresh -> standby.step(now(), head, fresh))
+                    .ifPresent(head -> survey.flatMap(fresh -> standby.onSurvey(now(), head, fresh))
                             .ifPresent(next -> {
                                 drive(environment, next);
                                 if (!next.equals(head)) {

@@ -118,7 +118,7 @@ class ImagePagesTest {
         List.of("1", "2", "3").forEach(n -> build(n, ImageCatalog.KEEP_ALL, n));
 
         assertThat(currentTags()).containsExactly("3", "prod");
-        assertThat(catalog().keep("shop", "")).isEqualTo(ImageCatalog.KEEP_ALL);
+        assertThat(catalog().keepLimit("shop", "")).isEqualTo(ImageCatalog.KEEP_ALL);
     }
 
     @Test
@@ -145,7 +145,7 @@ class ImagePagesTest {
         build("first", 9, "prod", "1.0");
         build("second", 9, "prod");
         build("bad", 9, "prod");
-        List<PushedImage> named = catalog().named("shop", Sha256.PREFIX + Sha256.hex("bad"));
+        List<PushedImage> named = catalog().entriesToRemove("shop", Sha256.PREFIX + Sha256.hex("bad"));
 
         write("operator", catalog().untaggedEntries(named.subList(1, 3), named, "operator", () -> ++pushes), named);
 
@@ -198,14 +198,14 @@ class ImagePagesTest {
                     Sha256.PREFIX + Sha256.hex("build " + build),
                     CONTENT,
                     false,
-                    catalog().keep("shop", "")));
+                    catalog().keepLimit("shop", "")));
             write("ci", added, catalog().expiredBy(added, List.of(), retention));
         }
         assertThat(catalog().all()).hasSize(30);
 
         push("ci", "2.0", "", false);
         assertThat(catalog().all()).hasSize(2);
-        assertThat(catalog().keep("shop", "")).isEqualTo(2);
+        assertThat(catalog().keepLimit("shop", "")).isEqualTo(2);
     }
 
     @Test
@@ -256,8 +256,8 @@ class ImagePagesTest {
     void removingTheDigestOfATagEndsTheEarlierRecordsOfTheTag() {
         PushedImage first = push("ci", "latest", "", false);
         PushedImage second = push("ci", "latest", "", false);
-        assertThat(catalog().named("shop", first.digest())).containsExactly(first);
-        assertThat(catalog().named("shop", second.digest())).containsExactly(second, first);
+        assertThat(catalog().entriesToRemove("shop", first.digest())).containsExactly(first);
+        assertThat(catalog().entriesToRemove("shop", second.digest())).containsExactly(second, first);
     }
 
     @Test

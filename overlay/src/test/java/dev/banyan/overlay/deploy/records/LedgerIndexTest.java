@@ -21,7 +21,7 @@ class LedgerIndexTest {
 
     private boolean write(String author, String name, Ledger ledger) {
         DeploymentKey key = new DeploymentKey(name, "");
-        Optional<LedgerIndex.Slot> slot = index.slot(
+        Optional<LedgerIndex.Slot> slot = index.chooseSlot(
                 author,
                 "main",
                 key,

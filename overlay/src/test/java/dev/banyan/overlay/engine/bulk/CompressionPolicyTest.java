@@ -56,7 +56,7 @@ class CompressionPolicyTest {
     private int attempts(int chunks, int chunkBytes, boolean compressible) {
         int attempts = 0;
         for (int i = 0; i < chunks; i++) {
-            if (policy.tryAcquireAttempt()) {
+            if (policy.attemptOrSkipNextChunk()) {
                 attempts++;
                 policy.recordAttempt(chunkBytes, compressible);
             }

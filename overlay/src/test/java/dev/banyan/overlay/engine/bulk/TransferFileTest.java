@@ -86,7 +86,7 @@ class TransferFileTest {
 
     @Test
     void aCopyWithTheRightDigestGetsItsName() throws IOException {
-        copy.check(pages);
+        copy.verifyCopy(pages);
         copy.commit(CommitListener.NONE);
         copy.close();
         source.close();
@@ -100,7 +100,7 @@ class TransferFileTest {
         int digestEnd = BulkCodec.INDEX_BYTES + header.pageBytes(1);
         last.setByte(digestEnd - 1, last.getByte(digestEnd - 1) ^ 1);
         pages.hold(1, last);
-        assertThatThrownBy(() -> copy.check(pages))
+        assertThatThrownBy(() -> copy.verifyCopy(pages))
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("digest of file");
         copy.close();
@@ -141,11 +141,11 @@ class TransferFileTest {
                 FileOpener.SYSTEM,
                 allocator);
         direct.open().write(0, Unpooled.wrappedBuffer(Files.readAllBytes(original)));
-        direct.check(pages);
+        direct.verifyCopy(pages);
 
         direct.open().write(CHUNK_BYTES, Unpooled.wrappedBuffer(new byte[] {1, 2, 3}));
 
-        assertThatThrownBy(() -> direct.check(pages))
+        assertThatThrownBy(() -> direct.verifyCopy(pages))
                 .hasMessageContaining("corrupted in the chunk at offset " + CHUNK_BYTES);
         direct.close();
     }
@@ -188,7 +188,7 @@ class TransferFileTest {
         }
         to.storeContent(19, chunk, () -> digests.digests(0));
 
-        assertThatThrownBy(() -> to.check(digests)).hasMessageContaining("corrupted in the chunk at offset 0");
+        assertThatThrownBy(() -> to.verifyCopy(digests)).hasMessageContaining("corrupted in the chunk at offset 0");
         to.close();
     }
 }

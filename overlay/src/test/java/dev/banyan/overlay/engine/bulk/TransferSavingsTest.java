@@ -21,7 +21,7 @@ class TransferSavingsTest {
     @Test
     void chunksFoundAfterAFailedPatchAreReused() {
         savings.recordPatchUsed(100);
-        savings.notPatched("the patch is corrupt");
+        savings.recordNotPatched("the patch is corrupt");
         savings.countRecovered(1000);
         assertThat(savings.snapshot()).isEqualTo(new SavedBytes(0, 1000, 0, "the patch is corrupt"));
     }

@@ -147,10 +147,10 @@ class StreamLogTest {
         StringBuilder seen = new StringBuilder();
         for (int i = 0; i < stream.length; i++) {
             log.append(buffer(stream, i, 1));
-            StreamPosition before = scan.last();
+            StreamPosition before = scan.lastBoundary();
             scan.advance();
-            if (!scan.last().equals(before)) {
-                seen.append(i + 1).append(": ").append(scan.last()).append("; ");
+            if (!scan.lastBoundary().equals(before)) {
+                seen.append(i + 1).append(": ").append(scan.lastBoundary()).append("; ");
             }
         }
 
@@ -186,7 +186,7 @@ class StreamLogTest {
         scan.advance();
 
         assertThat(scan.isCorrupt()).isTrue();
-        assertThat(scan.last()).isEqualTo(StreamPosition.START);
+        assertThat(scan.lastBoundary()).isEqualTo(StreamPosition.START);
         log.discard();
     }
 

@@ -29,10 +29,10 @@ class QueryServiceTest {
         }
 
         @Override
-        public void answered(long id, Optional<Value> answer) {}
+        public void sendResponse(long id, Optional<Value> answer) {}
 
         @Override
-        public void failed(long id, String reason) {}
+        public void sendFailure(long id, String reason) {}
 
         @Override
         public Collection<String> members() {

@@ -109,7 +109,7 @@ class FetchesTest {
 
     private boolean hasLabel() {
         return resources
-                        .store()
+                        .contentCache()
                         .orElseThrow()
                         .directory()
                         .toFile()
@@ -119,7 +119,7 @@ class FetchesTest {
     }
 
     private void rename() throws IOException {
-        Files.write(resources.store().orElseThrow().path(KEY), CONTENT);
+        Files.write(resources.contentCache().orElseThrow().path(KEY), CONTENT);
     }
 
     private void endOffer() {
@@ -140,7 +140,7 @@ class FetchesTest {
 
     @Test
     void aTransferThatEndsBeforeItsRoomIsReservedLeavesTheRoomFree() {
-        CacheSpace space = resources.store().orElseThrow().space();
+        CacheSpace space = resources.contentCache().orElseThrow().space();
         // The reservation waits for this monitor.
         synchronized (space) {
             fetches.started(HEADER, transferClosed);
@@ -163,7 +163,7 @@ class FetchesTest {
         receive();
         endOffer();
 
-        CompletionStage<FetchedContent> request = fetches.requests().cached(KEY);
+        CompletionStage<FetchedContent> request = fetches.requests().fetchCached(KEY);
         group.nextTask().run();
         rename();
         closeTransfer();
@@ -173,7 +173,7 @@ class FetchesTest {
 
     @Test
     void aRequestThatMissedTheCacheJustBeforeTheRenameLooksAgain() throws Exception {
-        CompletionStage<FetchedContent> request = fetches.requests().cached(KEY);
+        CompletionStage<FetchedContent> request = fetches.requests().fetchCached(KEY);
         Runnable afterMiss = group.nextTask();
 
         receive();
@@ -204,11 +204,11 @@ class FetchesTest {
 
     @Test
     void theReadersOfOneRequestNeverSeeTwoVersionsOfAnEntry() throws Exception {
-        resources.store().orElseThrow().put("response 1", CONTENT);
-        CompletionStage<FetchedContent> request = fetches.requests().cached("response 1");
+        resources.contentCache().orElseThrow().put("response 1", CONTENT);
+        CompletionStage<FetchedContent> request = fetches.requests().fetchCached("response 1");
         assertThat(read(request)).isEqualTo(CONTENT);
 
-        resources.store().orElseThrow().put("response 1", new byte[CONTENT.length]);
+        resources.contentCache().orElseThrow().put("response 1", new byte[CONTENT.length]);
 
         assertThatThrownBy(() -> read(request)).hasMessageContaining("changed");
     }

@@ -79,7 +79,7 @@ class IdentityDecodersFuzzTest {
                         .encode(),
                 record.proof());
         CborCodec<TransferMessage> messages = TransferSchema.codec(65_536);
-        Function<byte[], Object> request = bytes -> EnrolRequest.decode(bytes).isSigned();
+        Function<byte[], Object> request = bytes -> EnrolRequest.decode(bytes).hasValidSignatures();
         return List.of(
                 new Sample("statement", signature.statement(), TransferStatement::decode),
                 new Sample("proof", record.proof(), Proof::decode),

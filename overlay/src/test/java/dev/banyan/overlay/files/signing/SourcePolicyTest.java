@@ -73,7 +73,7 @@ class SourcePolicyTest {
     private void receive(NodeTls source, TransferHeader sent, TransferHeader received) throws StoreException {
         SourcePolicy.Verification check =
                 policy(web).verification("g", received, () -> false).orElseThrow();
-        check.signed(policy(source).sign("g", sent, DIGEST).orElseThrow());
+        check.addSignature(policy(source).sign("g", sent, DIGEST).orElseThrow());
         check.commitIfAuthentic(received, DIGEST, () -> commits++);
     }
 
@@ -159,7 +159,7 @@ class SourcePolicyTest {
                 .encode();
         SourcePolicy.Verification check =
                 policy(web).verification("g", header, () -> false).orElseThrow();
-        check.signed(new TransferSignature(old, build.signer().sign(old).encode()));
+        check.addSignature(new TransferSignature(old, build.signer().sign(old).encode()));
 
         assertThatThrownBy(() -> check.commitIfAuthentic(header, DIGEST, () -> commits++))
                 .hasMessageContaining("expired at");
@@ -191,14 +191,18 @@ class SourcePolicyTest {
                 .verification("g", header, () -> false)
                 .orElseThrow();
 
-        check.signed(former);
+        check.addSignature(former);
         CompletableFuture<?> ready = check.whenReady();
         assertThat(ready).isNotDone();
         assertThatThrownBy(() -> check.commitIfAuthentic(header, DIGEST, () -> commits++))
                 .hasMessageContaining("does not trust");
 
         policy(authority.tls("build", "jdk"))
-                .keepSigned("g", header, DIGEST, new SourcePolicy.Outgoing(Optional.of(former), check::signed, ready));
+                .keepSigned(
+                        "g",
+                        header,
+                        DIGEST,
+                        new SourcePolicy.Outgoing(Optional.of(former), check::addSignature, ready));
         assertThat(ready).succeedsWithin(SOON);
         check.commitIfAuthentic(header, DIGEST, () -> commits++);
         assertThat(commits).isEqualTo(1);

@@ -31,7 +31,7 @@ class OutgoingTransferTest {
                 List.of());
         transfer.update(onlyANeighbour);
 
-        transfer.ended(onlyANeighbour, "superseded by a later send");
+        transfer.onEnded(onlyANeighbour, "superseded by a later send");
 
         assertThat(transfer.completion())
                 .failsWithin(SOON)

@@ -20,10 +20,10 @@ class SmallFilePolicyTest {
 
     @Test
     void aSaturatedSlowUplinkExcludesAllFilesForAnHour() {
-        files.measured(new AccessRate(0, 90_000_000, false), false);
+        files.recordRate(new AccessRate(0, 90_000_000, false), false);
         assertThat(files.isLanFast()).isTrue();
 
-        files.measured(new AccessRate(0, 90_000_000, true), false);
+        files.recordRate(new AccessRate(0, 90_000_000, true), false);
         nowNanos += Duration.ofMinutes(59).toNanos();
         assertThat(files.isLanFast()).isFalse();
 
@@ -33,22 +33,22 @@ class SmallFilePolicyTest {
 
     @Test
     void aFastMeasurementOverridesASlowOne() {
-        files.measured(new AccessRate(0, 90_000_000, true), false);
-        files.measured(new AccessRate(0, 900_000_000, true), false);
+        files.recordRate(new AccessRate(0, 90_000_000, true), false);
+        files.recordRate(new AccessRate(0, 900_000_000, true), false);
 
         assertThat(files.isLanFast()).isTrue();
     }
 
     @Test
     void anUplinkCountsAsFastOnlyFromAFastMeasurementToTheNextSlowOne() {
-        files.measured(new AccessRate(0, 90_000_000, false), false);
+        files.recordRate(new AccessRate(0, 90_000_000, false), false);
         assertThat(files.isUplinkFast()).isFalse();
 
-        files.measured(new AccessRate(0, 900_000_000, false), true);
-        files.measured(new AccessRate(0, 90_000_000, true), true);
+        files.recordRate(new AccessRate(0, 900_000_000, false), true);
+        files.recordRate(new AccessRate(0, 90_000_000, true), true);
         assertThat(files.isUplinkFast()).isTrue();
 
-        files.measured(new AccessRate(0, 90_000_000, true), false);
+        files.recordRate(new AccessRate(0, 90_000_000, true), false);
         nowNanos += Duration.ofHours(2).toNanos();
         assertThat(files.isUplinkFast()).isFalse();
     }

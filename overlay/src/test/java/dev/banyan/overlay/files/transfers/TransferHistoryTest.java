@@ -77,7 +77,7 @@ class TransferHistoryTest {
     @Test
     void theStatusOfATransferHasWhatWasCountedOfIt() {
         history.started(HEADER, false, Optional.empty());
-        history.snapshot(HEADER.id(), verified(300));
+        history.recordSnapshot(HEADER.id(), verified(300));
 
         assertThat(history.transfers())
                 .singleElement()
@@ -121,9 +121,9 @@ class TransferHistoryTest {
         nanos = 10;
         history.started(HEADER, false, Optional.empty());
         nanos = 15;
-        history.snapshot(HEADER.id(), verified(300));
+        history.recordSnapshot(HEADER.id(), verified(300));
         nanos = 22;
-        history.snapshot(HEADER.id(), verified(300));
+        history.recordSnapshot(HEADER.id(), verified(300));
         assertThat(history.activity())
                 .isEqualTo(new TransferActivity.Metrics(
                         Duration.ofNanos(7),
@@ -139,7 +139,7 @@ class TransferHistoryTest {
         assertThat(history.activity().idle()).isZero();
 
         history.started(HEADER, false, Optional.empty());
-        history.snapshot(HEADER.id(), verified(300));
+        history.recordSnapshot(HEADER.id(), verified(300));
         assertThat(history.activity().receivedBytes())
                 .as("with what came again after an error")
                 .isEqualTo(800);
@@ -151,7 +151,7 @@ class TransferHistoryTest {
         nanos = 5;
         history.recordResults(HEADER.id(), outcome(false, List.of(), receiving("c", 1)));
         nanos = 8;
-        history.snapshot(HEADER.id(), verified(0));
+        history.recordSnapshot(HEADER.id(), verified(0));
         assertThat(history.activity().idle()).isEqualTo(Duration.ofNanos(3));
     }
 

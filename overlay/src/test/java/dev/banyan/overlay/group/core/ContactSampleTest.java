@@ -47,7 +47,7 @@ class ContactSampleTest {
     void rarelyChangesWhenALargeGroupGrows() {
         ContactSample sample = sample(edge(3), edges(0, 1_000));
         assertThat(edges(1_000, 2_000).stream().filter(sample::offer).count()).isBetween(1L, 50L);
-        assertThat(sample.held()).hasSizeLessThanOrEqualTo(48);
+        assertThat(sample.members()).hasSizeLessThanOrEqualTo(48);
     }
 
     @Test

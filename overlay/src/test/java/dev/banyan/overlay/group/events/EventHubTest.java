@@ -31,7 +31,7 @@ class EventHubTest {
 
         await("the last one alone").untilAsserted(() -> {
             hub.source().runWith(Sink.cancelled(), system);
-            assertThat(hub).extracting("consumers", LIST).hasSize(1);
+            assertThat(hub).extracting("streamConsumers", LIST).hasSize(1);
         });
     }
 }

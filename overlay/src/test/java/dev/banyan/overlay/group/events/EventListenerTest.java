@@ -80,7 +80,7 @@ class EventListenerTest {
 
         assertThatThrownBy(() -> Await.result(failing.ended(), SOON)).hasRootCauseMessage("no disk");
         Await.result(cancelled.ended(), SOON);
-        assertThat(hub).extracting("buffers", COLLECTION).hasSize(1);
+        assertThat(hub).extracting("listenerBuffers", COLLECTION).hasSize(1);
         hub.publish("b");
         hub.close();
         Await.result(healthy.ended(), SOON);

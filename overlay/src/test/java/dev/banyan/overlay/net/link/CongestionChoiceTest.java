@@ -20,7 +20,7 @@ class CongestionChoiceTest {
     private void losePackets(CongestionChoice link, int queueMillis) {
         for (int i = 0; i < 5; i++) {
             nowNanos += 500 * MS;
-            link.sampled(nowNanos, 20 * MS, queueMillis * MS, true);
+            link.recordSample(nowNanos, 20 * MS, queueMillis * MS, true);
         }
     }
 

@@ -44,7 +44,7 @@ class LinkLivenessTest {
 
     @Test
     void aStarvedNodePingsRarelyAndWaitsLonger() {
-        assertThat(liveness.starved(0, true)).isTrue();
+        assertThat(liveness.setStarved(0, true)).isTrue();
 
         assertThat(runUntil(0, 20_000 * MS))
                 .containsExactly("PING@3750", "PING@7750", "PING@11750", "SUSPECT@13000", "GIVE_UP@15000");

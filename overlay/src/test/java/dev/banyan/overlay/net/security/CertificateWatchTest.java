@@ -50,11 +50,11 @@ class CertificateWatchTest {
     }
 
     private boolean isTakenBy(NodeTls other) {
-        return TlsSelfTest.failure(
+        return TlsSelfTest.tryHandshake(
                                 tls.newServerHandler(ByteBufAllocator.DEFAULT),
                                 other.newClientHandler(ByteBufAllocator.DEFAULT))
                         == null
-                && TlsSelfTest.failure(
+                && TlsSelfTest.tryHandshake(
                                 other.newServerHandler(ByteBufAllocator.DEFAULT),
                                 tls.newClientHandler(ByteBufAllocator.DEFAULT))
                         == null;

@@ -39,7 +39,7 @@ class ExpiryTest {
         NodeTls.Expiries ends = Expiry.expiries(
                 List.of(own, expired.getCertificate()), List.of(expired.getCertificate(), renewed, namesake));
 
-        assertThat(ends.first().daysLeft(now)).isEqualTo(10);
+        assertThat(ends.earliest().daysLeft(now)).isEqualTo(10);
         assertThat(ends.own().daysLeft(now)).isEqualTo(30);
     }
 }

@@ -24,7 +24,7 @@ class StoppedMembersTest {
     void aStoppedMemberOutlastsItsNoticeAndExpires() {
         tables.changed(NOTICE, false);
         assertThat(stopped.refresh(STOP)).extracting(LostMember::name).containsExactly("web-1");
-        tables.forgotten(NOTICE);
+        tables.removeRow(NOTICE);
 
         assertThat(stopped.refresh(STOP.plus(StoppedMembers.RETENTION))).hasSize(1);
         assertThat(stopped.refresh(STOP.plus(StoppedMembers.RETENTION).plusSeconds(1)))

@@ -62,7 +62,7 @@ class ListedStoresTest {
 
     @Test
     void aRestrictedTopicUsesOnlyItsListedStores() {
-        catalog.online(List.of(store("a", 1), store("other", 2)));
+        catalog.setOnline(List.of(store("a", 1), store("other", 2)));
 
         assertThat(catalog.storesOf("orders.eu")).extracting(KnownStore::node).containsExactly("a");
         assertThat(catalog.sharingTopicsWith(List.of("orders.*")))
@@ -75,7 +75,7 @@ class ListedStoresTest {
 
     @Test
     void aStoreWithTheIdOfAListedOneIsNotUsedBesideIt() {
-        catalog.online(List.of(store("a", 1), store("other", 1)));
+        catalog.setOnline(List.of(store("a", 1), store("other", 1)));
 
         assertThat(catalog.storesOf(ALL)).extracting(KnownStore::node).containsExactly("a");
     }

@@ -23,18 +23,18 @@ class MeasuredLagsTest {
                     (name, position) -> CompletableFuture.completedFuture(new DurableReport.DurableSubscriber(
                             name, "self", "orders.eu", false, measurements.incrementAndGet(), true)));
             for (int scrape = 0; scrape < 3; scrape++) {
-                lags.measureIfDue();
+                lags.pruneAndMeasureIfDue();
                 rig.run();
             }
             rig.pass(MeasuredLags.PAUSE);
             assertThat(lags.latest()).isEqualTo(Map.of("billing", 1L));
 
-            lags.measureIfDue();
+            lags.pruneAndMeasureIfDue();
             rig.run();
             assertThat(lags.latest()).isEqualTo(Map.of("billing", 2L));
 
             names.positions().clear();
-            lags.measureIfDue();
+            lags.pruneAndMeasureIfDue();
             assertThat(lags.latest()).isEmpty();
         }
     }

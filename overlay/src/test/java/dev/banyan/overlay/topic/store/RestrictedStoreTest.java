@@ -59,7 +59,7 @@ class RestrictedStoreTest {
                 own.settings(),
                 null,
                 own.loop(),
-                own.threads(),
+                own.blockingExecutor(),
                 own.nanoClock(),
                 own.millisClock(),
                 own.group(),
@@ -98,7 +98,7 @@ class RestrictedStoreTest {
         List<Purge> copied = List.of(purge("peer", new TopicFilter(">").key()), new Purge(TOPIC, 5, "admin", 0, ""));
         KnownStore peer = RoutedTree.known("peer", "peer");
         StoreCatalog catalog = new StoreCatalog(node.host, unsaved -> {}, 0);
-        catalog.online(List.of(peer));
+        catalog.setOnline(List.of(peer));
         StoreClient client = (store, request, response) ->
                 node.tasks.add(() -> response.accept(new StoreMessage.Purges(copied, 2, false, 0)));
 

@@ -63,7 +63,7 @@ final class RoutedTree {
         /** Returns the list to which the response is added. */
         List<StoreMessage> ask(KnownStore store, StoreMessage request) {
             List<StoreMessage> responses = new ArrayList<>();
-            catalog.online(List.of(store));
+            catalog.setOnline(List.of(store));
             calls.ask(store, request, responses::add);
             return responses;
         }

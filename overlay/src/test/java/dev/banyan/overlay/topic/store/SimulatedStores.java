@@ -212,7 +212,7 @@ final class SimulatedStores implements AutoCloseable {
                 KnownStore.PROTOCOL,
                 0);
         announce();
-        node.handshake.storesListed();
+        node.handshake.onStoresListed();
         node.tap = new Tap((stream, chunk) -> node.handshake.submit(
                 stream, () -> node.store.write(List.of(StoreUpdate.ofChunk(stream, chunk)), synced -> {})));
     }
@@ -249,7 +249,7 @@ final class SimulatedStores implements AutoCloseable {
                 .filter(Objects::nonNull)
                 .toList();
         for (Node node : nodes.values()) {
-            node.context.catalog.online(online);
+            node.context.catalog.setOnline(online);
             node.context.storesChanged();
         }
     }

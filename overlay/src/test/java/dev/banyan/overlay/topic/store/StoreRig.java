@@ -107,7 +107,7 @@ final class StoreRig implements AutoCloseable {
                         host.settings(),
                         streams,
                         host.loop(),
-                        host.threads(),
+                        host.blockingExecutor(),
                         host.nanoClock(),
                         host.millisClock(),
                         "",
@@ -135,7 +135,7 @@ final class StoreRig implements AutoCloseable {
     }
 
     void online(String... nodes) {
-        context.catalog.online(Stream.of(nodes).map(this::known).toList());
+        context.catalog.setOnline(Stream.of(nodes).map(this::known).toList());
         context.storesChanged();
     }
 

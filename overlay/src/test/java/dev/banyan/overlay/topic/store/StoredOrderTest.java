@@ -136,7 +136,7 @@ class StoredOrderTest {
     private static List<StreamKey> wanted(CompletableFuture<ReadPosition> position) {
         assertThat(position).isDone();
         return position.join().bookmarks().stream()
-                .filter(mark -> mark.done < mark.known)
+                .filter(mark -> mark.processedUpTo < mark.highestKnown)
                 .map(mark -> mark.stream)
                 .toList();
     }

@@ -187,7 +187,7 @@ class TopicStoreTest {
         StoreClock behind = new StoreClock(host.nanoClock(), () -> host.millis() - 600_000);
 
         new ClockHandshake(rig.context, behind)
-                .storesListedByParent(List.of(new KnownStore(
+                .onStoresListedByParent(List.of(new KnownStore(
                         lost.node(), lost.id(), lost.address(), lost.patterns(), 1, host.millis() + 1, 1, 0)));
 
         assertThat(behind.next()).isGreaterThan(purgeStamp);
@@ -339,7 +339,7 @@ class TopicStoreTest {
     void anInvalidStoreIsNeitherAnnouncedNorLearned() throws Exception {
         List<KnownStore> invalid = List.of(
                 new KnownStore("c", 1, TopicFilter.INTERNAL_PREFIX + "c", List.of("a..b"), Long.MAX_VALUE, 0, 0, 0));
-        rig.context.catalog.online(invalid);
+        rig.context.catalog.setOnline(invalid);
         rig.context.catalog.importStores(
                 Encoding.encode(TopicCodec.json(StoreCatalog.Saved.class), new StoreCatalog.Saved(1, invalid)));
 

@@ -74,15 +74,15 @@ public final class ConsoleFiles extends AllDirectives {
 
     /** Adds a file of a WebJar, unless the WebJar is missing, as it may be when an application embeds the node. */
     private void addLibrary(String name, String file, ContentType type) {
-        version(name)
+        webJarVersion(name)
                 .ifPresent(version -> files.put(
                         file.substring(file.lastIndexOf('/') + 1),
                         new Entry("META-INF/resources/webjars/" + name + "/" + version + "/" + file, type)));
     }
 
-    private static Optional<String> version(String library) {
-        String about = "META-INF/maven/org.webjars.npm/" + library + "/pom.properties";
-        try (InputStream in = ConsoleFiles.class.getClassLoader().getResourceAsStream(about)) {
+    private static Optional<String> webJarVersion(String library) {
+        String pomProperties = "META-INF/maven/org.webjars.npm/" + library + "/pom.properties";
+        try (InputStream in = ConsoleFiles.class.getClassLoader().getResourceAsStream(pomProperties)) {
             if (in == null) {
                 return Optional.empty();
             }

@@ -22,7 +22,7 @@ public final class ConsoleSessions {
 
     static final int SESSIONS_MAX = 32;
 
-    private static final int COOKIE_DIGITS = 8;
+    private static final int COOKIE_NAME_DIGITS = 8;
 
     private final LongSupplier nanoClock;
     private final String cookieName;
@@ -57,7 +57,7 @@ public final class ConsoleSessions {
     ConsoleSessions(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         // Browsers send cookies to all ports of a host, so each node on the host needs a distinct cookie name.
-        this.cookieName = "banyan-" + secret().substring(0, COOKIE_DIGITS);
+        this.cookieName = "banyan-" + secret().substring(0, COOKIE_NAME_DIGITS);
     }
 
     /** Returns the name of the session cookie, which changes with each start of the node. */
@@ -77,24 +77,24 @@ public final class ConsoleSessions {
         Optional<Scope> scope = scope(codes, code);
         codes.remove(digest(code));
         return scope.map(granted -> {
-            Credentials proof = new Credentials(secret(), secret());
-            register(sessions, SESSIONS_MAX, proof.secret(), granted, SESSION_LIFETIME);
-            return new NewSession(proof, granted);
+            Credentials credentials = new Credentials(secret(), secret());
+            register(sessions, SESSIONS_MAX, credentials.secret(), granted, SESSION_LIFETIME);
+            return new NewSession(credentials, granted);
         });
     }
 
     /** Returns the scope of a session; empty if it is unknown or has expired. */
-    public synchronized Optional<Scope> scope(Credentials proof) {
-        return scope(sessions, proof.secret());
+    public synchronized Optional<Scope> scope(Credentials credentials) {
+        return scope(sessions, credentials.secret());
     }
 
     /** Ends a session, if there is one. */
-    public synchronized void end(Credentials proof) {
-        sessions.remove(digest(proof.secret()));
+    public synchronized void end(Credentials credentials) {
+        sessions.remove(digest(credentials.secret()));
     }
 
     private void register(Map<String, Validity> byDigest, int countMax, String secret, Scope scope, Duration lifetime) {
-        byDigest.values().removeIf(grant -> grant.expiresNanos() - nanoClock.getAsLong() <= 0);
+        byDigest.values().removeIf(validity -> validity.expiresNanos() - nanoClock.getAsLong() <= 0);
         if (byDigest.size() >= countMax) {
             byDigest.remove(byDigest.keySet().iterator().next());
         }
@@ -103,7 +103,7 @@ public final class ConsoleSessions {
 
     private Optional<Scope> scope(Map<String, Validity> byDigest, String secret) {
         return Optional.ofNullable(byDigest.get(digest(secret)))
-                .filter(grant -> grant.expiresNanos() - nanoClock.getAsLong() > 0)
+                .filter(validity -> validity.expiresNanos() - nanoClock.getAsLong() > 0)
                 .map(Validity::scope);
     }
 

@@ -38,8 +38,8 @@ final class ArchiveFiles {
     private static final int ENTRIES_MAX = 50_000;
     private static final int NAME_CHARS_MAX = 300;
     private static final int LINK_HOPS_MAX = 8;
-    private static final int BUFFER_BYTES = 64 * 1024;
-    private static final int WRITE_BYTES = 256 * 1024;
+    private static final int READ_BUFFER_BYTES = 64 * 1024;
+    private static final int WRITE_BUFFER_BYTES = 256 * 1024;
 
     /** Limits the headers of one entry, because the tar library reads long names and extended headers into memory, recursively. */
     private static final int HEADER_BYTES_MAX = 64 * 1024;
@@ -71,7 +71,7 @@ final class ArchiveFiles {
     private final Map<String, String> links = new HashMap<>();
     private final long bytesMax;
     private final SpaceClaim diskClaim;
-    private final byte[] buffer = new byte[WRITE_BYTES];
+    private final byte[] buffer = new byte[WRITE_BUFFER_BYTES];
 
     private ArchiveFiles(Path directory, long bytesMax, SpaceClaim diskClaim) {
         this.diskClaim = diskClaim;
@@ -100,14 +100,14 @@ final class ArchiveFiles {
 
     /** Returns an archive or image layer, decompressed if it is gzipped, and limited to {@link #bytesMax}. */
     LimitedInput uncompressed(InputStream source) throws IOException {
-        InputStream in = new BufferedInputStream(source, BUFFER_BYTES);
+        InputStream in = new BufferedInputStream(source, READ_BUFFER_BYTES);
         String compression = compression(in);
         if (!compression.isEmpty() && !compression.equals("gzip")) {
             throw new IOException(
                     "it is compressed with " + compression + "; pipe it through '" + compression + " -dc'");
         }
         return new LimitedInput(
-                compression.isEmpty() ? in : GzipMembers.open(in, BUFFER_BYTES),
+                compression.isEmpty() ? in : GzipMembers.open(in, READ_BUFFER_BYTES),
                 bytesMax,
                 "it unpacks to more than " + bytesMax + " bytes (" + UploadLimits.SETTING + ")");
     }
@@ -125,18 +125,18 @@ final class ArchiveFiles {
     }
 
     private void readEntries(InputStream in) throws IOException {
-        LimitedInput headers =
+        LimitedInput headerLimiter =
                 new LimitedInput(in, HEADER_BYTES_MAX, "a header exceeds " + HEADER_BYTES_MAX + " bytes");
-        TarArchiveInputStream tar = new TarArchiveInputStream(headers, StandardCharsets.UTF_8.name());
+        TarArchiveInputStream tar = new TarArchiveInputStream(headerLimiter, StandardCharsets.UTF_8.name());
         int count = 0;
         for (TarArchiveEntry entry = next(tar); entry != null; entry = next(tar)) {
             if (++count > ENTRIES_MAX) {
                 throw new IOException(
                         "it has more than " + ENTRIES_MAX + " files; use 'docker save', not 'docker export'");
             }
-            headers.setRemaining(Long.MAX_VALUE);
+            headerLimiter.setRemaining(Long.MAX_VALUE);
             add(entry, tar);
-            headers.setRemaining(HEADER_BYTES_MAX);
+            headerLimiter.setRemaining(HEADER_BYTES_MAX);
         }
         if (count == 0) {
             throw new IOException("it is empty or not a tar archive; check the command that has written it");

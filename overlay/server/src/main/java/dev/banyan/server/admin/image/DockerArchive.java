@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  */
 final class DockerArchive {
     private static final Pattern SHA256_HEX = Pattern.compile("[0-9a-f]{64}");
-    private static final String LAYER = "application/vnd.oci.image.layer.v1.tar";
+    private static final String LAYER_MEDIA_TYPE = "application/vnd.oci.image.layer.v1.tar";
 
     private final ArchiveFiles files;
 
@@ -43,10 +43,10 @@ final class DockerArchive {
 
     /** Returns the images in the archive's {@code manifest.json}; empty if that file is missing. */
     List<ListedImage> images() throws IOException {
-        Optional<ArchiveFiles.Stored> contents = files.find("manifest.json");
+        Optional<ArchiveFiles.Stored> archiveManifest = files.find("manifest.json");
         List<ListedImage> images = new ArrayList<>();
-        if (contents.isPresent()) {
-            for (JsonNode entry : contents.get().json()) {
+        if (archiveManifest.isPresent()) {
+            for (JsonNode entry : archiveManifest.get().json()) {
                 List<String> names = new ArrayList<>();
                 entry.path("RepoTags").forEach(name -> names.add(name.asText()));
                 if (entry.has("Config")) {
@@ -60,10 +60,10 @@ final class DockerArchive {
     private VerifiedImage read(JsonNode entry) throws IOException {
         String configName = entry.path("Config").asText();
         ArchiveFiles.Stored config = file(configName);
-        JsonNode expected = config.json().at("/rootfs/diff_ids");
-        JsonNode names = entry.path("Layers");
-        if ((SHA256_HEX.matcher(configName).find() && !isNamedAfter(configName, config))
-                || expected.size() != names.size()) {
+        JsonNode expectedDiffIds = config.json().at("/rootfs/diff_ids");
+        JsonNode layerNames = entry.path("Layers");
+        if ((SHA256_HEX.matcher(configName).find() && !nameContainsDigestOf(configName, config))
+                || expectedDiffIds.size() != layerNames.size()) {
             throw damaged(configName);
         }
         Set<ArchiveFiles.Stored> blobs = new LinkedHashSet<>(List.of(config));
@@ -73,11 +73,11 @@ final class DockerArchive {
                 .put("mediaType", ManifestTypes.OCI_MANIFEST);
         manifest.set("config", VerifiedImage.descriptor("application/vnd.oci.image.config.v1+json", config));
         ArrayNode layers = manifest.putArray("layers");
-        for (int index = 0; index < names.size(); index++) {
-            String name = names.path(index).asText();
+        for (int index = 0; index < layerNames.size(); index++) {
+            String name = layerNames.path(index).asText();
             ArchiveFiles.Stored layer = file(name);
             layers.add(VerifiedImage.descriptor(
-                    verifiedType(name, layer, expected.path(index).asText()), layer));
+                    verifiedType(name, layer, expectedDiffIds.path(index).asText()), layer));
             blobs.add(layer);
         }
         ArchiveFiles.Stored stored =
@@ -89,13 +89,13 @@ final class DockerArchive {
     /** Verifies a layer against the image's configuration, and returns the layer's media type. */
     private String verifiedType(String name, ArchiveFiles.Stored layer, String diffId) throws IOException {
         if (layer.digest().equals(diffId)) {
-            return LAYER;
+            return LAYER_MEDIA_TYPE;
         }
         try (InputStream in = new BufferedInputStream(Files.newInputStream(layer.path()))) {
             String compression = ArchiveFiles.compression(in);
             if ((compression.equals("gzip") && diffId(layer, in).equals(diffId))
-                    || (compression.equals("zstd") && isNamedAfter(name, layer))) {
-                return LAYER + "+" + compression;
+                    || (compression.equals("zstd") && nameContainsDigestOf(name, layer))) {
+                return LAYER_MEDIA_TYPE + "+" + compression;
             }
         }
         throw damaged(name);
@@ -114,7 +114,7 @@ final class DockerArchive {
         return known;
     }
 
-    private static boolean isNamedAfter(String name, ArchiveFiles.Stored file) {
+    private static boolean nameContainsDigestOf(String name, ArchiveFiles.Stored file) {
         return name.contains(file.digest().substring(Sha256.PREFIX.length()));
     }
 

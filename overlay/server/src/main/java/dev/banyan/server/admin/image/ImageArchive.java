@@ -22,17 +22,18 @@ import java.util.stream.Collectors;
  */
 record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
     private static final int TAGS_MAX = 500;
-    private static final int NAMES_MAX = 10;
+    private static final int NAMES_SHOWN_MAX = 10;
 
     /**
      * Chooses, verifies and names the images.
      *
      * @param directory receives the layouts; must be on the same file system as {@code files}
-     * @param only the name, ID or OCI {@code ref.name} label of the image to push; empty for all
+     * @param onlyImage the name, ID or OCI {@code ref.name} label of the image to push; empty for all
      * @param tags the names to push under; empty to use the names in the archive
      * @param addresses this node's remote API addresses, to be stripped from image names; empty for a local push
      */
-    static ImageArchive of(ArchiveFiles files, Path directory, String only, List<String> tags, List<String> addresses)
+    static ImageArchive of(
+            ArchiveFiles files, Path directory, String onlyImage, List<String> tags, List<String> addresses)
             throws IOException {
         Set<String> notes = new LinkedHashSet<>();
         List<ListedImage> listed = new OciLayout(files).images(notes::add);
@@ -43,19 +44,19 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
             throw new IOException(
                     "it lists no image in index.json or manifest.json; use 'docker save', not 'docker export'");
         }
-        Map<String, String> digests = new HashMap<>();
+        Map<String, String> digestsByImageId = new HashMap<>();
         List<ImageCommands.Source> sources = new ArrayList<>();
         for (Map.Entry<PushedName, ListedImage> tag :
-                imagesByTag(chosen(listed, only), tags, addresses).entrySet()) {
-            String digest = digests.get(tag.getValue().id());
+                imagesByTag(chosen(listed, onlyImage), tags, addresses).entrySet()) {
+            String digest = digestsByImageId.get(tag.getValue().id());
             if (digest == null) {
                 VerifiedImage image = tag.getValue().reader().read();
                 digest = image.manifest().digest();
-                digests.put(tag.getValue().id(), digest);
+                digestsByImageId.put(tag.getValue().id(), digest);
                 image.writeLayout(layoutPath(directory, digest));
                 if (!image.absentPlatforms().isEmpty()) {
                     notes.add(tag.getKey() + " cannot be pulled for platforms that the archive lacks: "
-                            + NameList.abbreviated(List.copyOf(image.absentPlatforms()), NAMES_MAX));
+                            + NameList.abbreviated(List.copyOf(image.absentPlatforms()), NAMES_SHOWN_MAX));
                 }
             }
             sources.add(new ImageCommands.Source(
@@ -68,15 +69,15 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         return directory.resolve(digest.substring(Sha256.PREFIX.length()));
     }
 
-    private static List<ListedImage> chosen(List<ListedImage> listed, String only) throws IOException {
+    private static List<ListedImage> chosen(List<ListedImage> listed, String onlyImage) throws IOException {
         List<ListedImage> chosen = listed.stream()
-                .filter(image -> only.isEmpty()
-                        || image.label().equals(only)
-                        || image.id().equals(only)
-                        || image.names().stream().anyMatch(name -> isSameName(name, only)))
+                .filter(image -> onlyImage.isEmpty()
+                        || image.label().equals(onlyImage)
+                        || image.id().equals(onlyImage)
+                        || image.names().stream().anyMatch(name -> isSameName(name, onlyImage)))
                 .toList();
         if (chosen.isEmpty()) {
-            throw new IOException("it has no image " + only + ", but " + nameList(listed));
+            throw new IOException("it has no image " + onlyImage + ", but " + nameList(listed));
         }
         return chosen;
     }
@@ -136,6 +137,6 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
                                 .findFirst()
                                 .orElse(image.label().isEmpty() ? image.id() : image.label()))
                         .toList(),
-                NAMES_MAX);
+                NAMES_SHOWN_MAX);
     }
 }

@@ -74,7 +74,7 @@ final class ManifestReader {
 
     /** Adds an index's entries to the image. An archive may lack some: Docker saves the whole index, but only the content it has pulled. */
     private void addPlatforms(JsonNode index, VerifiedImage image, int depth, long outerBytes) throws IOException {
-        boolean isRunnable = false;
+        boolean hasRunnablePlatform = false;
         for (JsonNode entry : index.path("manifests")) {
             boolean isAttestation = entry.at("/platform/os").asText().equals("unknown");
             try {
@@ -85,7 +85,7 @@ final class ManifestReader {
                     image.blobs().addAll(part.blobs());
                     image.absentPlatforms().addAll(part.absentPlatforms());
                 }
-                isRunnable |= !isAttestation;
+                hasRunnablePlatform |= !isAttestation;
             } catch (MissingBlobException e) {
                 if (!isArchive) {
                     throw e;
@@ -97,7 +97,7 @@ final class ManifestReader {
                 }
             }
         }
-        if (isArchive && !isRunnable) {
+        if (isArchive && !hasRunnablePlatform) {
             throw missingInArchive(
                     "the content of every platform of " + image.manifest().digest());
         }

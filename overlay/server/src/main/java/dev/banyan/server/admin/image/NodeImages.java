@@ -40,7 +40,7 @@ public final class NodeImages implements ImageBackend {
 
     private final ImageCommands commands;
     private final Supplier<List<String>> unreachable;
-    private final Path uploads;
+    private final Path uploadDirectory;
     private final DiskBudget budget;
 
     /**
@@ -53,8 +53,8 @@ public final class NodeImages implements ImageBackend {
         this.budget = budget;
         this.unreachable = unreachable;
         this.commands = commands;
-        this.uploads = stateDirectory.resolve("image-uploads");
-        RecursiveDelete.deleteOrWarn(uploads);
+        this.uploadDirectory = stateDirectory.resolve("image-uploads");
+        RecursiveDelete.deleteOrWarn(uploadDirectory);
         // The registry deletes its own leftover uploads when it starts, but it does not start if the remote port has
         // been disabled since the last run.
         RecursiveDelete.deleteOrWarn(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
@@ -68,7 +68,7 @@ public final class NodeImages implements ImageBackend {
             ImageRequest request,
             String grantSelector,
             Consumer<String> authorize) {
-        Path directory = uploads.resolve(UUID.randomUUID().toString());
+        Path directory = uploadDirectory.resolve(UUID.randomUUID().toString());
         try (archive;
                 SpaceClaim diskClaim = budget.claim(directory, "the upload")) {
             ArchiveFiles files =
@@ -132,9 +132,9 @@ public final class NodeImages implements ImageBackend {
     }
 
     @Override
-    public CompletionStage<PushReport> status(String push, boolean byDigest) {
-        List<PushedImage> images = push.matches("[0-9a-f]{16}")
-                ? commands.catalog().ofPush(HexFormat.fromHexDigitsToLong(push))
+    public CompletionStage<PushReport> status(String pushId, boolean byDigest) {
+        List<PushedImage> images = pushId.matches("[0-9a-f]{16}")
+                ? commands.catalog().ofPush(HexFormat.fromHexDigitsToLong(pushId))
                 : List.of();
         if (images.isEmpty()) {
             throw new OverlayException(
@@ -155,14 +155,14 @@ public final class NodeImages implements ImageBackend {
 
     private CompletionStage<PushReport> report(List<PushedImage> images, Map<String, ImageState> states) {
         List<PushReport.Member> members = members(states);
-        PushReport plain = new PushReport(
+        PushReport withoutSavings = new PushReport(
                 lines(images),
                 List.of(),
                 UnreachableNote.CATCH_UP.appendTo(List.of(), unreachable.get(), states.keySet()),
                 members,
                 null);
         if (states.values().stream().anyMatch(state -> state.kind() == ImageState.Kind.FETCHING)) {
-            return CompletableFuture.completedStage(plain);
+            return CompletableFuture.completedStage(withoutSavings);
         }
         List<String> ready = states.entrySet().stream()
                 .filter(one -> one.getValue().kind() == ImageState.Kind.READY)
@@ -170,9 +170,9 @@ public final class NodeImages implements ImageBackend {
                 .toList();
         return OptionalSavings.orElse(
                 commands.savings(images, ready)
-                        .thenApply(
-                                savings -> new PushReport(plain.images(), List.of(), plain.notes(), members, savings)),
-                plain);
+                        .thenApply(savings -> new PushReport(
+                                withoutSavings.images(), List.of(), withoutSavings.notes(), members, savings)),
+                withoutSavings);
     }
 
     @Override

@@ -31,19 +31,19 @@ final class OciLayout {
             return List.of();
         }
         List<List<JsonNode>> groups = new ArrayList<>();
-        Map<List<String>, List<JsonNode>> platforms = new HashMap<>();
+        Map<List<String>, List<JsonNode>> groupsByName = new HashMap<>();
         for (JsonNode entry : index.json().path("manifests")) {
             if (ManifestTypes.isOther(entry)) {
                 notes.accept("entries of the archive that are neither manifests nor indexes are not pushed");
                 continue;
             }
-            if (name(entry).isEmpty() && entry.path("annotations").has("io.containerd.manifest.subject")) {
+            if (imageName(entry).isEmpty() && entry.path("annotations").has("io.containerd.manifest.subject")) {
                 notes.accept("signatures and other artifacts that refer to an image are not pushed");
                 continue;
             }
             // Some tools list the platforms of one image directly in index.json, all with the same name or with none.
             List<JsonNode> group = entry.has("platform")
-                    ? platforms.computeIfAbsent(List.of(name(entry), label(entry)), _ -> new ArrayList<>())
+                    ? groupsByName.computeIfAbsent(List.of(imageName(entry), refName(entry)), _ -> new ArrayList<>())
                     : new ArrayList<>();
             if (group.isEmpty()) {
                 groups.add(group);
@@ -52,38 +52,42 @@ final class OciLayout {
         }
         List<ListedImage> images = new ArrayList<>();
         for (List<JsonNode> group : groups) {
-            boolean isUnnamed =
-                    name(group.getFirst()).isEmpty() && label(group.getFirst()).isEmpty();
+            boolean isUnnamed = imageName(group.getFirst()).isEmpty()
+                    && refName(group.getFirst()).isEmpty();
             if (group.size() > 1 && isUnnamed && groups.size() == 1) {
                 images.add(new ListedImage(index.digest(), List.of(), "", () -> manifests.read(index)));
             } else if (group.size() > 1 && !isUnnamed && haveDistinctPlatforms(group)) {
-                ArchiveFiles.Stored generatedIndex = files.store(new ByteArrayInputStream(indexOf(group)));
-                images.add(listed(generatedIndex.digest(), group.getFirst(), () -> manifests.read(generatedIndex)));
+                ArchiveFiles.Stored generatedIndex = files.store(new ByteArrayInputStream(buildIndex(group)));
+                images.add(
+                        toListedImage(generatedIndex.digest(), group.getFirst(), () -> manifests.read(generatedIndex)));
             } else {
-                group.forEach(entry -> images.add(listed(
+                group.forEach(entry -> images.add(toListedImage(
                         entry.path("digest").asText(), entry, () -> manifests.read(manifests.verifiedBlob(entry)))));
             }
         }
         return List.copyOf(images);
     }
 
-    private static String label(JsonNode entry) {
+    private static String refName(JsonNode entry) {
         return entry.path("annotations")
                 .path("org.opencontainers.image.ref.name")
                 .asText();
     }
 
-    private static String name(JsonNode entry) {
-        String label = label(entry);
+    private static String imageName(JsonNode entry) {
+        String refName = refName(entry);
         return entry.path("annotations")
                 .path("io.containerd.image.name")
-                .asText(label.contains("/") || label.contains(":") ? label : "");
+                .asText(refName.contains("/") || refName.contains(":") ? refName : "");
     }
 
-    private static ListedImage listed(String id, JsonNode entry, ListedImage.Reader reader) {
-        String name = name(entry);
+    private static ListedImage toListedImage(String id, JsonNode entry, ListedImage.Reader reader) {
+        String imageName = imageName(entry);
         return new ListedImage(
-                id, name.isEmpty() || name.contains("@") ? List.of() : List.of(name), label(entry), reader);
+                id,
+                imageName.isEmpty() || imageName.contains("@") ? List.of() : List.of(imageName),
+                refName(entry),
+                reader);
     }
 
     /** Whether no platform occurs twice, ignoring attestations. Two entries for one platform would be different images. */
@@ -95,7 +99,7 @@ final class OciLayout {
         return Set.copyOf(platforms).size() == platforms.size();
     }
 
-    private static byte[] indexOf(List<JsonNode> entries) {
+    private static byte[] buildIndex(List<JsonNode> entries) {
         ObjectNode index =
                 JsonNodeFactory.instance.objectNode().put("schemaVersion", 2).put("mediaType", ManifestTypes.OCI_INDEX);
         index.putArray("manifests").addAll(entries);

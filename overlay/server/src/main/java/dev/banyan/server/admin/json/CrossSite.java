@@ -38,19 +38,19 @@ public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, in
      */
     public static CrossSite estimate(
             SendReport.DryRun dryRun, String source, Map<String, String> sites, Set<String> dialOut) {
-        Set<String> relaying = Stream.concat(
+        Set<String> sitesWithRelay = Stream.concat(
                         Stream.concat(Stream.of(source), dryRun.older().stream()),
                         dryRun.lacking().stream().map(SendReport.Shortfall::member))
                 .filter(member -> !dialOut.contains(member))
                 .map(member -> sites.getOrDefault(member, ""))
                 .collect(Collectors.toSet());
         SortedMap<String, Long> bySite = new TreeMap<>();
-        for (SendReport.Shortfall lack : dryRun.lacking()) {
-            String site = sites.getOrDefault(lack.member(), "");
-            if (!relaying.contains(site)) {
-                bySite.merge(site, lack.bytes(), Long::sum);
+        for (SendReport.Shortfall shortfall : dryRun.lacking()) {
+            String site = sites.getOrDefault(shortfall.member(), "");
+            if (!sitesWithRelay.contains(site)) {
+                bySite.merge(site, shortfall.bytes(), Long::sum);
             } else if (!site.equals(sites.getOrDefault(source, ""))) {
-                bySite.merge(site, lack.bytes(), Math::max);
+                bySite.merge(site, shortfall.bytes(), Math::max);
             }
         }
         return of(bySite, dryRun.older().size());

@@ -37,7 +37,7 @@ public record GenerationLine(
     public static List<GenerationLine> history(
             List<DeploymentGeneration> generations, Map<String, Requester> requesters) {
         return generations.stream()
-                .map(one -> of(one, requesters.get(one.id())))
+                .map(generation -> of(generation, requesters.get(generation.id())))
                 .toList();
     }
 

@@ -28,17 +28,19 @@ public record PostReceipt(
         @Nullable Integer copies) {
 
     /** Combines one or more receipts, in the order of their messages. */
-    public static PostReceipt of(List<Receipt> receipts, int copies) {
-        List<PublishReport.OfMessage> each = receipts.stream()
-                .map(receipt -> PublishReport.OfMessage.of(receipt, copies))
+    public static PostReceipt of(List<Receipt> receipts, int requiredCopies) {
+        List<PublishReport.OfMessage> perMessage = receipts.stream()
+                .map(receipt -> PublishReport.OfMessage.of(receipt, requiredCopies))
                 .toList();
-        PublishReport.OfMessage last = each.getLast();
+        PublishReport.OfMessage last = perMessage.getLast();
         int members = receipts.stream().mapToInt(Receipt::members).min().orElseThrow();
-        List<PublishReport.Departed> departed =
-                each.stream().flatMap(one -> one.departed().stream()).distinct().toList();
+        List<PublishReport.Departed> departed = perMessage.stream()
+                .flatMap(one -> one.departed().stream())
+                .distinct()
+                .toList();
         return new PostReceipt(
                 receipts.getFirst().publisher().toString(),
-                each.size(),
+                perMessage.size(),
                 last.number(),
                 last.ack(),
                 members,

@@ -65,9 +65,13 @@ public record PublishReport(
      */
     public record Departed(String member, String cause) {}
 
-    public static PublishReport receipts(List<Receipt> receipts, int copies) {
+    public static PublishReport receipts(List<Receipt> receipts, int requiredCopies) {
         return new PublishReport(
-                receipts.stream().map(receipt -> OfMessage.of(receipt, copies)).toList(), null, null);
+                receipts.stream()
+                        .map(receipt -> OfMessage.of(receipt, requiredCopies))
+                        .toList(),
+                null,
+                null);
     }
 
     /** Returns the final report. */

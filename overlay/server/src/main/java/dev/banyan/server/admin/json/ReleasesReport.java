@@ -49,7 +49,7 @@ public record ReleasesReport(List<Version> versions, List<String> silent, List<S
     public static ReleasesReport of(GatheredAnswers<List<ReleaseVersion>> answers) {
         List<Version> versions = new ArrayList<>();
         answers.byMember()
-                .forEach((member, held) -> held.forEach(version -> versions.add(new Version(
+                .forEach((member, memberVersions) -> memberVersions.forEach(version -> versions.add(new Version(
                         member,
                         version.name(),
                         version.version(),

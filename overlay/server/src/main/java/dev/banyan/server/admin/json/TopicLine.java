@@ -116,13 +116,13 @@ public record TopicLine(
             return new TopicLine(
                     REPLAYED, null, null, null, null, null, null, null, null, null, null, null, null, null);
         }
-        String who = delivery.publisher().toString();
+        String publisherId = delivery.publisher().toString();
         return switch (delivery) {
             case Delivery.Message<byte[]> message -> {
                 String text = Payloads.utf8OrNull(message.value());
                 yield new TopicLine(
                         MESSAGE,
-                        who,
+                        publisherId,
                         message.number(),
                         message.publishedAt().toString(),
                         text,
@@ -139,11 +139,25 @@ public record TopicLine(
             case Delivery.Gap<byte[]> gap -> {
                 String why = gap.reason().name();
                 yield new TopicLine(
-                        GAP, who, null, null, null, null, null, gap.from(), gap.to(), why, null, topic, null, null);
+                        GAP,
+                        publisherId,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        gap.from(),
+                        gap.to(),
+                        why,
+                        null,
+                        topic,
+                        null,
+                        null);
             }
             case Delivery.PublisherEnded<byte[]> end -> {
                 String why = end.cause().name();
-                yield new TopicLine(ENDED, who, null, null, null, null, null, null, null, why, null, topic, null, null);
+                yield new TopicLine(
+                        ENDED, publisherId, null, null, null, null, null, null, null, why, null, topic, null, null);
             }
         };
     }

@@ -20,11 +20,14 @@ public record TransferLinks(List<TransferTraffic.Link> links, CrossSite crossSit
 
     /** Builds the report. {@code sites} maps the name of each member to its site. */
     public static TransferLinks of(TransferTraffic traffic, Map<String, String> sites) {
-        SortedMap<String, Long> bySite = new TreeMap<>();
+        SortedMap<String, Long> bytesByReceivingSite = new TreeMap<>();
         traffic.links().stream()
                 .filter(TransferTraffic.Link::crossesSites)
-                .forEach(link -> bySite.merge(sites.getOrDefault(link.to(), ""), link.bytes(), Long::sum));
+                .forEach(
+                        link -> bytesByReceivingSite.merge(sites.getOrDefault(link.to(), ""), link.bytes(), Long::sum));
         return new TransferLinks(
-                traffic.links(), CrossSite.of(bySite, traffic.unreported().size()), traffic.unreported());
+                traffic.links(),
+                CrossSite.of(bytesByReceivingSite, traffic.unreported().size()),
+                traffic.unreported());
     }
 }

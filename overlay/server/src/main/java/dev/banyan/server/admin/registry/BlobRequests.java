@@ -49,11 +49,11 @@ record BlobRequests(StagingArea staging) {
         if (!algorithm.equals("sha256")) {
             throw Code.DIGEST_INVALID.because("'" + algorithm + "' is not a supported digest algorithm; use sha256");
         }
-        Optional<String> mounted = RegistryQuery.value(call.exchange(), "mount")
+        Optional<String> mountDigest = RegistryQuery.value(call.exchange(), "mount")
                 .filter(digest -> !digest.isEmpty())
                 .map(RegistryCall::requireDigest);
-        if (mounted.isPresent() && tryMount(call.content(), mounted.get())) {
-            call.respondCreated(RegistryPath.BLOBS, mounted.get());
+        if (mountDigest.isPresent() && tryMount(call.content(), mountDigest.get())) {
+            call.respondCreated(RegistryPath.BLOBS, mountDigest.get());
             return;
         }
         Optional<String> digest = RegistryQuery.value(call.exchange(), "digest").map(RegistryCall::requireDigest);

@@ -68,14 +68,14 @@ final class BlobUpload {
      */
     void append(OptionalLong offset, RequestBody body, UploadLimits limits, DiskBudget budget) throws IOException {
         startWriting(offset);
-        try (SpaceClaim room = budget.claim(file, "the upload");
+        try (SpaceClaim spaceClaim = budget.claim(file, "the upload");
                 OutputStream out = Files.newOutputStream(file, StandardOpenOption.APPEND)) {
-            requireWithin(limits, body.length().orElse(0));
-            room.resize(body.length().orElse(0));
+            requireWithinSizeLimit(limits, body.length().orElse(0));
+            spaceClaim.resize(body.length().orElse(0));
             for (Optional<byte[]> part = body.next(); part.isPresent(); part = body.next()) {
                 requireOpen();
-                requireWithin(limits, part.get().length);
-                room.beforeWrite(part.get().length);
+                requireWithinSizeLimit(limits, part.get().length);
+                spaceClaim.beforeWrite(part.get().length);
                 out.write(part.get());
                 recordWrite(part.get());
             }
@@ -85,7 +85,7 @@ final class BlobUpload {
     }
 
     private synchronized void startWriting(OptionalLong offset) {
-        requireIdle();
+        requireOpenAndNotWriting();
         if (offset.orElse(bytes) != bytes) {
             throw Code.BLOB_UPLOAD_INVALID.because(
                     "the chunk starts at " + offset.orElseThrow() + ", but the upload continues at " + bytes);
@@ -104,14 +104,14 @@ final class BlobUpload {
         isWriting = false;
     }
 
-    private void requireWithin(UploadLimits limits, long moreBytes) {
+    private void requireWithinSizeLimit(UploadLimits limits, long moreBytes) {
         if (moreBytes > limits.bytesMax() - bytes) {
             throw Code.SIZE_INVALID.because(
                     "the node accepts blobs of up to " + limits.bytesMax() + " bytes (" + UploadLimits.SETTING + ")");
         }
     }
 
-    private void requireIdle() {
+    private void requireOpenAndNotWriting() {
         requireOpen();
         if (isWriting) {
             throw Code.BLOB_UPLOAD_INVALID.because(
@@ -131,7 +131,7 @@ final class BlobUpload {
 
     /** Ends the upload, and returns the digest of its file. */
     synchronized String complete() {
-        requireIdle();
+        requireOpenAndNotWriting();
         hasEnded = true;
         return Sha256.text(digest.digest());
     }

@@ -29,23 +29,23 @@ record DeliveryWaiter(ImageCommands commands) {
     private static final int NAMES_MAX = 5;
 
     /** Waits until the images can be pulled here and on all running recipients. A later push may move their tag. */
-    void awaitPullable(List<PushedImage> added) throws NoSpaceException, InterruptedException {
-        List<String> outdated = await(commands.awaitPushesKnown());
-        if (!outdated.isEmpty()) {
-            awaitCopies(added, outdated);
+    void awaitPullable(List<PushedImage> pushed) throws NoSpaceException, InterruptedException {
+        List<String> oldReleaseMembers = await(commands.awaitPushesKnown());
+        if (!oldReleaseMembers.isEmpty()) {
+            awaitCopies(pushed, oldReleaseMembers);
         }
     }
 
     /** Waits for the members that run Banyan 0.3.0, which serve the previous image until they store the new one. */
-    private void awaitCopies(List<PushedImage> added, List<String> outdated)
+    private void awaitCopies(List<PushedImage> pushed, List<String> oldReleaseMembers)
             throws NoSpaceException, InterruptedException {
         PushProgress progress = new PushProgress();
         long startNanos = System.nanoTime();
         long pauseMillis = POLL_MIN.toMillis();
         while (true) {
             List<PushReport.Member> members =
-                    NodeImages.members(await(commands.states(currentRecords(added), true))).stream()
-                            .filter(member -> outdated.contains(member.name()))
+                    NodeImages.members(await(commands.states(currentRecords(pushed), true))).stream()
+                            .filter(member -> oldReleaseMembers.contains(member.name()))
                             .toList();
             progress.update(System.nanoTime(), members);
             if (progress.hasEnded() || System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
@@ -62,10 +62,10 @@ record DeliveryWaiter(ImageCommands commands) {
     }
 
     /** Looks the pushed images up in the catalog again, because a concurrent push of the same image replaces their records. */
-    private List<PushedImage> currentRecords(List<PushedImage> added) {
-        PushedImage own = added.getFirst();
-        return commands.catalog().of(own.repository()).stream()
-                .filter(image -> image.equals(own) || image.repeats(own))
+    private List<PushedImage> currentRecords(List<PushedImage> pushed) {
+        PushedImage firstImage = pushed.getFirst();
+        return commands.catalog().of(firstImage.repository()).stream()
+                .filter(image -> image.equals(firstImage) || image.repeats(firstImage))
                 .findFirst()
                 .map(image -> commands.catalog().ofPush(image.push().id()))
                 .filter(images -> !images.isEmpty())

@@ -14,21 +14,21 @@ import java.util.List;
 /** Handles the requests that read or delete manifests, and those that list tags and referrers. Blocking; thread-safe. */
 record ImageRequests(ImageCommands commands) {
     void pull(RegistryCall call) throws IOException {
-        List<PushedImage> named = call.content().images().stream()
+        List<PushedImage> matching = call.content().images().stream()
                 .filter(image -> call.isByDigest()
                         ? contains(image, call.reference())
                         : image.tag().equals(call.reference()))
                 .limit(call.isByDigest() ? Long.MAX_VALUE : 1)
                 .filter(image -> !needsPush(call, image))
                 .toList();
-        List<PushedImage> held = named.stream()
+        List<PushedImage> storedLocally = matching.stream()
                 .filter(image -> commands.copyOf(image).layout().isPresent())
                 .toList();
-        if (held.isEmpty() && !named.isEmpty()) {
+        if (storedLocally.isEmpty() && !matching.isEmpty()) {
             throw Code.MANIFEST_UNKNOWN.because("this node has no copy of the image; pull it from a member, or from "
-                    + named.getFirst().push().author() + ", which has pushed it");
+                    + matching.getFirst().push().author() + ", which has pushed it");
         }
-        if (!serve(call, RegistryPath.MANIFESTS, held)) {
+        if (!serve(call, RegistryPath.MANIFESTS, storedLocally)) {
             throw unknownManifest(call);
         }
     }
@@ -42,7 +42,7 @@ record ImageRequests(ImageCommands commands) {
     private boolean needsPush(RegistryCall call, PushedImage image) {
         return call.exchange().isHead()
                 && call.content().caller().can(Verb.PUSH)
-                && !call.content().reachesAllMembers(image);
+                && !call.content().targetsAllGrantMembers(image);
     }
 
     void listTags(RegistryCall call) throws IOException {
@@ -66,18 +66,18 @@ record ImageRequests(ImageCommands commands) {
             throw call.deleteNotAllowed(
                     "GET, HEAD, PUT", "it is part of " + index.digest() + "; delete that manifest first");
         });
-        List<PushedImage> named = content.images().stream()
+        List<PushedImage> matching = content.images().stream()
                 .filter(image -> call.reference().equals(call.isByDigest() ? image.digest() : image.tag()))
                 .toList();
-        if (named.isEmpty()) {
+        if (matching.isEmpty()) {
             throw unknownManifest(call);
         }
-        if (!named.stream().allMatch(image -> content.caller().coversSelector(image.selector()))) {
+        if (!matching.stream().allMatch(image -> content.caller().coversSelector(image.selector()))) {
             throw Code.DENIED.because("the image was also pushed to members outside the grant, which is limited to "
                     + content.selector());
         }
         DeliveryWaiter.await(commands.remove(
-                content.repository(), call.reference(), content.selector(), true, call::requireManifestMatch));
+                content.repository(), call.reference(), content.selector(), true, call::requireManifestPreconditions));
         call.exchange().respond(Status.ACCEPTED, 0);
     }
 

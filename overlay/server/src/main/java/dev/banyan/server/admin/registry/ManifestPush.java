@@ -30,14 +30,18 @@ import java.util.function.LongConsumer;
 
 /** Turns an uploaded manifest into a pushed image, and responds when the target members can serve it. Blocking; thread-safe. */
 record ManifestPush(
-        ImageCommands commands, StagingArea staging, DeliveryWaiter delivery, DiskBudget budget, GrantShares memory) {
+        ImageCommands commands,
+        StagingArea staging,
+        DeliveryWaiter delivery,
+        DiskBudget budget,
+        GrantShares jsonMemory) {
     /** The most bytes of JSON that one access grant's pushes may keep parsed. Parsing multiplies the heap needed. */
     static final long GRANT_JSON_BYTES_MAX = ManifestTypes.BYTES_MAX + (1 << 20);
 
     /** The limit for all grants together. */
     static final long JSON_BYTES_MAX = 2 * GRANT_JSON_BYTES_MAX;
 
-    private static final int NAMES_MAX = 5;
+    private static final int NAMES_IN_WARNING_MAX = 5;
 
     void handle(RegistryCall call) throws IOException, InterruptedException {
         if (call.isByDigest()) {
@@ -48,19 +52,21 @@ record ManifestPush(
         }
         Path directory = Files.createDirectory(staging.newPath());
         AtomicLong reserved = new AtomicLong();
-        LongConsumer reserve = bytes -> reserve(call, reserved, bytes);
+        LongConsumer reserveMemory = bytes -> reserveMemory(call, reserved, bytes);
         ImageCommands.Result result;
-        try (SpaceClaim room = budget.claim(directory, "the image")) {
-            UploadedImage image = verify(call, receive(call.body(), directory.resolve("manifest"), room), reserve);
+        try (SpaceClaim diskClaim = budget.claim(directory, "the image")) {
+            UploadedImage image =
+                    verify(call, saveBody(call.body(), directory.resolve("manifest"), diskClaim), reserveMemory);
             Path layout = directory.resolve("layout");
-            image.writeLayout(layout, room);
-            room.resize(0);
-            result = DeliveryWaiter.await(commands.push(sources(call, image, layout, reserve), options(call)));
+            image.writeLayout(layout, diskClaim);
+            diskClaim.resize(0);
+            result = DeliveryWaiter.await(
+                    commands.push(sourcePerTag(call, image, layout, reserveMemory), options(call)));
             staging.releaseBlobs(call.content().owner(), image.digests());
             image.subject()
                     .ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
         } finally {
-            memory.release(call.content().owner().grant(), reserved.get());
+            jsonMemory.release(call.content().owner().grant(), reserved.get());
             RecursiveDelete.deleteOrWarn(directory);
         }
         if (!result.expired().isEmpty()) {
@@ -68,19 +74,21 @@ record ManifestPush(
                     result.expired().stream().map(ManifestPush::displayName).toList();
             call.exchange()
                     .responseHeaders()
-                    .set("Warning", "299 - \"--keep has removed " + NameList.abbreviated(names, NAMES_MAX) + '"');
+                    .set(
+                            "Warning",
+                            "299 - \"--keep has removed " + NameList.abbreviated(names, NAMES_IN_WARNING_MAX) + '"');
         }
         delivery.awaitPullable(result.added());
         call.respondCreated(RegistryPath.MANIFESTS, result.added().getFirst().digest());
     }
 
     /** Raises this request's reservation for parsed JSON to at least {@code bytes}; throws above a limit. */
-    private void reserve(RegistryCall call, AtomicLong reserved, long bytes) {
+    private void reserveMemory(RegistryCall call, AtomicLong reserved, long bytes) {
         if (bytes > GRANT_JSON_BYTES_MAX) {
             throw Code.SIZE_INVALID.because("a manifest and the indexes that contain it can have up to "
                     + GRANT_JSON_BYTES_MAX + " bytes together");
         }
-        if (bytes > reserved.get() && !memory.tryAdd(call.content().owner().grant(), bytes - reserved.get())) {
+        if (bytes > reserved.get() && !jsonMemory.tryAdd(call.content().owner().grant(), bytes - reserved.get())) {
             call.exchange().responseHeaders().set("Retry-After", "1");
             throw Code.TOOMANYREQUESTS.because("too many large manifests are being pushed at once; retry");
         }
@@ -92,7 +100,7 @@ record ManifestPush(
         ImageRetention grantRetention = content.caller().grant().permissions().retention();
         Retention retention = grantRetention == null ? Retention.RECORDED : grantRetention.rules();
         return new ImageCommands.Options(
-                content.selector(), OptionalInt.empty(), false, 0, retention, call::requireManifestMatch);
+                content.selector(), OptionalInt.empty(), false, 0, retention, call::requireManifestPreconditions);
     }
 
     private static String displayName(PushedImage image) {
@@ -100,14 +108,14 @@ record ManifestPush(
         return AuxiliaryImages.mainRepositoryOf(image.repository()) + tag + "@" + image.digest();
     }
 
-    private static Path receive(RequestBody body, Path file, SpaceClaim room) throws IOException {
+    private static Path saveBody(RequestBody body, Path file, SpaceClaim diskClaim) throws IOException {
         requireWithinLimit(body.length().orElse(0));
         long bytes = 0;
         try (OutputStream out = Files.newOutputStream(file)) {
             for (Optional<byte[]> part = body.next(); part.isPresent(); part = body.next()) {
                 bytes += part.get().length;
                 requireWithinLimit(bytes);
-                room.beforeWrite(part.get().length);
+                diskClaim.beforeWrite(part.get().length);
                 out.write(part.get());
             }
         }
@@ -120,10 +128,11 @@ record ManifestPush(
         }
     }
 
-    private static UploadedImage verify(RegistryCall call, Path manifest, LongConsumer reserve) throws IOException {
+    private static UploadedImage verify(RegistryCall call, Path manifest, LongConsumer reserveMemory)
+            throws IOException {
         UploadedImage image;
         try {
-            image = UploadedImage.verify(manifest, call.content()::intactBlob, reserve);
+            image = UploadedImage.verify(manifest, call.content()::intactBlob, reserveMemory);
         } catch (MissingBlobException e) {
             throw Code.MANIFEST_BLOB_UNKNOWN.because(String.valueOf(e.getMessage()));
         } catch (FileSystemException e) {
@@ -144,8 +153,8 @@ record ManifestPush(
         return image;
     }
 
-    private static List<ImageCommands.Source> sources(
-            RegistryCall call, UploadedImage image, Path layout, LongConsumer reserve) {
+    private static List<ImageCommands.Source> sourcePerTag(
+            RegistryCall call, UploadedImage image, Path layout, LongConsumer reserveMemory) {
         List<String> tags = new ArrayList<>();
         if (!call.isByDigest()) {
             tags.add(call.reference());
@@ -156,7 +165,7 @@ record ManifestPush(
         }
         return tags.stream()
                 .map(tag -> new ImageCommands.Source(
-                        AuxiliaryImages.repositoryFor(call.content().repository(), tag, image.platform(reserve)),
+                        AuxiliaryImages.repositoryFor(call.content().repository(), tag, image.platform(reserveMemory)),
                         tag,
                         image.digest(),
                         layout))

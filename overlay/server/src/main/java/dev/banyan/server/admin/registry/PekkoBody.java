@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 /** Reads the entity of a Pekko request on a thread that may block. */
 final class PekkoBody implements RequestBody {
     /** An unread body up to this size is drained, so the connection stays usable and the client sees the response. */
-    private static final long DISCARDED_BYTES_MAX = 8 << 20;
+    private static final long DRAIN_BYTES_MAX = 8 << 20;
 
     private final HttpEntity entity;
     private final Materializer materializer;
     private final Duration stallTimeout;
-    private @Nullable SinkQueueWithCancel<ByteString> parts;
+    private @Nullable SinkQueueWithCancel<ByteString> partQueue;
     private boolean isComplete;
     private boolean hasFailed;
 
@@ -41,11 +41,11 @@ final class PekkoBody implements RequestBody {
         return entity.getContentLengthOption();
     }
 
-    private SinkQueueWithCancel<ByteString> parts() {
-        if (parts == null) {
-            parts = entity.withoutSizeLimit().getDataBytes().runWith(Sink.queue(), materializer);
+    private SinkQueueWithCancel<ByteString> partQueue() {
+        if (partQueue == null) {
+            partQueue = entity.withoutSizeLimit().getDataBytes().runWith(Sink.queue(), materializer);
         }
-        return parts;
+        return partQueue;
     }
 
     @Override
@@ -56,7 +56,7 @@ final class PekkoBody implements RequestBody {
         hasFailed = true; // reset below if the read succeeds
         try {
             Optional<ByteString> part =
-                    parts().pull().toCompletableFuture().get(stallTimeout.toMillis(), TimeUnit.MILLISECONDS);
+                    partQueue().pull().toCompletableFuture().get(stallTimeout.toMillis(), TimeUnit.MILLISECONDS);
             hasFailed = false;
             isComplete = part.isEmpty();
             return part.map(ByteString::toArray);
@@ -75,8 +75,8 @@ final class PekkoBody implements RequestBody {
 
     void drainIfSmall() throws IOException {
         try {
-            long bytes = length().orElse(0) > DISCARDED_BYTES_MAX ? Long.MAX_VALUE : 0;
-            while (bytes <= DISCARDED_BYTES_MAX && !isComplete && !hasFailed) {
+            long bytes = length().orElse(0) > DRAIN_BYTES_MAX ? Long.MAX_VALUE : 0;
+            while (bytes <= DRAIN_BYTES_MAX && !isComplete && !hasFailed) {
                 bytes += next().map(part -> part.length).orElse(0);
             }
         } catch (RegistryException e) {
@@ -91,8 +91,8 @@ final class PekkoBody implements RequestBody {
 
     /** Releases the stream of an unfinished body. */
     void close() {
-        if (parts != null && !isComplete) {
-            parts.cancel();
+        if (partQueue != null && !isComplete) {
+            partQueue.cancel();
         }
     }
 }

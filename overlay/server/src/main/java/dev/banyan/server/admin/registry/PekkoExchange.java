@@ -43,7 +43,7 @@ final class PekkoExchange implements Exchange {
     private final HttpRequest request;
     private final Materializer materializer;
     private final Duration stallTimeout;
-    private final PekkoBody body;
+    private final PekkoBody requestBody;
     private final HttpHeaders headers = new DefaultHttpHeaders();
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
     private @Nullable SourceQueueWithComplete<ByteString> responseQueue;
@@ -57,11 +57,11 @@ final class PekkoExchange implements Exchange {
         this.request = request;
         this.materializer = materializer;
         this.stallTimeout = stallTimeout;
-        this.body = new PekkoBody(request.entity(), materializer, stallTimeout);
+        this.requestBody = new PekkoBody(request.entity(), materializer, stallTimeout);
     }
 
     RequestBody body() {
-        return body;
+        return requestBody;
     }
 
     /** Completes as soon as the status and headers are known, possibly before the body has been written. */
@@ -132,14 +132,14 @@ final class PekkoExchange implements Exchange {
     }
 
     private void commit(int status, ResponseEntity entity) throws IOException {
-        body.drainIfSmall();
+        requestBody.drainIfSmall();
         HttpResponse result = HttpResponse.create().withStatus(status).withEntity(entity);
         for (Map.Entry<String, String> header : headers) {
             if (!header.getKey().equalsIgnoreCase(CONTENT_TYPE)) {
                 result = result.addHeader(RawHeader.create(header.getKey(), header.getValue()));
             }
         }
-        response.complete(body.isUnfinished() ? result.addHeader(Connection.create("close")) : result);
+        response.complete(requestBody.isUnfinished() ? result.addHeader(Connection.create("close")) : result);
     }
 
     @Override
@@ -179,7 +179,7 @@ final class PekkoExchange implements Exchange {
         IOException incomplete = new IOException("the response is incomplete");
         if (response.completeExceptionally(incomplete)) {
             // No response was sent. After one, Pekko itself ends the request body when it closes the connection.
-            body.close();
+            requestBody.close();
         }
         if (responseQueue != null && remainingBytes == 0) {
             responseQueue.complete();

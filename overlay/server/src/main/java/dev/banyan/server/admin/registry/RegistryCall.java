@@ -43,7 +43,7 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
         }
     }
 
-    void requireManifestMatch() {
+    void requireManifestPreconditions() {
         requirePreconditions(content.resolve(reference));
     }
 

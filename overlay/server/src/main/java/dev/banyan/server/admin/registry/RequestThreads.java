@@ -16,21 +16,21 @@ final class RequestThreads implements AutoCloseable {
 
     static final int TOTAL_MAX = 384;
 
-    private final ThreadFactory threads = new DefaultThreadFactory("banyan-registry", true);
-    private final ExecutorService workers = Executors.newCachedThreadPool(threads);
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threads);
-    private final GrantShares running = new GrantShares(PER_GRANT_MAX, TOTAL_MAX);
+    private final ThreadFactory threadFactory = new DefaultThreadFactory("banyan-registry", true);
+    private final ExecutorService workers = Executors.newCachedThreadPool(threadFactory);
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threadFactory);
+    private final GrantShares runningByGrant = new GrantShares(PER_GRANT_MAX, TOTAL_MAX);
 
     /** Starts the request on a thread. Returns false instead if a limit has been reached, or after {@link #close}. */
     synchronized boolean tryRun(String grant, Runnable request) {
-        if (workers.isShutdown() || !running.tryAdd(grant, 1)) {
+        if (workers.isShutdown() || !runningByGrant.tryAdd(grant, 1)) {
             return false;
         }
         workers.execute(() -> {
             try {
                 request.run();
             } finally {
-                running.release(grant, 1);
+                runningByGrant.release(grant, 1);
             }
         });
         return true;

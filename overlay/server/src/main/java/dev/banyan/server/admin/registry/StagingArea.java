@@ -76,11 +76,11 @@ final class StagingArea {
 
     synchronized BlobUpload startUpload(Owner owner) throws IOException {
         requireRoomForBlob(owner);
-        List<BlobUpload> own = uploads.values().stream()
+        List<BlobUpload> uploadsOfGrant = uploads.values().stream()
                 .filter(upload -> haveSameGrant(owner, upload.owner()))
                 .toList();
-        if (own.size() >= UPLOADS_MAX) {
-            cancel(own.stream()
+        if (uploadsOfGrant.size() >= UPLOADS_MAX) {
+            cancel(uploadsOfGrant.stream()
                     .max(Comparator.comparingLong(BlobUpload::idleNanos))
                     .filter(upload -> upload.idleNanos() >= UploadLimits.REPLACEABLE_AFTER.toNanos())
                     .orElseThrow(() -> tooMany(owner, UPLOADS_MAX + " unfinished uploads")));
@@ -140,7 +140,7 @@ final class StagingArea {
                     "the " + upload.bytes() + " uploaded bytes have the digest " + actual + ", not " + digest);
         }
         uploads.remove(upload.id());
-        add(new Key(upload.owner(), digest), upload.file());
+        addBlobOrDeleteDuplicate(new Key(upload.owner(), digest), upload.file());
     }
 
     /** Stages a verified file in another repository, as a hard link. Returns false if linking fails, as it does across file systems. */
@@ -149,14 +149,14 @@ final class StagingArea {
         try {
             Path link = newPath();
             FileLinks.createHard(link, file);
-            add(new Key(owner, digest), link);
+            addBlobOrDeleteDuplicate(new Key(owner, digest), link);
             return true;
         } catch (IOException | UnsupportedOperationException e) {
             return false;
         }
     }
 
-    private void add(Key key, Path file) {
+    private void addBlobOrDeleteDuplicate(Key key, Path file) {
         Blob earlier = blobs.get(key);
         putWithNewExpiry(key, earlier == null ? file : earlier.file(), false);
         if (earlier != null) {
@@ -213,15 +213,16 @@ final class StagingArea {
         long nowNanos = nanoClock.getAsLong();
         // Requests do not say to which push they belong, so any unfinished push to the repository keeps its blobs
         // alive.
-        Set<Owner> pushing = new HashSet<>();
-        uploads.values().forEach(upload -> pushing.add(upload.owner()));
+        Set<Owner> ownersWithActivePush = new HashSet<>();
+        uploads.values().forEach(upload -> ownersWithActivePush.add(upload.owner()));
         blobs.forEach((key, blob) -> {
             if (!blob.isReleased() && nowNanos - blob.expiresNanos() <= 0) {
-                pushing.add(key.owner());
+                ownersWithActivePush.add(key.owner());
             }
         });
         Map.copyOf(blobs).forEach((key, blob) -> {
-            if (nowNanos - blob.expiresNanos() > 0 && (blob.isReleased() || !pushing.contains(key.owner()))) {
+            if (nowNanos - blob.expiresNanos() > 0
+                    && (blob.isReleased() || !ownersWithActivePush.contains(key.owner()))) {
                 remove(key.owner(), key.digest());
             }
         });

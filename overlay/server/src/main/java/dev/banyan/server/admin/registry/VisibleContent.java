@@ -39,16 +39,16 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
     }
 
     private boolean isVisible(PushedImage image) {
-        return caller.coversSelector(image.selector()) || reachesAllMembers(image);
+        return caller.coversSelector(image.selector()) || targetsAllGrantMembers(image);
     }
 
     /** Whether an image targets every member that the grant's selector matches. */
-    boolean reachesAllMembers(PushedImage image) {
+    boolean targetsAllGrantMembers(PushedImage image) {
         return Selectors.implies(selector(), image.selector());
     }
 
     /** Whether the caller may use the other repository's blobs here: it is this one, or the caller may push to it. */
-    private boolean sharesBlobsWith(String other) {
+    private boolean mayUseBlobsOf(String other) {
         return other.equals(repository) || caller.can(Verb.PUSH, other);
     }
 
@@ -80,14 +80,14 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
                         .map(file -> new Blob(file, () -> staging.remove(owner(), digest))));
     }
 
-    /** Finds an undamaged blob in any repository that {@link #sharesBlobsWith} accepts. Hashes stored blobs, and repairs damaged ones. */
+    /** Finds an undamaged blob in any repository that {@link #mayUseBlobsOf} accepts. Hashes stored blobs, and repairs damaged ones. */
     Optional<Path> intactBlob(String digest) {
         Optional<Path> staged = staging.find(owner(), digest)
-                .or(() -> staging.findShared(caller.grant().name(), this::sharesBlobsWith, digest));
+                .or(() -> staging.findShared(caller.grant().name(), this::mayUseBlobsOf, digest));
         if (staged.isPresent()) {
             return staged;
         }
-        for (Blob blob : storedBlobs(this::sharesBlobsWith, digest).toList()) {
+        for (Blob blob : storedBlobs(this::mayUseBlobsOf, digest).toList()) {
             if (ContentIndex.hasDigest(blob.file(), digest.substring(Sha256.PREFIX.length()))) {
                 return Optional.of(blob.file());
             }

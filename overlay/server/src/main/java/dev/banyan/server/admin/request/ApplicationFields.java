@@ -28,10 +28,10 @@ public record ApplicationFields(Optional<List<Hook>> hooks, Optional<List<String
 
     /** Throws {@link IllegalArgumentException} for an invalid value. */
     DeployOptions applyTo(DeployOptions options) {
-        DeployOptions hooked = hooks.map(ApplicationFields::commandsByHook)
+        DeployOptions withHooks = hooks.map(ApplicationFields::commandsByHook)
                 .map(options::withHooks)
                 .orElse(options);
-        return images.map(hooked::withImages).orElse(hooked);
+        return images.map(withHooks::withImages).orElse(withHooks);
     }
 
     private static Map<DeployHook, List<String>> commandsByHook(List<Hook> hooks) {

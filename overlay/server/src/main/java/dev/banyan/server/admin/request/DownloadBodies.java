@@ -70,9 +70,9 @@ public final class DownloadBodies {
 
         /** Returns the validated recipients and rate limit of the transfer. */
         public SendOptions sendOptions() {
-            RecipientFields named =
+            RecipientFields selection =
                     memberCount() > 0 ? new RecipientFields(Optional.empty(), recipients.where()) : recipients;
-            return named.sendOptions(getClass()).withLimit(options().limitBitsPerSecond());
+            return selection.sendOptions(getClass()).withLimit(options().limitBitsPerSecond());
         }
 
         /** Returns the number of recipients to choose at random; 0 to use all selected members. */

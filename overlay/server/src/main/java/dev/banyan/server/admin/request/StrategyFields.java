@@ -19,10 +19,10 @@ public record StrategyFields(Map<String, Object> values) {
     }
 
     static StrategyFields of(DeployOptions options) {
-        RolloutOption otherForm = options.batchIsPercent() ? RolloutOption.BATCH : RolloutOption.BATCH_PERCENT;
+        RolloutOption unusedBatchOption = options.batchIsPercent() ? RolloutOption.BATCH : RolloutOption.BATCH_PERCENT;
         Map<String, Object> values = new LinkedHashMap<>();
         for (RolloutOption option : RolloutOption.values()) {
-            if (option != otherForm && option.isSetIn(options)) {
+            if (option != unusedBatchOption && option.isSetIn(options)) {
                 int value = Math.toIntExact(option.valueIn(options));
                 values.put(option.field, typeOf(option) == Boolean.class ? value != 0 : value);
             }

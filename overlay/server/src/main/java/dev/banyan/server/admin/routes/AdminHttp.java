@@ -68,7 +68,7 @@ final class AdminHttp {
     /** @param tls creates the engine of each connection; empty for plain HTTP */
     AdminHttp(
             ActorSystem<?> system,
-            AdminSettings admin,
+            AdminSettings adminSettings,
             PortRoutes routes,
             PortGate gate,
             Optional<Supplier<SSLEngine>> tls) {
@@ -76,12 +76,12 @@ final class AdminHttp {
                 tls.map(engines -> TLS.create(engines, TLSClosing.eagerClose())).orElse(PLAIN_TEXT);
         this.system = system;
         this.settings = (ServerSettings) HttpSettings.of(
-                        admin, system.settings().config())
+                        adminSettings, system.settings().config())
                 // The routes of the remote port must see HEAD as HEAD, not as GET, so that they do not read a blob.
                 .withTransparentHeadRequests(tls.isEmpty());
         this.routes = routes;
         this.gate = gate;
-        this.pingInterval = HttpSettings.keepAlive(admin);
+        this.pingInterval = HttpSettings.keepAlive(adminSettings);
         this.log = new ConnectionLog(system.classicSystem());
         this.terminators = new MasterServerTerminator(log);
         this.delayedCancellation =
@@ -121,18 +121,18 @@ final class AdminHttp {
                 in instanceof SessionBytes data ? new SessionBytes(data.session(), chunks.split(data.bytes())) : in);
         BidiFlow<SslTlsOutbound, SslTlsOutbound, SslTlsInbound, SslTlsInbound, NotUsed> pings =
                 BidiFlow.fromFlows(new WebSocketPings(upgraded::isDone, pingInterval), input);
-        AtomicReference<HttpRequest> current = new AtomicReference<>();
+        AtomicReference<HttpRequest> currentRequest = new AtomicReference<>();
         BidiFlow<HttpResponse, HttpResponse, HttpRequest, HttpRequest, NotUsed> exchanges = BidiFlow.fromFunctions(
                 response -> {
                     if (response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)) {
                         upgraded.complete(Done.getInstance());
                     }
-                    HttpRequest request = current.get();
+                    HttpRequest request = currentRequest.get();
                     return (HttpResponse)
-                            probe.withProbes(request == null ? response : routes.adaptResponse(request, response));
+                            probe.withKeepAlives(request == null ? response : routes.adaptResponse(request, response));
                 },
                 request -> {
-                    current.set(request);
+                    currentRequest.set(request);
                     return request;
                 });
         return handler(connection.remoteAddress())

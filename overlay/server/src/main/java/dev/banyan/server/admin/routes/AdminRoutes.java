@@ -61,8 +61,8 @@ final class AdminRoutes extends PortRoutes {
 
     @Override
     Route sealedRoute() {
-        Route sealed =
-                extractRequest(this::serve).seal(ErrorResponses.ofRejections(), ErrorResponses.ofExceptions(settings));
+        Route sealed = extractRequest(this::serve)
+                .seal(ErrorResponses.rejectionHandler(), ErrorResponses.exceptionHandler(settings));
         return withRequestTimeoutResponse(
                 request -> adaptResponse(request, ErrorResponses.timeout(request, settings)), () -> sealed);
     }
@@ -78,55 +78,60 @@ final class AdminRoutes extends PortRoutes {
             HttpRequest cleaned = BrowserAccess.withoutUrlToken(http);
             return mapRequest(
                     _ -> cleaned,
-                    () -> routes(cleaned, topicAccess, TOPIC_TOKEN, PROBE)
+                    () -> routesAllowedBy(cleaned, topicAccess, TOPIC_TOKEN, PROBE)
                             .orElse(complete(ErrorResponses.topicsOnly())));
         }
-        Optional<HttpResponse> toBrowser = BrowserAccess.hasUrlToken(http)
+        Optional<HttpResponse> browserResponse = BrowserAccess.hasUrlToken(http)
                 ? Optional.of(BrowserAccess.invalidUrlToken())
                 : browsers.preflight(http);
-        if (toBrowser.isPresent()) {
-            return complete(toBrowser.get());
+        if (browserResponse.isPresent()) {
+            return complete(browserResponse.get());
         }
         // A request with a valid token may use any host name, because a page that uses DNS rebinding cannot know a
         // token.
         if (hosts.allows(http.getUri().host()) || bearerScope(http).isPresent()) {
-            return routes(http, Optional.empty(), PROBE, NO_TOKEN).orElse(routesForCredentials(http));
+            return routesAllowedBy(http, Optional.empty(), PROBE, NO_TOKEN).orElse(routesForCredentials(http));
         }
-        Route refused = complete(ErrorResponses.foreignHost(http));
-        return hosts.isOpenToNetwork() ? routes(http, Optional.empty(), PROBE).orElse(refused) : refused;
+        Route refused = complete(ErrorResponses.hostNotAllowed(http));
+        return hosts.isOpenToNetwork()
+                ? routesAllowedBy(http, Optional.empty(), PROBE).orElse(refused)
+                : refused;
     }
 
     private Route routesForCredentials(HttpRequest http) {
         if (http.getHeader(Authorization.class).isEmpty()) {
-            return ConsoleRoutes.withSession(sessions, (scope, _) -> routesForScope(scope, http));
+            return ConsoleRoutes.withSession(sessions, (scope, _) -> admitAndRoute(scope, http));
         }
         return bearerScope(http)
-                .map(scope -> routes(http, Optional.empty(), BEARER_TOKEN).orElse(routesForScope(scope, http)))
+                .map(scope ->
+                        routesAllowedBy(http, Optional.empty(), BEARER_TOKEN).orElse(admitAndRoute(scope, http)))
                 .orElseGet(() -> complete(ErrorResponses.unauthorized()));
     }
 
-    private Route routesForScope(Scope scope, HttpRequest http) {
+    private Route admitAndRoute(Scope scope, HttpRequest http) {
         peer(http).ifPresent(scope == Scope.ALL ? gate::markAuthenticated : this::admitRestricted);
         return scope == Scope.ALL
-                ? routes(http, Optional.of(TopicAccess.ADMIN), READ_TOKEN, TOPIC_TOKEN, ADMIN_TOKEN)
-                : routes(http, Optional.empty(), READ_TOKEN).orElse(complete(ErrorResponses.readOnly()));
+                ? routesAllowedBy(http, Optional.of(TopicAccess.ADMIN), READ_TOKEN, TOPIC_TOKEN, ADMIN_TOKEN)
+                : routesAllowedBy(http, Optional.empty(), READ_TOKEN).orElse(complete(ErrorResponses.readOnly()));
     }
 
     /** Serves the request with the first route that matches and has one of these rules. Rejects it if there is none. */
-    private Route routes(HttpRequest http, Optional<TopicAccess> topics, LocalRule... satisfied) {
+    private Route routesAllowedBy(HttpRequest http, Optional<TopicAccess> topicAccess, LocalRule... satisfied) {
         String path = http.getUri().getPathString();
         return RouteTable.local(satisfied)
                 .flatMap(route -> route.match(path).stream()
-                        .map(variables -> new LocalRequest(this, http, route, variables, topics)))
+                        .map(variables -> new LocalRequest(this, http, route, variables, topicAccess)))
                 .map(request -> method(request.route.method, () -> handle(request)))
                 .reduce(reject(), Route::orElse);
     }
 
     private static Route handle(LocalRequest request) {
         ApiRoute route = request.route;
-        request.checkParameters();
+        request.checkQueryParameters();
         Supplier<Route> handler = () -> route.local.orElseThrow().handler().apply(request);
-        return route.isStreamed || route.method.equals(HttpMethods.GET) ? handler.get() : request.readBodyThen(handler);
+        return route.isBodyStreamed || route.method.equals(HttpMethods.GET)
+                ? handler.get()
+                : request.readBodyThen(handler);
     }
 
     /** Returns the scope of the bearer token in the request; empty if it has no valid one. */

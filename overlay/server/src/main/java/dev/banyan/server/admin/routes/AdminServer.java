@@ -62,13 +62,13 @@ public final class AdminServer {
         return Optional.ofNullable(http);
     }
 
-    private synchronized boolean isLoaded() {
+    private synchronized boolean isHttpLoaded() {
         return http != null;
     }
 
     /** Serves a connection. Suspends timeouts while Pekko HTTP loads, which on a busy machine can outlast them. */
     private CompletionStage<Done> accept(Tcp.IncomingConnection connection, ActorSystem<?> system) {
-        if (isLoaded()) {
+        if (isHttpLoaded()) {
             return serve(connection, system);
         }
         gate.setTimeoutsSuspended(true);
@@ -83,9 +83,9 @@ public final class AdminServer {
     /** Serves a connection until it ends. The stage never fails, because that would close the port. */
     CompletionStage<Done> serve(Tcp.IncomingConnection connection, ActorSystem<?> system) {
         try {
-            Optional<AdminHttp> started = http();
-            if (started.isPresent()) {
-                return started.get().serve(connection);
+            Optional<AdminHttp> loadedHttp = http();
+            if (loadedHttp.isPresent()) {
+                return loadedHttp.get().serve(connection);
             }
         } catch (RuntimeException e) {
             if (!isTerminating(system)) {
@@ -104,8 +104,8 @@ public final class AdminServer {
     }
 
     /** Records the binding, and registers a shutdown task that gives clients time to read the last messages. */
-    private AdminServer onBound(Tcp.ServerBinding port, ActorSystem<?> system) {
-        binding.complete(port);
+    private AdminServer onBound(Tcp.ServerBinding serverBinding, ActorSystem<?> system) {
+        binding.complete(serverBinding);
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
@@ -178,7 +178,7 @@ public final class AdminServer {
             ActorSystem<?> system,
             Port port,
             AdminSettings settings,
-            BiFunction<InetAddress, PortGate, AdminHttp> http) {
+            BiFunction<InetAddress, PortGate, AdminHttp> createHttp) {
         InetAddress address;
         try {
             address = InetAddress.getByName(port.host);
@@ -186,7 +186,7 @@ public final class AdminServer {
             return CompletableFuture.failedFuture(port.cannotListen("the host is unknown", e));
         }
         PortGate gate = PortGate.forHttp(port.section + " port", HttpSettings.idleTimeout(settings));
-        AdminServer server = new AdminServer(gate, () -> http.apply(address, gate));
+        AdminServer server = new AdminServer(gate, () -> createHttp.apply(address, gate));
         int backlog = system.settings().config().getInt("pekko.http.server.backlog");
         return Tcp.get(system)
                 .bind(address.getHostAddress(), port.number, backlog, List.of(gate), false, Optional.empty())
@@ -262,12 +262,12 @@ public final class AdminServer {
      */
     public synchronized CompletionStage<Done> stop(Duration timeout) {
         if (stopped == null) {
-            AdminHttp started = http;
+            AdminHttp loadedHttp = http;
             stopped = binding.join()
                     .unbind()
-                    .thenCompose(_ -> started == null
+                    .thenCompose(_ -> loadedHttp == null
                             ? CompletableFuture.completedStage(Done.getInstance())
-                            : started.terminate(timeout));
+                            : loadedHttp.terminate(timeout));
         }
         return stopped;
     }

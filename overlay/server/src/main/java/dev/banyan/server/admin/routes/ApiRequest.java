@@ -23,13 +23,13 @@ import org.apache.pekko.http.javadsl.server.Route;
 abstract class ApiRequest {
     final HttpRequest http;
     final ApiRoute route;
-    final Map<String, String> variables;
+    final Map<String, String> pathVariables;
     private volatile byte[] body = {};
 
-    ApiRequest(HttpRequest http, ApiRoute route, Map<String, String> variables) {
+    ApiRequest(HttpRequest http, ApiRoute route, Map<String, String> pathVariables) {
         this.http = http;
         this.route = route;
-        this.variables = variables;
+        this.pathVariables = pathVariables;
     }
 
     abstract PortRoutes port();
@@ -43,7 +43,7 @@ abstract class ApiRequest {
 
     /** Returns the decoded value of a variable in the route's path. */
     String variable(String name) {
-        return Objects.requireNonNull(variables.get(name), name);
+        return Objects.requireNonNull(pathVariables.get(name), name);
     }
 
     /** Returns the value of the path variable <code>{name}</code>. */
@@ -56,7 +56,7 @@ abstract class ApiRequest {
     }
 
     /** Rejects unknown and repeated parameters, so that a misspelt one is not ignored. */
-    void checkParameters() {
+    void checkQueryParameters() {
         route.parameters.ifPresent(known -> query().requireKnown(known));
     }
 

@@ -60,7 +60,7 @@ final class ApiRoute {
     /** If present, overrides {@code banyan.admin.request-limit}. */
     Optional<Long> bodyBytesMax = Optional.empty();
 
-    boolean isStreamed;
+    boolean isBodyStreamed;
 
     /** @param path a template in which <code>{x}</code> matches one segment, and <code>{x...}</code> one or more */
     ApiRoute(HttpMethod method, String path) {
@@ -111,7 +111,7 @@ final class ApiRoute {
 
     /** Leaves the body to the handler, which is responsible for the limits on its size and duration. */
     ApiRoute streamed() {
-        isStreamed = true;
+        isBodyStreamed = true;
         return this;
     }
 

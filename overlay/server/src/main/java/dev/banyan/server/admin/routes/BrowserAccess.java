@@ -34,9 +34,9 @@ final class BrowserAccess {
                         .get(TOKEN_PARAMETER)
                         .flatMap(tokens::find)
                         .filter(access -> origin(request)
-                                .map(access::allowsOrigin)
+                                .map(access::allowsWebOrigin)
                                 // A page on the same origin, as behind a reverse proxy, sends no Origin header.
-                                .orElseGet(access::hasOrigins))
+                                .orElseGet(access::listsWebOrigins))
                 : AdminRoutes.bearerToken(request).flatMap(tokens::find);
     }
 
@@ -93,7 +93,7 @@ final class BrowserAccess {
         boolean isReadable = AdminRoutes.bearerToken(request)
                 .map(presented -> tokens.find(presented)
                         .map(access ->
-                                origin(request).filter(access::allowsOrigin).isPresent())
+                                origin(request).filter(access::allowsWebOrigin).isPresent())
                         .orElseGet(() -> response.status().equals(StatusCodes.UNAUTHORIZED)))
                 .orElse(true);
         return allowed.filter(_ -> isReadable)

@@ -19,7 +19,7 @@ final class ChunkSplitter {
 
     private static final Pattern SIZE = Pattern.compile("0*(\\p{XDigit}{1,15})[ \\t]*(?:;.*)?\r\n");
     /** Matches a Content-Length, chunked encoding, or unexpected framing (WebSocket, folded line, other values). */
-    private static final Pattern FRAMING = Pattern.compile("(?is)content-length:\\s*(?<length>\\d{1,18})\\s*"
+    private static final Pattern FRAMING_HEADER = Pattern.compile("(?is)content-length:\\s*(?<length>\\d{1,18})\\s*"
             + "|(?<chunked>transfer-encoding:\\s*chunked\\s*)"
             + "|(?:content-length|transfer-encoding|sec-websocket-key|[ \\t]).*");
 
@@ -31,7 +31,7 @@ final class ChunkSplitter {
         TRAILER
     }
 
-    private Line next = Line.HEADER;
+    private Line expectedLine = Line.HEADER;
     private ByteString partialLine = ByteString.emptyByteString();
     private long contentLength;
     private boolean isChunked;
@@ -46,7 +46,7 @@ final class ChunkSplitter {
     ByteString split(ByteString received) {
         ByteString input = partialLine.concat(received);
         ByteString output = ByteString.emptyByteString();
-        int sent = next == Line.SIZE ? 0 : partialLine.size();
+        int copiedUpTo = expectedLine == Line.SIZE ? 0 : partialLine.size();
         int at = 0;
         while (at < input.size()) {
             int start = at;
@@ -54,18 +54,18 @@ final class ChunkSplitter {
                 at += (int) Math.min(dataBytes, input.size() - at);
                 dataBytes -= at - start;
                 if (dataBytes == 0 && restOfChunkBytes > 0) {
-                    output = output.concat(input.slice(sent, at)).concat(startNextPiece("\r\n"));
-                    sent = at;
+                    output = output.concat(input.slice(copiedUpTo, at)).concat(startNextPiece("\r\n"));
+                    copiedUpTo = at;
                 }
                 continue;
             }
             int end = input.indexOf((byte) '\n', at) + 1;
             if (end > 0) {
                 at = end;
-                read(input.slice(start, end).decodeString(StandardCharsets.ISO_8859_1));
+                readLine(input.slice(start, end).decodeString(StandardCharsets.ISO_8859_1));
                 if (restOfChunkBytes > 0) {
-                    output = output.concat(input.slice(sent, start)).concat(startNextPiece(""));
-                    sent = at;
+                    output = output.concat(input.slice(copiedUpTo, start)).concat(startNextPiece(""));
+                    copiedUpTo = at;
                 }
             } else if (input.size() - at > LINE_BYTES_MAX) {
                 passRestThrough();
@@ -74,7 +74,7 @@ final class ChunkSplitter {
             }
         }
         partialLine = input.drop(at).compact();
-        return output.concat(input.slice(sent, next == Line.SIZE ? at : input.size()));
+        return output.concat(input.slice(copiedUpTo, expectedLine == Line.SIZE ? at : input.size()));
     }
 
     private ByteString startNextPiece(String endOfPrevious) {
@@ -83,21 +83,21 @@ final class ChunkSplitter {
         return ByteString.fromString(endOfPrevious + Long.toHexString(dataBytes) + "\r\n");
     }
 
-    private void read(String line) {
+    private void readLine(String line) {
         boolean isEmpty = line.equals("\r\n") || line.equals("\n");
-        switch (next) {
+        switch (expectedLine) {
             case HEADER -> readHeader(line, isEmpty);
             case SIZE -> readSize(SIZE.matcher(line));
-            case CHUNK_END -> next = Line.SIZE;
-            case TRAILER -> next = isEmpty ? Line.HEADER : Line.TRAILER;
+            case CHUNK_END -> expectedLine = Line.SIZE;
+            case TRAILER -> expectedLine = isEmpty ? Line.HEADER : Line.TRAILER;
         }
     }
 
     /** Need not handle Content-Length together with Transfer-Encoding: Pekko refuses that and disconnects. */
     private void readHeader(String line, boolean isEmpty) {
-        Matcher field = FRAMING.matcher(line);
+        Matcher field = FRAMING_HEADER.matcher(line);
         if (isEmpty) {
-            next = isChunked ? Line.SIZE : Line.HEADER;
+            expectedLine = isChunked ? Line.SIZE : Line.HEADER;
             dataBytes = contentLength;
             contentLength = 0;
             isChunked = false;
@@ -118,7 +118,7 @@ final class ChunkSplitter {
             return;
         }
         long bytes = Long.parseLong(size.group(1), 16);
-        next = bytes == 0 ? Line.TRAILER : Line.CHUNK_END;
+        expectedLine = bytes == 0 ? Line.TRAILER : Line.CHUNK_END;
         restOfChunkBytes = bytes > CHUNK_BYTES_MAX ? bytes : 0;
         dataBytes = bytes;
     }

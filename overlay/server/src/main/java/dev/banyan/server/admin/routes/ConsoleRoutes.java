@@ -65,13 +65,13 @@ final class ConsoleRoutes {
                             + Durations.format(ConsoleSessions.CODE_LIFETIME)
                             + "; run 'banyan console' for a new one"));
         }
-        Credentials proof = opened.get().proof();
-        HttpCookie cookie = HttpCookie.create(sessions.cookieName(), proof.cookie())
+        Credentials credentials = opened.get().proof();
+        HttpCookie cookie = HttpCookie.create(sessions.cookieName(), credentials.cookie())
                 .withPath("/")
                 .withMaxAge(ConsoleSessions.SESSION_LIFETIME.toSeconds())
                 .withHttpOnly(true)
                 .withSameSite(SameSite.Strict);
-        SessionStarted started = new SessionStarted(opened.get().scope() == Scope.READING, proof.key());
+        SessionStarted started = new SessionStarted(opened.get().scope() == Scope.READING, credentials.key());
         return complete(Responses.json(StatusCodes.OK, started).addHeader(SetCookie.create(cookie)));
     }
 
@@ -82,8 +82,8 @@ final class ConsoleRoutes {
 
     static Route logOut(LocalRequest request) {
         request.requireEmptyBody();
-        return withSession(request.port().sessions, (_, proof) -> {
-            request.port().sessions.end(proof);
+        return withSession(request.port().sessions, (_, credentials) -> {
+            request.port().sessions.end(credentials);
             return ok(Map.of());
         });
     }
@@ -93,7 +93,8 @@ final class ConsoleRoutes {
         return extractRequest(request -> optionalCookie(
                 sessions.cookieName(),
                 cookie -> cookie.flatMap(pair -> SessionKey.key(request).map(key -> new Credentials(pair.value(), key)))
-                        .flatMap(proof -> sessions.scope(proof).map(scope -> handler.apply(scope, proof)))
+                        .flatMap(credentials ->
+                                sessions.scope(credentials).map(scope -> handler.apply(scope, credentials)))
                         .orElseGet(() -> complete(ErrorResponses.unauthorized()))));
     }
 

@@ -52,15 +52,15 @@ final class DeferredResponses {
      * @param errorResponse maps an early failure to a response
      */
     CompletionStage<HttpResponse> responseFor(
-            CompletionStage<?> report, StatusCode status, Function<Throwable, HttpResponse> errorResponse) {
-        return report.toCompletableFuture()
+            CompletionStage<?> result, StatusCode status, Function<Throwable, HttpResponse> errorResponse) {
+        return result.toCompletableFuture()
                 .thenApply(value -> Responses.json(status, value))
                 .exceptionally(errorResponse)
-                .completeOnTimeout(keepAliveResponse(report), keepAliveInterval.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(keepAliveResponse(result), keepAliveInterval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private HttpResponse keepAliveResponse(CompletionStage<?> report) {
-        CompletableFuture<ByteString> bytes = report.toCompletableFuture()
+    private HttpResponse keepAliveResponse(CompletionStage<?> result) {
+        CompletableFuture<ByteString> bytes = result.toCompletableFuture()
                 .thenApply(Responses::toJson)
                 .exceptionally(failure ->
                         Responses.toJson(ErrorResponses.body(failure, OpenStreams.messageForClient(failure))))

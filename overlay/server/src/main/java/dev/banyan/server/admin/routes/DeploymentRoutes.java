@@ -38,20 +38,20 @@ final class DeploymentRoutes {
     /** Starts a command on the deployment in the request's path. Used by both the admin and the remote port. */
     @FunctionalInterface
     interface Command {
-        CompletionStage<?> start(Deployments view, ApiRequest request);
+        CompletionStage<?> start(Deployments deployments, ApiRequest request);
     }
 
     private DeploymentRoutes() {}
 
     /** Returns the {@link Deployments} API, bound to the environment in the query if the query names one. */
-    static Deployments view(ApiRequest request) {
+    static Deployments deploymentsFor(ApiRequest request) {
         return request.query()
                 .text(ENVIRONMENT)
-                .map(environment -> view(request, environment))
+                .map(environment -> deploymentsFor(request, environment))
                 .orElseGet(request.backend()::deployments);
     }
 
-    static Deployments view(ApiRequest request, String environment) {
+    static Deployments deploymentsFor(ApiRequest request, String environment) {
         try {
             return request.backend().deployments().environment(environment);
         } catch (IllegalArgumentException e) {
@@ -60,38 +60,38 @@ final class DeploymentRoutes {
     }
 
     static Route list(LocalRequest request) {
-        return okWhenDone(view(request)
+        return okWhenDone(deploymentsFor(request)
                 .list()
                 .thenApply(all -> Map.of(
                         "deployments", all.stream().map(DeploymentReport::of).toList())));
     }
 
     static Route status(LocalRequest request) {
-        Deployments view = view(request);
-        return okWhenDone(status(view, request).thenCompose(status -> detailedReport(view, status)));
+        Deployments deployments = deploymentsFor(request);
+        return okWhenDone(status(deployments, request).thenCompose(status -> detailedReport(deployments, status)));
     }
 
-    static CompletionStage<DeploymentStatus> status(Deployments view, ApiRequest request) {
+    static CompletionStage<DeploymentStatus> status(Deployments deployments, ApiRequest request) {
         return request.query()
                 .text(GENERATION)
-                .map(id -> view.status(request.name(), id))
-                .orElseGet(() -> view.status(request.name()));
+                .map(id -> deployments.status(request.name(), id))
+                .orElseGet(() -> deployments.status(request.name()));
     }
 
     /** Builds a report with the requesters, the applications and, after a success, the bytes saved. */
     static CompletionStage<DeploymentReport> detailedReport(Deployments deployments, DeploymentStatus status) {
-        Deployments own = deployments.environment(Environments.displayName(status.environment()));
-        Map<String, Requester> requesters = own.requesters(status.plainName());
-        Map<String, DeployedApplication> applications = own.applications(status.plainName());
-        DeploymentReport plain = DeploymentReport.of(status, null, requesters, applications);
+        Deployments inEnvironment = deployments.environment(Environments.displayName(status.environment()));
+        Map<String, Requester> requesters = inEnvironment.requesters(status.plainName());
+        Map<String, DeployedApplication> applications = inEnvironment.applications(status.plainName());
+        DeploymentReport withoutSavings = DeploymentReport.of(status, null, requesters, applications);
         if (!status.finished() || status.generation().state() != DeploymentState.SUCCEEDED) {
-            return CompletableFuture.completedStage(plain);
+            return CompletableFuture.completedStage(withoutSavings);
         }
         return OptionalSavings.orElse(
                 deployments
                         .savings(status)
                         .thenApply(savings -> DeploymentReport.of(status, savings, requesters, applications)),
-                plain);
+                withoutSavings);
     }
 
     static Route environments(LocalRequest request) {
@@ -101,71 +101,72 @@ final class DeploymentRoutes {
     }
 
     static Route history(LocalRequest request) {
-        Deployments view = view(request);
-        return history(view, request.name(), view.history(request.name()));
+        Deployments deployments = deploymentsFor(request);
+        return history(deployments, request.name(), deployments.history(request.name()));
     }
 
-    static Route history(Deployments view, String name, List<DeploymentGeneration> shown) {
+    static Route history(Deployments deployments, String name, List<DeploymentGeneration> generations) {
         return ok(new DeploymentHistory(
-                name, view.isDeployed(name), GenerationLine.history(shown, view.requesters(name))));
+                name, deployments.isDeployed(name), GenerationLine.history(generations, deployments.requesters(name))));
     }
 
     static Route deploy(LocalRequest request) {
-        Deployments view = view(request);
+        Deployments deployments = deploymentsFor(request);
         DeployRequest body = request.body(DeployRequest.class);
         Path file = body.path();
         DeployOptions options = body.options();
         return request.port()
-                .deferred
+                .deferredResponses
                 .start(() -> body.dryRun()
-                        ? view.plan(file, body.name(), options)
-                        : view.deploy(file, body.name(), options).thenApply(DeploymentReport::of));
+                        ? deployments.plan(file, body.name(), options)
+                        : deployments.deploy(file, body.name(), options).thenApply(DeploymentReport::of));
     }
 
     /** Runs a command and defers its response, because copying or verifying a large version takes longer than the request timeout. */
     static Route execute(LocalRequest request, Command command) {
-        Deployments view = view(request);
-        return request.port().deferred.start(() -> command.start(view, request));
+        Deployments deployments = deploymentsFor(request);
+        return request.port().deferredResponses.start(() -> command.start(deployments, request));
     }
 
-    static CompletionStage<?> promote(Deployments view, ApiRequest request) {
+    static CompletionStage<?> promote(Deployments deployments, ApiRequest request) {
         PromoteRequest body = request.body(PromoteRequest.class);
         return body.dryRun()
-                ? view.planPromotion(request.name(), body.from(), body.version(), body.options())
-                : view.promote(request.name(), body.from(), body.version(), body.options())
+                ? deployments.planPromotion(request.name(), body.from(), body.version(), body.options())
+                : deployments
+                        .promote(request.name(), body.from(), body.version(), body.options())
                         .thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> pause(Deployments view, ApiRequest request) {
+    static CompletionStage<?> pause(Deployments deployments, ApiRequest request) {
         request.requireEmptyBody();
-        return view.pause(request.name()).thenApply(DeploymentReport::of);
+        return deployments.pause(request.name()).thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> verify(Deployments view, ApiRequest request) {
+    static CompletionStage<?> verify(Deployments deployments, ApiRequest request) {
         request.requireEmptyBody();
-        return view.verify(request.name()).thenApply(DeploymentReport::of);
+        return deployments.verify(request.name()).thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> repair(Deployments view, ApiRequest request) {
+    static CompletionStage<?> repair(Deployments deployments, ApiRequest request) {
         request.requireEmptyBody();
-        return view.repair(request.name()).thenApply(DeploymentReport::of);
+        return deployments.repair(request.name()).thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> resume(Deployments view, ApiRequest request) {
+    static CompletionStage<?> resume(Deployments deployments, ApiRequest request) {
         ResumeRequest body = request.body(ResumeRequest.class);
         return body.decision()
-                .map(decision -> view.resume(request.name(), body.ignoreOffline(), decision))
-                .orElseGet(() -> view.resume(request.name(), body.ignoreOffline()))
+                .map(decision -> deployments.resume(request.name(), body.ignoreOffline(), decision))
+                .orElseGet(() -> deployments.resume(request.name(), body.ignoreOffline()))
                 .thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> remove(Deployments view, ApiRequest request) {
+    static CompletionStage<?> remove(Deployments deployments, ApiRequest request) {
         boolean deleteFiles = request.body(RemoveDeploymentRequest.class).deleteFiles();
-        return view.remove(request.name(), deleteFiles).thenApply(DeploymentReport::of);
+        return deployments.remove(request.name(), deleteFiles).thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> rollback(Deployments view, ApiRequest request) {
+    static CompletionStage<?> rollback(Deployments deployments, ApiRequest request) {
         RollbackOptions options = request.body(DeploymentRollbackRequest.class).options();
-        return view.rollback(request.name(), options).thenApply(DeploymentReport::of);
+        return deployments.rollback(request.name(), options).thenApply(DeploymentReport::of);
     }
 }

@@ -47,20 +47,20 @@ final class DisconnectProbe {
     }
 
     /** Makes a response write keep-alives when the input ends, and end with the output, if its format has them. */
-    HttpResponse withProbes(HttpResponse response) {
+    HttpResponse withKeepAlives(HttpResponse response) {
         ResponseEntity entity = response.entity();
         ByteString keepAlive =
                 entity.isChunked() ? KEEP_ALIVES.get(entity.getContentType().mediaType()) : null;
         if (keepAlive == null) {
             return response;
         }
-        Source<ByteString, NotUsed> probes = inputEnded
+        Source<ByteString, NotUsed> keepAlives = inputEnded
                 .whenRaised()
                 .mapConcat(_ -> DELAYS)
                 .flatMapConcat(delay -> Source.single(keepAlive).initialDelay(delay))
                 .concat(Source.never());
         Source<ByteString, ?> body = entity.getDataBytes()
-                .merge(probes, true)
+                .merge(keepAlives, true)
                 .merge(outputEnded.whenRaised().mapConcat(_ -> List.<ByteString>of()), true)
                 .addAttributes(CANCEL_AT_ONCE);
         return response.withEntity(HttpEntities.create(entity.getContentType(), body));

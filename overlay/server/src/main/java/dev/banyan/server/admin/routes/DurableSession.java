@@ -39,7 +39,8 @@ final class DurableSession {
     private Runnable cancelSubscription = () -> {};
     /** Incomplete while the newest line is held back because too many lines are unacknowledged. */
     private CompletableFuture<Done> windowOpen = CompletableFuture.completedFuture(Done.getInstance());
-    private CompletionStage<Done> outcome = ended;
+
+    private CompletionStage<Done> subscriptionEnded = ended;
     private long sentLines;
 
     DurableSession(String topic) {
@@ -59,8 +60,8 @@ final class DurableSession {
     private synchronized Subscription onStarted(Subscription subscription) {
         markProcessed = subscription::acknowledge;
         cancelSubscription = subscription::cancel;
-        outcome = subscription.ended();
-        outcome.whenComplete((_, _) -> ended.complete(Done.getInstance()));
+        subscriptionEnded = subscription.ended();
+        subscriptionEnded.whenComplete((_, _) -> ended.complete(Done.getInstance()));
         return subscription;
     }
 
@@ -73,18 +74,18 @@ final class DurableSession {
                                 NO_VALUE, message.publisher(), message.number(), message.publishedAt(), Headers.NONE)
                         : delivery);
         sentLines++;
-        SubscriptionEvent numbered = new SubscriptionEvent(event.line().withAck(ackPrefix + sentLines), delivery);
+        SubscriptionEvent withAck = new SubscriptionEvent(event.line().withAck(ackPrefix + sentLines), delivery);
         if (unacknowledged.size() > UNACKNOWLEDGED_MAX) {
             windowOpen = new CompletableFuture<>();
         }
-        return windowOpen.thenApply(_ -> numbered);
+        return windowOpen.thenApply(_ -> withAck);
     }
 
-    boolean hasIssued(String ack) {
+    boolean hasOwnPrefix(String ack) {
         return ack.startsWith(ackPrefix);
     }
 
-    synchronized boolean hasSent() {
+    synchronized boolean hasSentLines() {
         return sentLines > 0;
     }
 
@@ -94,7 +95,7 @@ final class DurableSession {
 
     /** Records a line and all earlier ones as processed, also after the session has ended. Returns false if this session has not sent that line. */
     synchronized boolean acknowledge(String ack) {
-        String digits = hasIssued(ack) ? ack.substring(ackPrefix.length()) : "";
+        String digits = hasOwnPrefix(ack) ? ack.substring(ackPrefix.length()) : "";
         long upTo = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : Long.MAX_VALUE;
         if (upTo > (windowOpen.isDone() ? sentLines : sentLines - 1)) {
             return false;
@@ -120,7 +121,7 @@ final class DurableSession {
         // Unlike a broken connection, cancelling does not count as a failed delivery attempt.
         cancelSubscription.run();
         killSwitch.shutdown();
-        CompletionStage<Done> result = outcome;
+        CompletionStage<Done> result = subscriptionEnded;
         return ended.thenCompose(_ -> result);
     }
 

@@ -19,19 +19,19 @@ final class DurableSessions {
 
     private record Ended(String name, DurableSession session) {}
 
-    private final Map<String, DurableSession> open = new HashMap<>();
+    private final Map<String, DurableSession> openByName = new HashMap<>();
 
     /** The oldest first. */
     private final Deque<Ended> ended = new ArrayDeque<>();
 
     synchronized Optional<DurableSession> current(String name, String topic) {
-        return Optional.ofNullable(open.get(name))
+        return Optional.ofNullable(openByName.get(name))
                 .filter(session -> session.topic().equals(topic));
     }
 
     /** Returns a new session, which holds the durable name until it ends. */
     synchronized DurableSession open(String name, String topic) {
-        DurableSession owner = open.get(name);
+        DurableSession owner = openByName.get(name);
         if (owner != null && !owner.hasEnded()) {
             String message = "the durable name " + name + " is in use by a subscription to " + owner.topic();
             throw owner.topic().equals(topic)
@@ -39,20 +39,20 @@ final class DurableSessions {
                     : new OverlayException(message);
         }
         DurableSession session = new DurableSession(topic);
-        open.put(name, session);
+        openByName.put(name, session);
         session.ended().thenRun(() -> retire(name, session));
         return session;
     }
 
     private synchronized void retire(String name, DurableSession session) {
-        open.remove(name, session);
-        if (!session.hasSent()) {
+        openByName.remove(name, session);
+        if (!session.hasSentLines()) {
             return;
         }
         ended.add(new Ended(name, session));
-        List<Ended> same = endedOf(name).toList();
-        if (same.size() > ENDED_PER_NAME_MAX) {
-            ended.remove(same.getFirst());
+        List<Ended> endedOfName = endedOf(name).toList();
+        if (endedOfName.size() > ENDED_PER_NAME_MAX) {
+            ended.remove(endedOfName.getFirst());
         } else if (ended.size() > ENDED_MAX) {
             ended.remove();
         }
@@ -64,8 +64,9 @@ final class DurableSessions {
 
     /** Returns the open or recently ended session that issued the {@code ack} value. */
     synchronized Optional<DurableSession> find(String name, String topic, String ack) {
-        return Stream.concat(Stream.ofNullable(open.get(name)), endedOf(name).map(Ended::session))
-                .filter(session -> session.topic().equals(topic) && session.hasIssued(ack))
+        return Stream.concat(
+                        Stream.ofNullable(openByName.get(name)), endedOf(name).map(Ended::session))
+                .filter(session -> session.topic().equals(topic) && session.hasOwnPrefix(ack))
                 .findFirst();
     }
 }

@@ -47,7 +47,7 @@ final class ErrorResponses {
 
     private ErrorResponses() {}
 
-    static HttpResponse foreignHost(HttpRequest request) {
+    static HttpResponse hostNotAllowed(HttpRequest request) {
         return Responses.error(
                 StatusCodes.FORBIDDEN,
                 "host " + BadRequestException.quoted(request.getUri().host().address())
@@ -93,8 +93,8 @@ final class ErrorResponses {
 
     static HttpResponse ofFailure(Throwable failure) {
         Throwable cause = unwrap(failure);
-        if (cause instanceof OverlayException rejection) {
-            return ofRefusal(rejection);
+        if (cause instanceof OverlayException refusal) {
+            return ofRefusal(refusal);
         }
         if (cause instanceof ForbiddenException) {
             return Responses.error(StatusCodes.FORBIDDEN, String.valueOf(cause.getMessage()));
@@ -125,20 +125,20 @@ final class ErrorResponses {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    private static HttpResponse tooLong(AdminSettings settings) {
+    private static HttpResponse bodyTooLarge(AdminSettings settings) {
         return Responses.error(
                 StatusCodes.CONTENT_TOO_LARGE,
                 "the body exceeds " + settings.requestLimitBytes() + " bytes (banyan.admin.request-limit)");
     }
 
-    private static HttpResponse ofRefusal(OverlayException rejection) {
-        if (rejection instanceof UploadException upload) {
+    private static HttpResponse ofRefusal(OverlayException refusal) {
+        if (refusal instanceof UploadException upload) {
             return Responses.json(
                     StatusCodes.get(upload.reason().status()), body(upload, String.valueOf(upload.getMessage())));
         }
         return Responses.json(
-                isForbidden(rejection) ? StatusCodes.FORBIDDEN : StatusCodes.CONFLICT,
-                body(rejection, String.valueOf(rejection.getMessage())));
+                isForbidden(refusal) ? StatusCodes.FORBIDDEN : StatusCodes.CONFLICT,
+                body(refusal, String.valueOf(refusal.getMessage())));
     }
 
     static boolean isForbidden(Throwable cause) {
@@ -159,13 +159,14 @@ final class ErrorResponses {
     }
 
     /** Handles requests that match no route. */
-    static RejectionHandler ofRejections() {
-        LocalRule[] all = LocalRule.values();
+    static RejectionHandler rejectionHandler() {
+        LocalRule[] allRules = LocalRule.values();
         return RejectionHandler.newBuilder()
                 .handleNotFound(extractUri(uri -> complete(Responses.error(
                         StatusCodes.NOT_FOUND,
                         "unknown path " + BadRequestException.quoted(uri.path()) + "; the API has GET "
-                                + paths(GET, all) + ", PUT " + paths(PUT, all) + " and POST " + paths(POST, all)))))
+                                + paths(GET, allRules) + ", PUT " + paths(PUT, allRules) + " and POST "
+                                + paths(POST, allRules)))))
                 .build()
                 .withFallback(RejectionHandler.defaultHandler())
                 .mapRejectionResponse(Responses::asJson);
@@ -176,14 +177,14 @@ final class ErrorResponses {
     }
 
     /** Handles exceptions thrown by routes. */
-    static ExceptionHandler ofExceptions(AdminSettings settings) {
+    static ExceptionHandler exceptionHandler(AdminSettings settings) {
         return ExceptionHandler.newBuilder()
                 .match(
                         BadRequestException.class,
                         e -> complete(Responses.error(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()))))
                 .match(RefusedException.class, e -> complete(e.response()))
                 .match(OverlayException.class, e -> complete(ofRefusal(e)))
-                .match(EntityStreamSizeException.class, _ -> complete(tooLong(settings)))
+                .match(EntityStreamSizeException.class, _ -> complete(bodyTooLarge(settings)))
                 .match(
                         TimeoutException.class,
                         _ -> complete(Responses.error(

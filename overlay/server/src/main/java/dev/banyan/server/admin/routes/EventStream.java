@@ -36,7 +36,7 @@ final class EventStream {
     private final ListenOptions options;
     private final boolean resumed;
     private final boolean interrupted;
-    private final boolean wasReplaced;
+    private final boolean lostDurableName;
     private final boolean isEventSource;
 
     /** Whether the topic's stored last values are still being sent. Events have no IDs meanwhile, because an ID cannot say which values remain. */
@@ -46,21 +46,23 @@ final class EventStream {
             HttpRequest request, ListenOptions requested, long runId, Duration retention, Instant lastInterruption) {
         Instant now = Instant.now();
         boolean durable = requested.durableName().isPresent();
-        Optional<ResumePoint> last = Reconnection.lastEventId(request, now)
+        Optional<ResumePoint> clientPosition = Reconnection.lastEventId(request, now)
                 .filter(_ -> !durable)
                 .map(id -> ResumePoint.parse(id)
                         .orElseThrow(() ->
                                 new BadRequestException("the header Last-Event-ID must be the ID of an event, was "
                                         + BadRequestException.quoted(id))));
-        this.resumePoint = durable ? null : last.orElseGet(() -> ResumePoint.of(requested, runId, now));
-        ListenOptions start = last.map(from ->
+        this.resumePoint = durable ? null : clientPosition.orElseGet(() -> ResumePoint.of(requested, runId, now));
+        ListenOptions start = clientPosition
+                .map(from ->
                         from.options(retention).withSlowPolicy(requested.basic().slowPolicy()))
                 .orElse(requested);
         this.options = durable ? start : start.withCursor();
-        this.wasReplaced = Reconnection.wasReplaced(request);
+        this.lostDurableName = Reconnection.wasReplaced(request);
         this.isEventSource = Reconnection.isEventSource(request);
-        this.resumed = last.isPresent();
-        this.interrupted = last.isPresent() && last.get().resume(runId, now, retention, lastInterruption);
+        this.resumed = clientPosition.isPresent();
+        this.interrupted =
+                clientPosition.isPresent() && clientPosition.get().resume(runId, now, retention, lastInterruption);
         this.sendsLastValues = options.startsWithLast();
     }
 
@@ -123,7 +125,7 @@ final class EventStream {
         // Write the ID after the data, because some clients store an ID before the event is complete.
         return ByteString.fromString("data: ")
                 .concat(ByteString.fromArrayUnsafe(Responses.toJson(event.line())))
-                .concat(Reconnection.markerIdOf(event.line(), wasReplaced, Instant.now())
+                .concat(Reconnection.markerIdOf(event.line(), lostDurableName, Instant.now())
                         .map(EventStream::endWithId)
                         .orElseGet(this::endOfEvent));
     }

@@ -88,13 +88,13 @@ final class FetchRoutes {
         PreloadRequest body = request.body(PreloadRequest.class);
         FetchOptions options = body.options();
         URI uri = body.uri();
-        SendOptions to = body.sendOptions();
+        SendOptions sendOptions = body.sendOptions();
         TransferBackend transfers = request.backend().transfers();
         return request.port()
-                .deferred
+                .deferredResponses
                 .start(
                         () -> transfers
-                                .preload(uri, options, to, body.memberCount())
+                                .preload(uri, options, sendOptions, body.memberCount())
                                 .thenApply(UploadReport::sent),
                         StatusCodes.ACCEPTED,
                         FetchRoutes::errorResponse);
@@ -107,19 +107,21 @@ final class FetchRoutes {
         if (cause.getCause() instanceof NotSharedException) {
             return Responses.error(StatusCodes.LENGTH_REQUIRED, message);
         }
-        OriginException origin = OriginException.findIn(cause).orElse(null);
-        if (origin == null) {
+        OriginException originFailure = OriginException.findIn(cause).orElse(null);
+        if (originFailure == null) {
             return ErrorResponses.ofFailure(failure);
         }
         List<HttpHeader> headers = new ArrayList<>();
-        headers.add(RawHeader.create(FetchHeaders.ORIGIN_STATUS, originStatus(origin)));
-        origin.retryAfter()
+        headers.add(RawHeader.create(FetchHeaders.ORIGIN_STATUS, originStatus(originFailure)));
+        originFailure
+                .retryAfter()
                 .ifPresent(wait -> headers.add(RawHeader.create("Retry-After", Long.toString(wait.toSeconds()))));
-        origin.redirectTarget()
-                .filter(_ -> origin.status() == StatusCodes.UNAUTHORIZED.intValue())
+        originFailure
+                .redirectTarget()
+                .filter(_ -> originFailure.status() == StatusCodes.UNAUTHORIZED.intValue())
                 .ifPresent(target -> headers.add(RawHeader.create(
                         FetchHeaders.LOGIN_HOST, HttpUrl.of(target).bareHost())));
-        return (origin.isOutage()
+        return (originFailure.isOutage()
                         ? Responses.error(StatusCodes.BAD_GATEWAY, message)
                         : ErrorResponses.ofFailure(failure))
                 .addHeaders(headers);

@@ -22,7 +22,7 @@ final class HttpSettings {
 
     /** @param config the ActorSystem's configuration, which provides the defaults */
     static ServerSettings of(AdminSettings settings, Config config) {
-        Config ours = ConfigFactory.parseMap(Map.of(
+        Config overrides = ConfigFactory.parseMap(Map.of(
                         "server-header",
                         "",
                         "enable-http2",
@@ -45,7 +45,7 @@ final class HttpSettings {
                 .atPath("pekko.http.server")
                 // Browsers also send the cookies of other ports of this host, and a malformed one would hide ours.
                 .withValue("pekko.http.server.parsing.cookie-parsing-mode", ConfigValueFactory.fromAnyRef("raw"));
-        return ServerSettings.create(ours.withFallback(config))
+        return ServerSettings.create(overrides.withFallback(config))
                 // Some monitoring tools use HEAD.
                 .withTransparentHeadRequests(true)
                 .withRemoteAddressAttribute(true)

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a request once per {@code Idempotency-Key}, and gives its result to every repetition. A key is never forgotten before
- * {@link #WINDOW} has passed. Thread-safe.
+ * {@link #RETENTION} has passed. Thread-safe.
  *
  * @param <R> the result of a request
  */
 final class IdempotencyKeys<R> {
     /** How long a key is remembered, counted from the completion of its first request. */
-    static final Duration WINDOW = Duration.ofMinutes(2);
+    static final Duration RETENTION = Duration.ofMinutes(2);
 
     static final int KEYS_MAX = 100_000;
 
@@ -97,7 +97,7 @@ final class IdempotencyKeys<R> {
         if (!budget.hasRoom(sender, 1)) {
             throw new RefusedException(
                     StatusCodes.SERVICE_UNAVAILABLE,
-                    "the limit of " + limit + " idempotency keys in " + Durations.format(WINDOW)
+                    "the limit of " + limit + " idempotency keys in " + Durations.format(RETENTION)
                             + ", or this token's share of it, is reached; retry later, or publish in batches");
         }
         budget.take(sender, 1);
@@ -105,9 +105,9 @@ final class IdempotencyKeys<R> {
         return null;
     }
 
-    private synchronized void onFinished(TopicAccess sender, String key, boolean executed) {
-        if (executed) {
-            expiries.add(new Expiry(sender, key, nanoClock.getAsLong() + WINDOW.toNanos()));
+    private synchronized void onFinished(TopicAccess sender, String key, boolean succeeded) {
+        if (succeeded) {
+            expiries.add(new Expiry(sender, key, nanoClock.getAsLong() + RETENTION.toNanos()));
         } else {
             executions.remove(key);
             budget.release(sender, 1);

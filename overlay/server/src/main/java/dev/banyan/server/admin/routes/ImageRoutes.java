@@ -91,21 +91,21 @@ final class ImageRoutes {
         return result.completeAsync(() -> push.apply(archive), ListenerThreads.POOL);
     }
 
-    static ImageRequest options(QueryParameters given) {
-        Optional<Integer> keep = given.text("keep").equals(Optional.of(String.valueOf(ImageRequest.KEEP_ALL)))
+    static ImageRequest options(QueryParameters query) {
+        Optional<Integer> keep = query.text("keep").equals(Optional.of(String.valueOf(ImageRequest.KEEP_ALL)))
                 ? Optional.of(ImageRequest.KEEP_ALL)
-                : given.positiveInt("keep");
+                : query.positiveInt("keep");
         if (keep.orElse(1) > ImageCatalog.KEEP_MAX) {
             throw new BadRequestException("the parameter 'keep' must be at most " + ImageCatalog.KEEP_MAX);
         }
         return new ImageRequest(
-                given.list("tags").orElse(List.of()),
-                given.text("image").orElse(""),
-                given.selector().map(ImageRoutes::validatedSelectorText).orElse(""),
-                given.flag("allMembers"),
+                query.list("tags").orElse(List.of()),
+                query.text("image").orElse(""),
+                query.selector().map(ImageRoutes::validatedSelectorText).orElse(""),
+                query.flag("allMembers"),
                 keep.map(OptionalInt::of).orElseGet(OptionalInt::empty),
-                given.flag("pin"),
-                given.positiveInt("maxFailures").orElse(0));
+                query.flag("pin"),
+                query.positiveInt("maxFailures").orElse(0));
     }
 
     private static String validatedSelectorText(Selector selector) {
@@ -125,16 +125,16 @@ final class ImageRoutes {
         return request.backend().images().status(request.variable("push"), by.equals("digest"));
     }
 
-    /** @param limit restricts the removal to the client's grant; see {@link ImageBackend#remove} */
-    static Route remove(ApiRequest request, String limit, Consumer<CompletionStage<?>> onStart) {
+    /** @param grantSelector restricts the removal to the client's grant; see {@link ImageBackend#remove} */
+    static Route remove(ApiRequest request, String grantSelector, Consumer<CompletionStage<?>> onStart) {
         RemoveImageRequest body = request.body(RemoveImageRequest.class);
         if (body.allTags() && body.image().matches(".*:[^/]*")) {
             throw new BadRequestException("to remove all tags, name the repository without a tag or digest");
         }
-        return request.port().deferred.start(() -> {
+        return request.port().deferredResponses.start(() -> {
             CompletionStage<?> removal = request.backend()
                     .images()
-                    .remove(body.image(), body.allTags(), limit)
+                    .remove(body.image(), body.allTags(), grantSelector)
                     .thenApply(removed -> Map.of("images", removed));
             onStart.accept(removal);
             return removal;

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the idempotency keys of durable topics as lines of JSON, so that they survive a restart. A key is synced before its request
- * publishes. The file is rotated once per {@link IdempotencyKeys#WINDOW}, and only one predecessor is kept, which bounds the size. Thread-safe.
+ * publishes. The file is rotated once per {@link IdempotencyKeys#RETENTION}, and only one predecessor is kept, which bounds the size. Thread-safe.
  */
 final class KeyJournal {
     private static final Logger LOG = LoggerFactory.getLogger(KeyJournal.class);
@@ -42,7 +42,7 @@ final class KeyJournal {
     static final Duration AGE_MAX = Duration.ofMinutes(15);
 
     /** The longest duration of a request: one hour of waiting for subscribers, and another for the acknowledgement. */
-    private static final Duration RUNNING_MAX = Duration.ofHours(2);
+    private static final Duration REQUEST_DURATION_MAX = Duration.ofHours(2);
 
     enum State {
         BEGUN,
@@ -77,7 +77,7 @@ final class KeyJournal {
     private final ByteArrayOutputStream unwritten = new ByteArrayOutputStream();
     private final List<CompletableFuture<Void>> awaitingSync = new ArrayList<>();
     private @Nullable Map<String, Entry> restored;
-    private long restoredSinceNanos;
+    private long restoredWindowStartNanos;
     private long rotatedNanos;
     private boolean isFailing;
 
@@ -88,29 +88,29 @@ final class KeyJournal {
         this.disk = disk;
         this.wallMillis = wallMillis;
         this.nanoClock = nanoClock;
-        this.restoredSinceNanos = nanoClock.getAsLong();
-        this.rotatedNanos = restoredSinceNanos;
+        this.restoredWindowStartNanos = nanoClock.getAsLong();
+        this.rotatedNanos = restoredWindowStartNanos;
     }
 
     CompletionStage<Optional<Entry>> findFromEarlierRun(String key) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     Optional<Entry> entry =
-                            Optional.ofNullable(restored().get(key)).filter(this::isRestorable);
+                            Optional.ofNullable(loadOrExpireRestored().get(key)).filter(this::isRestorable);
                     // Keep the restored keys for another window, for clients that retry while a topic store is offline.
-                    entry.ifPresent(_ -> restoredSinceNanos = nanoClock.getAsLong());
+                    entry.ifPresent(_ -> restoredWindowStartNanos = nanoClock.getAsLong());
                     return entry;
                 },
                 disk);
     }
 
     private boolean isRestorable(Entry entry) {
-        Duration ageMax = entry.state() == State.BEGUN ? AGE_MAX.plus(RUNNING_MAX) : AGE_MAX;
+        Duration ageMax = entry.state() == State.BEGUN ? AGE_MAX.plus(REQUEST_DURATION_MAX) : AGE_MAX;
         return entry.state() != State.ABANDONED && wallMillis.getAsLong() - entry.writtenMillis() <= ageMax.toMillis();
     }
 
-    private Map<String, Entry> restored() {
-        if (isWindowOver(restoredSinceNanos)) {
+    private Map<String, Entry> loadOrExpireRestored() {
+        if (isWindowOver(restoredWindowStartNanos)) {
             restored = new HashMap<>();
         } else if (restored == null) {
             Map<String, Entry> entries = new HashMap<>();
@@ -122,7 +122,7 @@ final class KeyJournal {
     }
 
     private boolean isWindowOver(long sinceNanos) {
-        return nanoClock.getAsLong() - sinceNanos > IdempotencyKeys.WINDOW.toNanos();
+        return nanoClock.getAsLong() - sinceNanos > IdempotencyKeys.RETENTION.toNanos();
     }
 
     private static void read(Path path, Map<String, Entry> entries) {
@@ -160,7 +160,7 @@ final class KeyJournal {
         disk.execute(() -> {
             long now = wallMillis.getAsLong();
             Entry entry = new Entry(VERSION, key, fingerprint, State.BEGUN, now, now, null);
-            restored().remove(key);
+            loadOrExpireRestored().remove(key);
             running.put(key, entry);
             awaitingSync.add(synced);
             append(entry);
@@ -184,14 +184,14 @@ final class KeyJournal {
     /** Queues an entry. All entries that are queued before the next flush share one write. */
     private void append(Entry entry) {
         boolean isFirst = unwritten.size() == 0;
-        encode(entry);
+        bufferLine(entry);
         if (isFirst) {
             disk.execute(this::flush);
         }
     }
 
     /** The line break comes first, so that the entry is never appended to a torn line. */
-    private void encode(Entry entry) {
+    private void bufferLine(Entry entry) {
         unwritten.write('\n');
         unwritten.writeBytes(Responses.toJson(entry));
     }
@@ -201,7 +201,7 @@ final class KeyJournal {
             if (isWindowOver(rotatedNanos) && Files.exists(file)) {
                 AtomicFile.at(predecessor).moveFrom(file);
                 rotatedNanos = nanoClock.getAsLong();
-                running.values().forEach(this::encode);
+                running.values().forEach(this::bufferLine);
             }
             write();
             isFailing = false;

@@ -35,12 +35,12 @@ import org.apache.pekko.stream.javadsl.Source;
  * also written to the {@link KeyJournal}. After a restart, either the journal has the receipt or a replay shows what was published.
  */
 final class KeyedPublication {
-    /** The value of this header is {@link #storedKey}, a dot, and the index of the message in its request. */
+    /** The value of this header is {@link #keyAndContentHash}, a dot, and the index of the message in its request. */
     static final String KEY_HEADER_NAME = DurableTopics.KEY_HEADER;
 
     private static final int HASH_BYTES = 16;
 
-    /** Allows for a clock step. Shorter than {@link IdempotencyKeys#WINDOW}, to skip expired uses of the key. */
+    /** Allows for a clock step. Shorter than {@link IdempotencyKeys#RETENTION}, to skip expired uses of the key. */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
     /**
@@ -65,10 +65,10 @@ final class KeyedPublication {
     private final Optional<KeyJournal> journal;
     private final Request request;
     private final PublishTarget target;
-    private final String hash;
+    private final String journalKey;
 
     /** Carried by the messages. Covers the content, as clients of other nodes may reuse the key for other messages. */
-    private final String storedKey;
+    private final String keyAndContentHash;
 
     private final Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish;
 
@@ -90,8 +90,8 @@ final class KeyedPublication {
         this.request = request;
         this.target = request.target();
         this.publish = publish;
-        this.hash = hash(request.key());
-        this.storedKey = hash(request.key() + "\n" + request.content());
+        this.journalKey = hash(request.key());
+        this.keyAndContentHash = hash(request.key() + "\n" + request.content());
     }
 
     private static String hash(String text) {
@@ -101,10 +101,10 @@ final class KeyedPublication {
 
     /** Executes a request whose key is not in {@link IdempotencyKeys}. Fails only if this request has published nothing. */
     CompletionStage<HttpResponse> run() {
-        return journal.map(keyJournal -> keyJournal.findFromEarlierRun(hash))
+        return journal.map(keyJournal -> keyJournal.findFromEarlierRun(journalKey))
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
                 .thenComposeAsync(
-                        entry -> entry.map(this::handleRepetition).orElseGet(this::publishFirst),
+                        entry -> entry.map(this::handleRepetitionAfterRestart).orElseGet(this::publishWithNewKey),
                         system.executionContext());
     }
 
@@ -120,30 +120,34 @@ final class KeyedPublication {
         return findPublished(first.began().minus(CLOCK_MARGIN))
                 .thenCompose(found -> found.size() < request.messages().size()
                         ? CompletableFuture.completedStage(first.response())
-                        : awaitStoredCopies(found).thenCompose(all -> replayed(response(all))))
+                        : awaitStoredCopies(found).thenCompose(all -> markedAsRepetition(response(all))))
                 .exceptionally(_ -> first.response());
     }
 
-    private CompletionStage<HttpResponse> publishFirst() {
+    private CompletionStage<HttpResponse> publishWithNewKey() {
         return target.copies() > 0
-                ? publishIfClaimed()
+                ? claimAndPublish()
                 : backend.isStored(target.topic())
                         .thenComposeAsync(
-                                stored -> stored ? publishIfClaimed() : publish.apply(request.messages()),
+                                stored -> stored ? claimAndPublish() : publish.apply(request.messages()),
                                 system.executionContext());
     }
 
     /** Claims the key at the stores and publishes, unless some node has already published under the key. */
-    private CompletionStage<HttpResponse> publishIfClaimed() {
-        CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        return replayOrElse(
+    private CompletionStage<HttpResponse> claimAndPublish() {
+        CompletableFuture<Boolean> claimEnded = new CompletableFuture<>();
+        return respondFromEarlierOrElse(
                         backend.claimKey(
-                                target.topic(), storedKey, request.messages().size(), timeout(), ended),
+                                target.topic(),
+                                keyAndContentHash,
+                                request.messages().size(),
+                                timeout(),
+                                claimEnded),
                         this::publishJournalled)
-                .whenComplete((_, _) -> ended.complete(true));
+                .whenComplete((_, _) -> claimEnded.complete(true));
     }
 
-    private CompletionStage<HttpResponse> replayOrElse(
+    private CompletionStage<HttpResponse> respondFromEarlierOrElse(
             CompletionStage<List<Receipt>> earlier, Supplier<CompletionStage<HttpResponse>> otherwise) {
         return earlier.thenCompose(
                         found -> found.isEmpty() ? CompletableFuture.completedStage(found) : awaitStoredCopies(found))
@@ -151,24 +155,25 @@ final class KeyedPublication {
                     throw unconfirmedError(ErrorResponses.unwrap(failure));
                 })
                 .thenComposeAsync(
-                        found -> found.isEmpty() ? otherwise.get() : replayed(response(found)),
+                        found -> found.isEmpty() ? otherwise.get() : markedAsRepetition(response(found)),
                         system.executionContext());
     }
 
     private CompletionStage<HttpResponse> publishJournalled() {
         List<PostedMessage> tagged = IntStream.range(0, request.messages().size())
-                .mapToObj(index ->
-                        request.messages().get(index).withReservedHeader(KEY_HEADER_NAME, storedKey + "." + index))
+                .mapToObj(index -> request.messages()
+                        .get(index)
+                        .withReservedHeader(KEY_HEADER_NAME, keyAndContentHash + "." + index))
                 .toList();
         if (journal.isEmpty()) {
             return publish.apply(tagged);
         }
         KeyJournal keyJournal = journal.get();
         return keyJournal
-                .begin(hash, request.fingerprint())
+                .begin(journalKey, request.fingerprint())
                 .thenComposeAsync(_ -> publish.apply(tagged), system.executionContext())
                 .whenComplete((response, failure) -> keyJournal.end(
-                        hash,
+                        journalKey,
                         failure == null ? KeyJournal.State.ENDED : KeyJournal.State.ABANDONED,
                         failure == null
                                         && response.status().isSuccess()
@@ -177,7 +182,7 @@ final class KeyedPublication {
                                 : null));
     }
 
-    private CompletionStage<HttpResponse> handleRepetition(KeyJournal.Entry entry) {
+    private CompletionStage<HttpResponse> handleRepetitionAfterRestart(KeyJournal.Entry entry) {
         if (!entry.fingerprint().equals(request.fingerprint())) {
             throw IdempotencyKeys.keyReusedError();
         }
@@ -188,15 +193,15 @@ final class KeyedPublication {
         // If no confirmation was requested, the message may have been lost in the restart despite its receipt. Such a
         // receipt is used only if the message cannot be looked up.
         if (receipt != null && (target.wantsConfirmation() || isSelective)) {
-            return replayed(Responses.of(
+            return markedAsRepetition(Responses.of(
                     StatusCodes.OK, ContentTypes.APPLICATION_JSON, receipt.getBytes(StandardCharsets.UTF_8)));
         }
         if (isSelective) {
-            return replayed(PublishRoutes.unacknowledged(
+            return markedAsRepetition(PublishRoutes.unacknowledged(
                     "the node restarted before the first request with this key was acknowledged", 0));
         }
-        return replayOrElse(
-                findPublished(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN)), this::publishIfClaimed);
+        return respondFromEarlierOrElse(
+                findPublished(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN)), this::claimAndPublish);
     }
 
     /** Replays the topic, and returns receipts for the messages that the first request with this key has published, in order. */
@@ -212,11 +217,11 @@ final class KeyedPublication {
                 .runWith(Sink.seq(), system);
     }
 
-    /** Only this node's messages count, because all receipts must have the same publisher. {@link #publishIfClaimed} finds those of other nodes. */
+    /** Only this node's messages count, because all receipts must have the same publisher. {@link #claimAndPublish} finds those of other nodes. */
     private Optional<Receipt> receiptOf(Delivery<byte[]> delivery) {
         return delivery instanceof Delivery.Message<byte[]> message
                         && message.publisher().node().equals(backend.nodeName())
-                        && message.headers().text(KEY_HEADER_NAME).orElse("").startsWith(storedKey + ".")
+                        && message.headers().text(KEY_HEADER_NAME).orElse("").startsWith(keyAndContentHash + ".")
                 ? Optional.of(new Receipt(
                         target.topic(), message.publisher(), message.number(), Ack.SENT, 0, List.of(), false))
                 : Optional.empty();
@@ -232,14 +237,14 @@ final class KeyedPublication {
 
     private HttpResponse response(List<Receipt> found) {
         Receipt first = found.getFirst();
-        String published = "the first request with this key published " + found.size() + " of "
+        String summary = "the first request with this key published " + found.size() + " of "
                 + request.messages().size() + " messages, from number " + first.number() + " of " + first.publisher();
         if (target.awaitsMembers()) {
-            return PublishRoutes.unacknowledged(published + "; it is unknown which members received them", 0);
+            return PublishRoutes.unacknowledged(summary + "; it is unknown which members received them", 0);
         }
         return found.size() == request.messages().size()
                 ? Responses.json(StatusCodes.OK, PostReceipt.of(found, target.durableCopies()))
-                : PublishRoutes.unacknowledged(published, found.size());
+                : PublishRoutes.unacknowledged(summary, found.size());
     }
 
     private RefusedException unconfirmedError(Throwable cause) {
@@ -256,7 +261,7 @@ final class KeyedPublication {
         return target.options().timeout().orElse(backend.topicSettings().receiptTimeout());
     }
 
-    private static CompletionStage<HttpResponse> replayed(HttpResponse response) {
+    private static CompletionStage<HttpResponse> markedAsRepetition(HttpResponse response) {
         return CompletableFuture.completedStage(PublishRoutes.markReplayed(response));
     }
 }

@@ -8,23 +8,23 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /** A request on the admin port. */
 final class LocalRequest extends ApiRequest {
-    private final AdminRoutes port;
-    private final Optional<TopicAccess> topics;
+    private final AdminRoutes routes;
+    private final Optional<TopicAccess> topicAccess;
 
     LocalRequest(
-            AdminRoutes port,
+            AdminRoutes routes,
             HttpRequest http,
             ApiRoute route,
             Map<String, String> variables,
-            Optional<TopicAccess> topics) {
+            Optional<TopicAccess> topicAccess) {
         super(http, route, variables);
-        this.port = port;
-        this.topics = topics;
+        this.routes = routes;
+        this.topicAccess = topicAccess;
     }
 
     @Override
     AdminRoutes port() {
-        return port;
+        return routes;
     }
 
     @Override
@@ -34,6 +34,6 @@ final class LocalRequest extends ApiRequest {
 
     /** Returns the client's topic permissions. Throws unless the client sent a topic token or the admin token. */
     TopicAccess topicAccess() {
-        return topics.orElseThrow();
+        return topicAccess.orElseThrow();
     }
 }

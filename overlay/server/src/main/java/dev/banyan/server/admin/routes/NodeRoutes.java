@@ -70,9 +70,9 @@ final class NodeRoutes {
         // A node that has left the group cannot measure round trips, but can still list the members.
         CompletionStage<SortedMap<String, RoundTrip>> roundTrips =
                 backend.roundTrips().exceptionally(_ -> new TreeMap<>());
-        return onSuccess(roundTrips, found -> {
+        return onSuccess(roundTrips, roundTripsByMember -> {
             Instant now = Instant.now();
-            Set<String> labelled = backend.membersWithKnownLabels();
+            Set<String> withKnownLabels = backend.membersWithKnownLabels();
             Map<String, NodeRole> roles = backend.roles();
             Map<String, String> sites = backend.sites();
             Map<String, String> versions = backend.memberVersions();
@@ -81,8 +81,8 @@ final class NodeRoutes {
                     .map(member -> MemberLine.of(
                             member,
                             now,
-                            found.get(member.name()),
-                            labelled.contains(member.name()),
+                            roundTripsByMember.get(member.name()),
+                            withKnownLabels.contains(member.name()),
                             roles.get(member.name()),
                             sites.get(member.name()),
                             versions.get(member.name()),

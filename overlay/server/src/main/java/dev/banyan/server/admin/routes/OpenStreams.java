@@ -46,10 +46,10 @@ final class OpenStreams extends AllDirectives {
     private static final String END_MARKER = "{\"end\":true}";
 
     /** Maximum size of one message of an upload; several may be buffered while the disk is busy. */
-    private static final int PART_BYTES_MAX = 1 << 20;
+    private static final int UPLOAD_MESSAGE_BYTES_MAX = 1 << 20;
 
     /** Time for the end of a stream to reach its socket. */
-    private static final Duration LINGER = Duration.ofMillis(250);
+    private static final Duration FLUSH_TIME = Duration.ofMillis(250);
 
     private final ActorSystem<?> system;
     private final Materializer materializer;
@@ -59,7 +59,7 @@ final class OpenStreams extends AllDirectives {
     private final AtomicInteger openCount = new AtomicInteger();
 
     /** When a stream was last requested or ended. */
-    private volatile long lastChangeNanos = System.nanoTime() - LINGER.toNanos();
+    private volatile long lastChangeNanos = System.nanoTime() - FLUSH_TIME.toNanos();
 
     /** Each future completes when a WebSocket's input ends. */
     private final Map<Object, CompletableFuture<Done>> openWebSockets = new ConcurrentHashMap<>();
@@ -108,7 +108,7 @@ final class OpenStreams extends AllDirectives {
      * @param sizeCheck applied to each message as it grows; throws if it is too large
      */
     Flow<Message, ByteString, NotUsed> messages(UnaryOperator<ByteString> sizeCheck) {
-        return incoming().map(Optional::of).via(payloads(sizeCheck));
+        return trackedWebSocketInput().map(Optional::of).via(payloadsUntilEndMarker(sizeCheck));
     }
 
     /** Passes the body of the request through {@code upload}, and responds with the result. There is no time limit. */
@@ -129,10 +129,10 @@ final class OpenStreams extends AllDirectives {
      * connection closes before the end marker.
      */
     Route socketUpload(Flow<ByteString, Object, NotUsed> upload) {
-        Flow<Message, Message, NotUsed> flow = incoming()
+        Flow<Message, Message, NotUsed> flow = trackedWebSocketInput()
                 .map(Optional::of)
                 .concat(Source.single(Optional.<Message>empty()))
-                .via(payloads(OpenStreams::checkedPart))
+                .via(payloadsUntilEndMarker(OpenStreams::checkUploadMessageSize))
                 .via(upload)
                 .recover(OpenStreams.<Object>failureAsLastElement(UploadReport::error))
                 .<Message>map(
@@ -143,21 +143,21 @@ final class OpenStreams extends AllDirectives {
                 : handleWebSocketMessages(flow)));
     }
 
-    private static ByteString checkedPart(ByteString part) {
-        if (part.size() > PART_BYTES_MAX) {
-            throw new BadRequestException(
-                    "a message exceeds " + PART_BYTES_MAX + " bytes; split the content into smaller messages");
+    private static ByteString checkUploadMessageSize(ByteString payload) {
+        if (payload.size() > UPLOAD_MESSAGE_BYTES_MAX) {
+            throw new BadRequestException("a message exceeds " + UPLOAD_MESSAGE_BYTES_MAX
+                    + " bytes; split the content into smaller messages");
         }
-        return part;
+        return payload;
     }
 
-    private Flow<Message, Message, NotUsed> incoming() {
+    private Flow<Message, Message, NotUsed> trackedWebSocketInput() {
         return Flow.<Message>create()
                 .watchTermination(this::trackWebSocket)
                 .via(new WebSocketDrain(materializer, messageTimeout));
     }
 
-    private Flow<Optional<Message>, ByteString, NotUsed> payloads(UnaryOperator<ByteString> sizeCheck) {
+    private Flow<Optional<Message>, ByteString, NotUsed> payloadsUntilEndMarker(UnaryOperator<ByteString> sizeCheck) {
         return Flow.<Optional<Message>>create()
                 .mapAsync(1, message -> payloadOf(message, sizeCheck))
                 .takeWhile(Optional::isPresent)
@@ -174,13 +174,13 @@ final class OpenStreams extends AllDirectives {
 
     /** Completes when no stream is open and the last one has had time to flush, or soon after the timeout. */
     CompletableFuture<Done> drained(Duration timeout) {
-        boolean isQuiet = openCount.get() == 0 && System.nanoTime() - lastChangeNanos >= LINGER.toNanos();
+        boolean isQuiet = openCount.get() == 0 && System.nanoTime() - lastChangeNanos >= FLUSH_TIME.toNanos();
         if (isQuiet || !timeout.isPositive()) {
             return CompletableFuture.completedFuture(Done.getInstance());
         }
         return new CompletableFuture<Done>()
-                .completeOnTimeout(Done.getInstance(), LINGER.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(_ -> drained(timeout.minus(LINGER)));
+                .completeOnTimeout(Done.getInstance(), FLUSH_TIME.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(_ -> drained(timeout.minus(FLUSH_TIME)));
     }
 
     /** Completes when the clients of all currently open WebSockets have closed them. */
@@ -213,7 +213,10 @@ final class OpenStreams extends AllDirectives {
         }
         return binary.getStreamedData()
                 .completionTimeout(messageTimeout)
-                .runFold(ByteString.emptyByteString(), (parts, more) -> sizeCheck.apply(parts.concat(more)), system)
+                .runFold(
+                        ByteString.emptyByteString(),
+                        (received, more) -> sizeCheck.apply(received.concat(more)),
+                        system)
                 .thenApply(Optional::of);
     }
 

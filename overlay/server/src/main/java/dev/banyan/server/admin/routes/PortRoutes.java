@@ -26,7 +26,7 @@ abstract class PortRoutes extends AllDirectives {
     final AdminBackend backend;
     final PortGate gate;
     final OpenStreams streams;
-    final DeferredResponses deferred;
+    final DeferredResponses deferredResponses;
 
     PortRoutes(
             ActorSystem<?> system, AdminSettings settings, AdminBackend backend, PortGate gate, OpenStreams streams) {
@@ -35,7 +35,7 @@ abstract class PortRoutes extends AllDirectives {
         this.backend = backend;
         this.gate = gate;
         this.streams = streams;
-        this.deferred = new DeferredResponses(settings, streams);
+        this.deferredResponses = new DeferredResponses(settings, streams);
     }
 
     /** Returns the complete route, which turns all rejections and exceptions into responses. */

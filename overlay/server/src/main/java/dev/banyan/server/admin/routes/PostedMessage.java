@@ -20,7 +20,7 @@ import org.apache.pekko.util.ByteString;
 
 /** A message that a client has sent in the body of a POST request, to be published to a topic. */
 record PostedMessage(ByteString value, Headers headers) {
-    private static final int BYTES_PER_HEADER = 8;
+    private static final int HEADER_OVERHEAD_BYTES = 8;
     private static final String HEADER_PREFIX = "banyan-header-";
     private static final String TRACE_PARENT = "traceparent";
     private static final String TRACE_STATE = "tracestate";
@@ -44,7 +44,7 @@ record PostedMessage(ByteString value, Headers headers) {
             Headers headers = common;
             for (Map.Entry<String, String> header :
                     new TreeMap<>(entry.headers().orElse(Map.of())).entrySet()) {
-                headers = with(headers, header.getKey(), header.getValue());
+                headers = withCheckedName(headers, header.getKey(), header.getValue());
             }
             messages.add(new PostedMessage(ByteString.fromArrayUnsafe(entry.payload()), headers));
         }
@@ -59,9 +59,11 @@ record PostedMessage(ByteString value, Headers headers) {
                 || !VALID_TRACE_PARENT.matcher(parent).matches()) {
             return given;
         }
-        Headers headers = with(given, TRACE_PARENT, parent);
+        Headers headers = withCheckedName(given, TRACE_PARENT, parent);
         String state = joinedHeader(request, TRACE_STATE);
-        return state.isEmpty() || given.names().contains(TRACE_STATE) ? headers : with(headers, TRACE_STATE, state);
+        return state.isEmpty() || given.names().contains(TRACE_STATE)
+                ? headers
+                : withCheckedName(headers, TRACE_STATE, state);
     }
 
     private static String joinedHeader(HttpRequest request, String name) {
@@ -87,12 +89,12 @@ record PostedMessage(ByteString value, Headers headers) {
         }
         Headers headers = Headers.NONE;
         for (Map.Entry<String, String> header : values.entrySet()) {
-            headers = with(headers, header.getKey(), header.getValue());
+            headers = withCheckedName(headers, header.getKey(), header.getValue());
         }
         return headers;
     }
 
-    private static Headers with(Headers headers, String name, String value) {
+    private static Headers withCheckedName(Headers headers, String name, String value) {
         // Names with control characters are reserved for the node's own headers.
         if (name.chars().anyMatch(Character::isISOControl)) {
             throw new BadRequestException("the name of a header must not contain control characters");
@@ -100,14 +102,14 @@ record PostedMessage(ByteString value, Headers headers) {
         if (name.equals(KeyedPublication.KEY_HEADER_NAME)) {
             throw new BadRequestException("the header '" + name + "' is reserved; send an Idempotency-Key instead");
         }
-        return withUnchecked(headers, name, value);
+        return withAnyName(headers, name, value);
     }
 
     PostedMessage withReservedHeader(String name, String text) {
-        return new PostedMessage(value, withUnchecked(headers, name, text));
+        return new PostedMessage(value, withAnyName(headers, name, text));
     }
 
-    private static Headers withUnchecked(Headers headers, String name, String value) {
+    private static Headers withAnyName(Headers headers, String name, String value) {
         try {
             return headers.with(name, value);
         } catch (IllegalArgumentException e) {
@@ -120,7 +122,7 @@ record PostedMessage(ByteString value, Headers headers) {
         return MessageFormat.HEADER_BYTES
                 + value.size()
                 + headers.names().stream()
-                        .mapToInt(name -> BYTES_PER_HEADER
+                        .mapToInt(name -> HEADER_OVERHEAD_BYTES
                                 + name.getBytes(StandardCharsets.UTF_8).length
                                 + headers.bytes(name).orElseThrow().length)
                         .sum();

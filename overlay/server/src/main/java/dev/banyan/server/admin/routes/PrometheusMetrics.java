@@ -39,7 +39,7 @@ final class PrometheusMetrics {
     private static final PrometheusTextFormatWriter WRITER = PrometheusTextFormatWriter.create();
 
     /** The process metrics that are exported. Some other metrics of these collectors are costly: the search for deadlocks pauses all threads. */
-    private static final Set<String> PROCESS_NAMES = Set.of(
+    private static final Set<String> PROCESS_METRIC_NAMES = Set.of(
             "jvm_buffer_pool_used_bytes",
             "jvm_gc_collection_seconds",
             "jvm_memory_committed_bytes",
@@ -56,7 +56,7 @@ final class PrometheusMetrics {
             "process_start_time_seconds");
 
     /** Created by the first scrape, so that the node's start does not load the collectors. */
-    private static final Lazy<PrometheusRegistry> PROCESS = new Lazy<>(() -> {
+    private static final Lazy<PrometheusRegistry> PROCESS_REGISTRY = new Lazy<>(() -> {
         PrometheusRegistry registry = new PrometheusRegistry();
         JvmBufferPoolMetrics.builder().register(registry);
         JvmGarbageCollectorMetrics.builder().register(registry);
@@ -77,7 +77,7 @@ final class PrometheusMetrics {
                 .help("Version of Banyan.")
                 .dataPoint(new InfoDataPointSnapshot(Labels.of("version", BuildVersion.get())))
                 .build());
-        PROCESS.get().scrape(PROCESS_NAMES::contains).forEach(all::metricSnapshot);
+        PROCESS_REGISTRY.get().scrape(PROCESS_METRIC_NAMES::contains).forEach(all::metricSnapshot);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
             WRITER.write(out, all.build());

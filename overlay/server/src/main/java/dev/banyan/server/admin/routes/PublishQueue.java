@@ -24,13 +24,13 @@ final class PublishQueue {
     record Outcome(List<Receipt> receipts, Optional<Throwable> failure) {}
 
     private static final class Batch {
-        final TopicAccess sender;
+        final TopicAccess access;
         final List<PostedMessage> messages;
         final List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
         final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
-        Batch(TopicAccess sender, List<PostedMessage> messages) {
-            this.sender = sender;
+        Batch(TopicAccess access, List<PostedMessage> messages) {
+            this.access = access;
             this.messages = messages;
         }
     }
@@ -38,7 +38,7 @@ final class PublishQueue {
     private final Function<PostedMessage, CompletionStage<Receipt>> publisher;
     private final int bufferBytes;
     private final int overheadBytes;
-    private final Executor callbacks;
+    private final Executor callbackExecutor;
     private final Queue<Batch> waiting = new ArrayDeque<>();
     private long unacknowledgedBytes;
 
@@ -46,22 +46,22 @@ final class PublishQueue {
      * Creates an empty queue.
      *
      * @param overheadBytes the maximum number of bytes that the publisher adds to a message
-     * @param callbacks must not run a task on the calling thread
+     * @param callbackExecutor must not run a task on the calling thread
      */
     PublishQueue(
             Function<PostedMessage, CompletionStage<Receipt>> publisher,
             int bufferBytes,
             int overheadBytes,
-            Executor callbacks) {
+            Executor callbackExecutor) {
         this.publisher = publisher;
         this.bufferBytes = bufferBytes;
         this.overheadBytes = overheadBytes;
-        this.callbacks = callbacks;
+        this.callbackExecutor = callbackExecutor;
     }
 
     /** Publishes one or more messages with consecutive numbers. The stage fails only if none of them was published. */
-    synchronized CompletionStage<Outcome> add(TopicAccess sender, List<PostedMessage> messages) {
-        Batch batch = new Batch(sender, messages);
+    synchronized CompletionStage<Outcome> add(TopicAccess access, List<PostedMessage> messages) {
+        Batch batch = new Batch(access, messages);
         waiting.add(batch);
         publishWhileRoom();
         return batch.outcome;
@@ -70,10 +70,10 @@ final class PublishQueue {
     private void publishWhileRoom() {
         while (!waiting.isEmpty()) {
             Batch batch = waiting.element();
-            Optional<RefusedException> refusal = batch.sender.revocationError();
+            Optional<RefusedException> refusal = batch.access.revocationError();
             if (refusal.isPresent() && batch.receipts.isEmpty()) {
                 waiting.remove();
-                callbacks.execute(() -> batch.outcome.completeExceptionally(refusal.get()));
+                callbackExecutor.execute(() -> batch.outcome.completeExceptionally(refusal.get()));
                 continue;
             }
             PostedMessage message = batch.messages.get(batch.receipts.size());
@@ -85,9 +85,9 @@ final class PublishQueue {
             CompletableFuture<Receipt> receipt = publisher.apply(message).toCompletableFuture();
             batch.receipts.add(receipt);
             if (batch.receipts.size() == batch.messages.size() || receipt.isCompletedExceptionally()) {
-                finish(waiting.remove(), Optional.empty());
+                completeAfterReceipts(waiting.remove(), Optional.empty());
             }
-            var _ = receipt.whenCompleteAsync((_, failure) -> onReceiptOrFailure(bytes, failure), callbacks);
+            var _ = receipt.whenCompleteAsync((_, failure) -> onReceiptOrFailure(bytes, failure), callbackExecutor);
         }
     }
 
@@ -100,15 +100,15 @@ final class PublishQueue {
                 OverlayException refusal =
                         new OverlayException("nothing was published, because an earlier request failed: "
                                 + ErrorResponses.unwrap(failure).getMessage());
-                callbacks.execute(() -> batch.outcome.completeExceptionally(refusal));
+                callbackExecutor.execute(() -> batch.outcome.completeExceptionally(refusal));
             } else {
-                finish(batch, Optional.of(failure));
+                completeAfterReceipts(batch, Optional.of(failure));
             }
         }
         publishWhileRoom();
     }
 
-    private void finish(Batch batch, Optional<Throwable> aborted) {
+    private void completeAfterReceipts(Batch batch, Optional<Throwable> abortCause) {
         var _ = CompletableFuture.allOf(batch.receipts.toArray(CompletableFuture<?>[]::new))
                 .whenCompleteAsync(
                         (_, failure) -> batch.outcome.complete(new Outcome(
@@ -116,7 +116,9 @@ final class PublishQueue {
                                         .takeWhile(receipt -> !receipt.isCompletedExceptionally())
                                         .map(CompletableFuture::join)
                                         .toList(),
-                                Optional.ofNullable(failure).or(() -> aborted).map(ErrorResponses::unwrap))),
-                        callbacks);
+                                Optional.ofNullable(failure)
+                                        .or(() -> abortCause)
+                                        .map(ErrorResponses::unwrap))),
+                        callbackExecutor);
     }
 }

@@ -54,8 +54,8 @@ final class PublishRoutes extends AllDirectives {
     private final TopicBackend backend;
     private final OpenStreams streams;
     private final TopicGateway gateway;
-    private final SharedBudget requests = new SharedBudget(REQUESTS_MAX);
-    private final SharedBudget bodyBytes = new SharedBudget(BODY_BYTES_MAX);
+    private final SharedBudget requestBudget = new SharedBudget(REQUESTS_MAX);
+    private final SharedBudget bodyByteBudget = new SharedBudget(BODY_BYTES_MAX);
 
     PublishRoutes(
             ActorSystem<?> system,
@@ -71,10 +71,10 @@ final class PublishRoutes extends AllDirectives {
     }
 
     /** Publishes the body of a request, and responds with the receipt. */
-    Route post(LocalRequest posted, boolean batch) {
-        HttpRequest request = posted.http;
-        TopicAccess access = posted.topicAccess();
-        PublishTarget target = PublishTarget.of(posted.variable("topic"), posted.query());
+    Route post(LocalRequest localRequest, boolean batch) {
+        HttpRequest request = localRequest.http;
+        TopicAccess access = localRequest.topicAccess();
+        PublishTarget target = PublishTarget.of(localRequest.variable("topic"), localRequest.query());
         access.checkPublish(target.topic(), backend);
         int max = backend.messageBytesMax();
         long bytes = request.entity().getContentLengthOption().orElse(max);
@@ -82,7 +82,7 @@ final class PublishRoutes extends AllDirectives {
             throw tooLarge();
         }
         return withoutRequestTimeout(() -> {
-            admit(access, bytes);
+            reserveBudget(access, bytes);
             CompletionStage<HttpResponse> response = CompletableFuture.completedFuture(request.entity())
                     .thenCompose(entity -> entity.withSizeLimit(max)
                             .toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system))
@@ -91,7 +91,7 @@ final class PublishRoutes extends AllDirectives {
                     .thenComposeAsync(
                             body -> publishOnce(request, access, target, batch, body.getData()),
                             system.executionContext())
-                    .whenComplete((_, _) -> release(access, bytes));
+                    .whenComplete((_, _) -> releaseBudget(access, bytes));
             return onSuccess(response, this::complete);
         });
     }
@@ -115,12 +115,12 @@ final class PublishRoutes extends AllDirectives {
         }
         String headers = PostedMessage.headersOf(request).toString();
         String fingerprint = digest(List.of(target.toString(), batch, headers), body);
-        String content = digest(List.of(target.options().receivers(), batch, headers), body);
+        String contentDigest = digest(List.of(target.options().receivers(), batch, headers), body);
         KeyedPublication.Request keyed = new KeyedPublication.Request(
-                IdempotencyKeys.qualified(access, key), fingerprint, content, target, messages);
+                IdempotencyKeys.qualified(access, key), fingerprint, contentDigest, target, messages);
         KeyedPublication publication = new KeyedPublication(system, backend, gateway.journal, keyed, publish);
         Instant began = Instant.now();
-        return gateway.keys
+        return gateway.idempotencyKeys
                 .executeOnce(
                         access,
                         key,
@@ -165,20 +165,20 @@ final class PublishRoutes extends AllDirectives {
                 .orElseGet(() -> Responses.json(StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies())));
     }
 
-    private synchronized void admit(TopicAccess access, long bytes) {
-        if (!requests.hasRoom(access, 1) || !bodyBytes.hasRoom(access, bytes)) {
+    private synchronized void reserveBudget(TopicAccess access, long bytes) {
+        if (!requestBudget.hasRoom(access, 1) || !bodyByteBudget.hasRoom(access, bytes)) {
             throw new RefusedException(
                     StatusCodes.SERVICE_UNAVAILABLE,
                     "nothing was published, because the limit of " + REQUESTS_MAX + " requests or " + BODY_BYTES_MAX
                             + " bytes in progress, or this token's share of it, is reached; retry later");
         }
-        requests.take(access, 1);
-        bodyBytes.take(access, bytes);
+        requestBudget.take(access, 1);
+        bodyByteBudget.take(access, bytes);
     }
 
-    private synchronized void release(TopicAccess access, long bytes) {
-        requests.release(access, 1);
-        bodyBytes.release(access, bytes);
+    private synchronized void releaseBudget(TopicAccess access, long bytes) {
+        requestBudget.release(access, 1);
+        bodyByteBudget.release(access, bytes);
     }
 
     private RefusedException tooLarge() {
@@ -204,7 +204,7 @@ final class PublishRoutes extends AllDirectives {
                 })
                 .via(
                         target.wantsConfirmation()
-                                ? reports(target.copies())
+                                ? receiptReports(target.copies())
                                 : Flow.<Receipt>create().mapConcat(_ -> List.of()))
                 .concatLazy(Source.lazySingle(() -> PublishReport.published(published.get())))
                 .recover(OpenStreams.failureAsLastElement(PublishReport::error))
@@ -214,7 +214,7 @@ final class PublishRoutes extends AllDirectives {
         return streams.ifBelowLimit(() -> handleWebSocketMessages(flow));
     }
 
-    private static Flow<Receipt, PublishReport, NotUsed> reports(int copies) {
+    private static Flow<Receipt, PublishReport, NotUsed> receiptReports(int copies) {
         return Flow.<Receipt>create()
                 .<List<Receipt>>batch(RECEIPTS_MAX, first -> new ArrayList<>(List.of(first)), (receipts, next) -> {
                     receipts.add(next);

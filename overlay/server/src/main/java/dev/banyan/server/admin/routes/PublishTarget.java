@@ -24,10 +24,10 @@ record PublishTarget(String topic, PublisherOptions options, int minMembers, int
 
     static PublishTarget of(String topic, QueryParameters query) {
         String ack = query.choice("ack", "sent", "all", "stored");
-        boolean stored = ack.equals("stored");
+        boolean isAckStored = ack.equals("stored");
         int minMembers = query.positiveInt("minMembers").orElse(0);
-        int copies = query.positiveInt("copies").orElse(stored ? 1 : 0);
-        if (copies > 0 && !stored) {
+        int copies = query.positiveInt("copies").orElse(isAckStored ? 1 : 0);
+        if (copies > 0 && !isAckStored) {
             throw new BadRequestException("the parameter 'copies' requires ack=stored");
         }
         PublisherOptions options = new PublisherOptions(
@@ -43,7 +43,7 @@ record PublishTarget(String topic, PublisherOptions options, int minMembers, int
             throw new BadRequestException("the parameter 'to' is invalid: " + e.getMessage());
         }
         options = query.selector().map(options::withSelector).orElse(options);
-        if (minMembers > 0 && stored) {
+        if (minMembers > 0 && isAckStored) {
             throw new BadRequestException("the parameter 'minMembers' cannot be combined with ack=stored");
         }
         boolean awaitsStore = minMembers > 0 || !query.text("ack").equals(Optional.of("sent"));

@@ -33,8 +33,8 @@ final class PublisherPositions {
 
     /** An entry: the position of the publishers numbered {@code first} to {@code last} of one run of a node. */
     private record Range(Incarnation owner, int first, int last, long position) {
-        boolean contains(PublisherId publisher, int offset) {
-            long number = (long) publisher.number() + offset;
+        boolean contains(PublisherId publisher, int numberOffset) {
+            long number = (long) publisher.number() + numberOffset;
             return first <= number
                     && number <= last
                     && owner.number() == publisher.life()
@@ -74,7 +74,7 @@ final class PublisherPositions {
         return ranges.stream().anyMatch(range -> range.position() != CLOSED && range.contains(publisher, 0));
     }
 
-    void advance(PublisherId publisher, long number) {
+    void advance(PublisherId publisher, long messageNumber) {
         ranges.removeIf(range -> range.position() != CLOSED && range.contains(publisher, 0));
         ranges.add(
                 0,
@@ -82,7 +82,7 @@ final class PublisherPositions {
                         new Incarnation(publisher.node(), publisher.life()),
                         publisher.number(),
                         publisher.number(),
-                        number));
+                        messageNumber));
     }
 
     void close(PublisherId publisher) {
@@ -99,9 +99,9 @@ final class PublisherPositions {
             }
         }
         // Limit the merged range to about half of PUBLISHERS_MAX, to leave room for the other entries.
-        int kept = Math.max(first, last - PUBLISHERS_MAX / 2);
-        incomplete |= kept > first;
-        ranges.add(0, new Range(new Incarnation(publisher.node(), publisher.life()), kept, last, CLOSED));
+        int firstKept = Math.max(first, last - PUBLISHERS_MAX / 2);
+        incomplete |= firstKept > first;
+        ranges.add(0, new Range(new Incarnation(publisher.node(), publisher.life()), firstKept, last, CLOSED));
     }
 
     /** Returns the argument for {@link dev.banyan.overlay.ListenOptions#after}. */
@@ -130,10 +130,10 @@ final class PublisherPositions {
         int publishers = 0;
         for (int i = 0; i < ranges.size(); i++) {
             Range range = ranges.get(i);
-            int further = range.last() - range.first();
-            String entry = "~" + toBase36(range.first()) + "." + toBase36(further) + "." + toBase36(range.position())
-                    + "." + encodeOwner(range.owner(), owners);
-            publishers += further + 1;
+            int span = range.last() - range.first();
+            String entry = "~" + toBase36(range.first()) + "." + toBase36(span) + "." + toBase36(range.position()) + "."
+                    + encodeOwner(range.owner(), owners);
+            publishers += span + 1;
             if (text.length() + entry.length() > LENGTH_MAX || publishers > PUBLISHERS_MAX) {
                 ranges.subList(i, ranges.size()).clear();
                 incomplete = true;

@@ -40,11 +40,11 @@ record QueryParameters(Map<String, List<String>> values) {
         return text(RequestValues.WHERE).map(RequestValues::selector);
     }
 
-    /** Returns the parameter's value, which must be one of {@code known}; the first of them is the default. */
-    String choice(String name, String... known) {
-        List<String> choices = List.of(known);
+    /** Returns the parameter's value, which must be one of {@code allowed}; the first of them is the default. */
+    String choice(String name, String... allowed) {
+        List<String> choices = List.of(allowed);
         return parsed(name, "one of " + choices, text -> Optional.of(text).filter(choices::contains))
-                .orElse(known[0]);
+                .orElse(allowed[0]);
     }
 
     Optional<Integer> positiveInt(String name) {

@@ -38,7 +38,7 @@ final class QuestionRoutes extends AllDirectives {
     static final String FROM = "from";
 
     /** The limit on pending queries per responder. A further query fails, unless it can replace an overdue query. */
-    private static final int WAITING_MAX = 100;
+    private static final int PENDING_MAX = 100;
 
     /** Short, so that the node soon notices a disconnected responder and another one can register. */
     private static final Duration RESPONDER_KEEP_ALIVE = Duration.ofSeconds(1);
@@ -54,7 +54,7 @@ final class QuestionRoutes extends AllDirectives {
     private final Map<String, CompletableFuture<byte[]>> pendingById = new ConcurrentHashMap<>();
 
     /** Ends the streams of questions normally when the node leaves. */
-    private final SharedKillSwitch left = KillSwitches.shared("questions");
+    private final SharedKillSwitch onLeaveKillSwitch = KillSwitches.shared("questions");
 
     QuestionRoutes(ActorSystem<?> system, AdminSettings settings, AdminBackend backend, OpenStreams streams) {
         this.system = system;
@@ -62,16 +62,16 @@ final class QuestionRoutes extends AllDirectives {
         this.streams = streams;
         this.keepAlive = HttpSettings.keepAlive(settings);
         this.overdueAfter = settings.requestTimeout();
-        backend.whenLeft().thenRun(left::shutdown);
+        backend.whenLeft().thenRun(onLeaveKillSwitch::shutdown);
     }
 
     /** Sends a query. The result is the only non-empty line of the response. */
     Route ask(LocalRequest request) {
         QueryRequest body = request.body(QueryRequest.class);
-        List<String> to = body.to();
+        List<String> recipients = body.to();
         return streams.ifBelowLimit(() -> {
             CompletionStage<AnswersReport> report = backend.questions(request.variable("topic"))
-                    .query(body.question().getBytes(StandardCharsets.UTF_8), body.timeout(), to)
+                    .query(body.question().getBytes(StandardCharsets.UTF_8), body.timeout(), recipients)
                     .thenApply(AnswersReport::of);
             Source<AnswersReport, NotUsed> line = Source.completionStage(report)
                     .watchTermination(streams::counted)
@@ -84,31 +84,31 @@ final class QuestionRoutes extends AllDirectives {
     Route registerResponder(String topic, QueryParameters parameters) {
         Optional<List<String>> from = parameters.list(FROM);
         return streams.ifBelowLimit(() -> {
-            var running = Source.<QuestionLine>queue(WAITING_MAX)
+            var materialized = Source.<QuestionLine>queue(PENDING_MAX)
                     .watchTermination(Keep.both())
                     .preMaterialize(system);
-            BoundedSourceQueue<QuestionLine> queue = running.first().first();
+            BoundedSourceQueue<QuestionLine> queue = materialized.first().first();
             Map<String, Pending> responderQueries = new ConcurrentHashMap<>();
             Function<byte[], CompletionStage<byte[]>> responder =
                     question -> enqueue(question, queue, responderQueries);
-            AutoCloseable answering = from.isPresent()
+            AutoCloseable registration = from.isPresent()
                     ? backend.questions(topic).answerLater(from.get(), responder)
                     : backend.questions(topic).answerLater(responder);
             // Fires even if the response is never sent: the stream's subscription times out, or the ActorSystem stops.
-            running.first().second().whenComplete((_, _) -> stopResponder(answering, responderQueries));
+            materialized.first().second().whenComplete((_, _) -> stopResponder(registration, responderQueries));
             Source<QuestionLine, NotUsed> lines =
-                    running.second().via(left.flow()).watchTermination(streams::counted);
+                    materialized.second().via(onLeaveKillSwitch.flow()).watchTermination(streams::counted);
             return complete(Responses.lines(lines, RESPONDER_KEEP_ALIVE));
         });
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the caller observes the future itself; the callback only cleans up
     private CompletionStage<byte[]> enqueue(
-            byte[] question, BoundedSourceQueue<QuestionLine> to, Map<String, Pending> responderQueries) {
+            byte[] question, BoundedSourceQueue<QuestionLine> responderQueue, Map<String, Pending> responderQueries) {
         String id = UUID.randomUUID().toString();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         long nowNanos = System.nanoTime();
-        if (responderQueries.size() >= WAITING_MAX) {
+        if (responderQueries.size() >= PENDING_MAX) {
             // Evict the oldest query if it is overdue; unanswered ones would otherwise stay until a reconnect.
             responderQueries.values().stream()
                     .max(Comparator.comparingLong(pending -> nowNanos - pending.askedNanos()))
@@ -121,8 +121,8 @@ final class QuestionRoutes extends AllDirectives {
             responderQueries.remove(id);
             pendingById.remove(id);
         });
-        boolean isAccepted = responderQueries.size() <= WAITING_MAX
-                && to.offer(QuestionLine.of(id, question)).isEnqueued();
+        boolean isAccepted = responderQueries.size() <= PENDING_MAX
+                && responderQueue.offer(QuestionLine.of(id, question)).isEnqueued();
         if (!isAccepted) {
             failAtLimit(answer);
         }
@@ -130,12 +130,12 @@ final class QuestionRoutes extends AllDirectives {
     }
 
     private static void failAtLimit(CompletableFuture<byte[]> answer) {
-        answer.completeExceptionally(new OverlayException("the responder has " + WAITING_MAX + " unanswered queries"));
+        answer.completeExceptionally(new OverlayException("the responder has " + PENDING_MAX + " unanswered queries"));
     }
 
-    private static void stopResponder(AutoCloseable answering, Map<String, Pending> responderQueries) {
+    private static void stopResponder(AutoCloseable registration, Map<String, Pending> responderQueries) {
         try {
-            answering.close();
+            registration.close();
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
@@ -148,14 +148,15 @@ final class QuestionRoutes extends AllDirectives {
     /** Completes a pending query. */
     Route answer(LocalRequest request) {
         AnswerRequest body = request.body(AnswerRequest.class);
-        CompletableFuture<byte[]> waiting = pendingById.get(body.id());
-        if (waiting == null) {
+        CompletableFuture<byte[]> pendingAnswer = pendingById.get(body.id());
+        if (pendingAnswer == null) {
             return notFound("no pending query has the ID " + BadRequestException.quoted(body.id()));
         }
         if (body.answer().isEmpty()) {
-            waiting.completeExceptionally(new OverlayException(body.error().orElse("the responder sent no response")));
+            pendingAnswer.completeExceptionally(
+                    new OverlayException(body.error().orElse("the responder sent no response")));
         } else {
-            waiting.complete(body.answer().get().getBytes(StandardCharsets.UTF_8));
+            pendingAnswer.complete(body.answer().get().getBytes(StandardCharsets.UTF_8));
         }
         return ok(Map.of());
     }

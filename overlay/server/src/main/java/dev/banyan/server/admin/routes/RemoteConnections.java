@@ -25,7 +25,7 @@ final class RemoteConnections {
 
     private final ActorSystem<?> system;
     private final Authenticator authenticator;
-    private final Map<InetSocketAddress, Connection> open = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, Connection> openConnections = new ConcurrentHashMap<>();
 
     RemoteConnections(ActorSystem<?> system, Authenticator authenticator) {
         this.authenticator = authenticator;
@@ -34,10 +34,10 @@ final class RemoteConnections {
 
     Flow<ByteString, ByteString, NotUsed> abortableFlow(Tcp.IncomingConnection incoming) {
         Connection connection = new Connection();
-        open.put(incoming.remoteAddress(), connection);
-        return incoming.flow().via(connection.abort.flow()).watchTermination((value, ended) -> {
+        openConnections.put(incoming.remoteAddress(), connection);
+        return incoming.flow().via(connection.killSwitch.flow()).watchTermination((value, ended) -> {
             ended.whenComplete((_, _) -> {
-                open.remove(incoming.remoteAddress(), connection);
+                openConnections.remove(incoming.remoteAddress(), connection);
                 connection.onClosed();
             });
             return value;
@@ -46,19 +46,19 @@ final class RemoteConnections {
 
     /** Records the caller of a connection's latest request, whose credentials are then checked periodically. */
     void onAuthenticated(InetSocketAddress peer, Caller caller) {
-        Connection connection = open.get(peer);
+        Connection connection = openConnections.get(peer);
         if (connection != null) {
-            connection.watch(caller);
+            connection.revalidatePeriodically(caller);
         }
     }
 
     private final class Connection {
-        private final SharedKillSwitch abort = KillSwitches.shared("remote-connection");
+        private final SharedKillSwitch killSwitch = KillSwitches.shared("remote-connection");
         private @Nullable Cancellable timer;
         private boolean isClosed;
 
-        synchronized void watch(Caller caller) {
-            cancel();
+        synchronized void revalidatePeriodically(Caller caller) {
+            cancelTimer();
             if (!isClosed) {
                 timer = system.scheduler()
                         .scheduleWithFixedDelay(
@@ -73,16 +73,16 @@ final class RemoteConnections {
             try {
                 authenticator.revalidate(caller);
             } catch (UnauthenticatedException | UncheckedIOException e) {
-                abort.abort(e);
+                killSwitch.abort(e);
             }
         }
 
         synchronized void onClosed() {
             isClosed = true;
-            cancel();
+            cancelTimer();
         }
 
-        private void cancel() {
+        private void cancelTimer() {
             if (timer != null) {
                 timer.cancel();
             }

@@ -31,7 +31,7 @@ final class RemoteConsoles {
     /** A new session. Its requests must carry both the cookie and the session key. */
     record Login(Caller caller, HttpCookie cookie, String key) {}
 
-    synchronized String newCode(Caller caller) {
+    synchronized String newLoginCode(Caller caller) {
         ConsoleSessions sessions = Optional.ofNullable(byCaller.remove(caller)).orElseGet(ConsoleSessions::new);
         byCaller.put(caller, sessions);
         if (byCaller.size() > CALLERS_MAX) {
@@ -55,15 +55,17 @@ final class RemoteConsoles {
     /** Exchanges a login code for a session; returns empty if the code is unknown, used or too old. */
     synchronized Optional<Login> open(String code) {
         for (Map.Entry<Caller, ConsoleSessions> entry : byCaller.entrySet()) {
-            Optional<Credentials> proof = entry.getValue().open(code).map(ConsoleSessions.NewSession::proof);
-            if (proof.isPresent()) {
-                HttpCookie cookie = HttpCookie.create(cookieName, proof.get().cookie())
+            Optional<Credentials> credentials = entry.getValue().open(code).map(ConsoleSessions.NewSession::proof);
+            if (credentials.isPresent()) {
+                HttpCookie cookie = HttpCookie.create(
+                                cookieName, credentials.get().cookie())
                         .withPath("/")
                         .withMaxAge(ConsoleSessions.SESSION_LIFETIME.toSeconds())
                         .withSecure(true)
                         .withHttpOnly(true)
                         .withSameSite(SameSite.Strict);
-                return Optional.of(new Login(entry.getKey(), cookie, proof.get().key()));
+                return Optional.of(
+                        new Login(entry.getKey(), cookie, credentials.get().key()));
             }
         }
         return Optional.empty();
@@ -71,18 +73,19 @@ final class RemoteConsoles {
 
     /** Returns the caller whose session cookie and key the request carries. Its grant may have been removed since. */
     synchronized Optional<Caller> caller(HttpRequest request) {
-        return proof(request)
-                .flatMap(proof -> byCaller.entrySet().stream()
-                        .filter(entry -> entry.getValue().scope(proof).isPresent())
+        return credentialsOf(request)
+                .flatMap(credentials -> byCaller.entrySet().stream()
+                        .filter(entry -> entry.getValue().scope(credentials).isPresent())
                         .map(Map.Entry::getKey)
                         .findFirst());
     }
 
     synchronized void end(HttpRequest request) {
-        proof(request).ifPresent(proof -> byCaller.values().forEach(sessions -> sessions.end(proof)));
+        credentialsOf(request)
+                .ifPresent(credentials -> byCaller.values().forEach(sessions -> sessions.end(credentials)));
     }
 
-    private Optional<Credentials> proof(HttpRequest request) {
+    private Optional<Credentials> credentialsOf(HttpRequest request) {
         return SessionKey.key(request)
                 .flatMap(key -> request.getHeader(Cookie.class).stream()
                         .flatMap(header ->

@@ -28,7 +28,7 @@ final class RemoteDeployments {
     static Route list(RemoteRequest request) {
         Caller caller = request.caller();
         return onSuccess(
-                DeploymentRoutes.view(request).list(),
+                DeploymentRoutes.deploymentsFor(request).list(),
                 all -> ok(Map.of(
                         "deployments",
                         all.stream()
@@ -44,8 +44,9 @@ final class RemoteDeployments {
         String name = request.name();
         Caller caller = request.caller();
         // A generation in the query identifies its environment, even a removed one, so none is inferred.
-        Deployments view =
-                request.query().text(GENERATION).isPresent() ? DeploymentRoutes.view(request) : view(request, true);
+        Deployments view = request.query().text(GENERATION).isPresent()
+                ? DeploymentRoutes.deploymentsFor(request)
+                : view(request, true);
         return onSuccess(
                 DeploymentRoutes.status(view, request).thenCompose(found -> {
                     caller.requireEnvironment(found.environment());
@@ -57,10 +58,10 @@ final class RemoteDeployments {
 
     static Route history(RemoteRequest request) {
         Deployments view = view(request, true);
-        return DeploymentRoutes.history(view, request.name(), coveredHistory(request, view));
+        return DeploymentRoutes.history(view, request.name(), authorizeAndListHistory(request, view));
     }
 
-    private static List<DeploymentGeneration> coveredHistory(RemoteRequest request, Deployments view) {
+    private static List<DeploymentGeneration> authorizeAndListHistory(RemoteRequest request, Deployments view) {
         String name = request.name();
         List<DeploymentGeneration> history = view.history(name);
         if (view.isDeployed(name) && !history.isEmpty()) {
@@ -73,11 +74,11 @@ final class RemoteDeployments {
 
     static Route environments(RemoteRequest request) {
         String name = request.name();
-        List<String> own = grantedEnvironments(request);
-        boolean isDeployed = own.stream()
-                .anyMatch(
-                        one -> request.backend().deployments().environment(one).isDeployed(name));
-        return ok(new DeploymentEnvironments(name, isDeployed, own));
+        List<String> granted = grantedEnvironments(request);
+        boolean isDeployed = granted.stream()
+                .anyMatch(environment ->
+                        request.backend().deployments().environment(environment).isDeployed(name));
+        return ok(new DeploymentEnvironments(name, isDeployed, granted));
     }
 
     private static List<String> grantedEnvironments(RemoteRequest request) {
@@ -89,28 +90,28 @@ final class RemoteDeployments {
     /** Uses the URL's environment, or else the only granted one. Among several, a read uses the default one. */
     private static Deployments view(RemoteRequest request, boolean isRead) {
         if (request.query().text(ENVIRONMENT).isPresent() || request.caller().hasAllEnvironments()) {
-            return DeploymentRoutes.view(request);
+            return DeploymentRoutes.deploymentsFor(request);
         }
-        List<String> own = grantedEnvironments(request);
-        if (own.size() == 1) {
-            return request.backend().deployments().environment(own.getFirst());
+        List<String> granted = grantedEnvironments(request);
+        if (granted.size() == 1) {
+            return request.backend().deployments().environment(granted.getFirst());
         }
-        if (own.isEmpty() || (isRead && own.contains(Permissions.DEFAULT_ENVIRONMENT))) {
+        if (granted.isEmpty() || (isRead && granted.contains(Permissions.DEFAULT_ENVIRONMENT))) {
             request.caller().requireEnvironment("");
             return request.backend().deployments().environment(Permissions.DEFAULT_ENVIRONMENT);
         }
-        throw new OverlayException(request.name() + " is deployed in environments (" + String.join(", ", own)
+        throw new OverlayException(request.name() + " is deployed in environments (" + String.join(", ", granted)
                 + "); name one with --environment");
     }
 
     static Deployments verificationView(RemoteRequest request) {
         Deployments view = view(request, true);
-        coveredHistory(request, view);
+        authorizeAndListHistory(request, view);
         return view;
     }
 
     static Deployments promotionView(RemoteRequest request) {
-        return DeploymentRoutes.view(request).onBehalfOf(request.requester(UnaryOperator.identity()));
+        return DeploymentRoutes.deploymentsFor(request).onBehalfOf(request.requester(UnaryOperator.identity()));
     }
 
     /** Returns the API for a command on an existing deployment. The command itself checks the deployment's selector against the grant. */
@@ -135,16 +136,16 @@ final class RemoteDeployments {
 
     private static void requireCoveredSource(RemoteRequest request, PromoteRequest promotion) {
         String name = request.name();
-        Deployments source = DeploymentRoutes.view(request, promotion.from());
+        Deployments source = DeploymentRoutes.deploymentsFor(request, promotion.from());
         if (request.caller().grantSelector().isEmpty() || !source.isDeployed(name)) {
             return;
         }
         List<DeploymentGeneration> history = source.history(name);
         boolean isCovered = request.caller().coversSelector(history.getFirst().selector())
                 && promotion.version().stream()
-                        .map(digits -> digits.strip().toLowerCase(Locale.ROOT))
-                        .allMatch(digits -> history.stream()
-                                .filter(generation -> generation.version().startsWith(digits))
+                        .map(versionPrefix -> versionPrefix.strip().toLowerCase(Locale.ROOT))
+                        .allMatch(versionPrefix -> history.stream()
+                                .filter(generation -> generation.version().startsWith(versionPrefix))
                                 .anyMatch(generation -> request.caller().coversSelector(generation.selector())));
         if (!isCovered) {
             throw new ForbiddenException(

@@ -16,9 +16,9 @@ public final class RemoteGateway {
     final AuditLog audit;
     final UploadCommands uploads;
     final PushRegistry registry;
-    final RemoteConsoles consoles = new RemoteConsoles();
-    final TransferOwners transfers = new TransferOwners();
-    final RequestKeys keys = new RequestKeys();
+    final RemoteConsoles consoleSessions = new RemoteConsoles();
+    final TransferOwners transferOwners = new TransferOwners();
+    final RequestKeys idempotencyKeys = new RequestKeys();
 
     /** Counts and limits the running commands and WebSocket uploads of each access grant. */
     final GrantShares operations = new GrantShares(RemoteRoutes.OPERATIONS_PER_GRANT_MAX, Long.MAX_VALUE);

@@ -41,10 +41,10 @@ final class RemoteImages {
     }
 
     /** Checks the requested tags early, to avoid uploading a push that must fail. Names in the archive are checked after the upload. */
-    static void requireTags(RemoteRequest request) {
+    static void requirePushableTags(RemoteRequest request) {
         ImageRoutes.options(request.query())
                 .tags()
-                .forEach(tag -> request.require(Verb.PUSH, name(tag).repository()));
+                .forEach(tag -> request.require(Verb.PUSH, parseName(tag).repository()));
     }
 
     static Route push(RemoteRequest request) {
@@ -68,7 +68,7 @@ final class RemoteImages {
     /** Refuses a removal if it matches any image outside the grant, because it could then only be partial. */
     static void requireRemovable(RemoteRequest request) {
         RemoveImageRequest removal = request.body(RemoveImageRequest.class);
-        PushedName name = name(removal.image());
+        PushedName name = parseName(removal.image());
         request.require(Verb.REMOVE, name.repository());
         request.backend().images().list().stream()
                 .filter(image -> image.repository().equals(name.repository()))
@@ -80,10 +80,10 @@ final class RemoteImages {
 
     static Route remove(RemoteRequest request) {
         return ImageRoutes.remove(
-                request, request.caller().grant().permissions().selector(), request::auditResultOf);
+                request, request.caller().grant().permissions().selector(), request::trackAndAuditResultOf);
     }
 
-    private static PushedName name(String image) {
+    private static PushedName parseName(String image) {
         try {
             return PushedName.parse(image);
         } catch (IllegalArgumentException e) {

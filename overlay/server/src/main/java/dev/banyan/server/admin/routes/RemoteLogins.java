@@ -35,7 +35,7 @@ final class RemoteLogins {
 
     private RemoteLogins() {}
 
-    static Route access(RemoteRequest request) {
+    static Route describeAccess(RemoteRequest request) {
         return ok(GrantReport.of(request.caller()));
     }
 
@@ -55,9 +55,9 @@ final class RemoteLogins {
                             new SessionStarted(session.token(), session.caller().expiresMillis()));
                 })
                 .exceptionallyCompose(
-                        failure -> ErrorResponses.unwrap(failure) instanceof IssuerUnavailableException down
+                        failure -> ErrorResponses.unwrap(failure) instanceof IssuerUnavailableException unavailable
                                 ? CompletableFuture.completedStage(Responses.error(
-                                        StatusCodes.SERVICE_UNAVAILABLE, String.valueOf(down.getMessage())))
+                                        StatusCodes.SERVICE_UNAVAILABLE, String.valueOf(unavailable.getMessage())))
                                 : CompletableFuture.failedStage(failure));
 
         return withoutRequestTimeout(() -> completeWithFuture(response));
@@ -67,21 +67,21 @@ final class RemoteLogins {
         return ConsoleRoutes.FILES.file("index.html");
     }
 
-    static Route newCode(RemoteRequest request) {
+    static Route newLoginCode(RemoteRequest request) {
         if (request.http.getHeader("Authorization").isEmpty()) {
             throw new ForbiddenException("a console session cannot extend itself; run 'banyan console' again");
         }
         boolean readOnly = request.body(ConsoleCodeRequest.class).readOnly().orElse(false);
         Caller caller = readOnly ? request.caller().readOnly() : request.caller();
         return ok(new ConsoleCode(
-                "/console#" + request.gateway().consoles.newCode(caller),
+                "/console#" + request.gateway().consoleSessions.newLoginCode(caller),
                 ConsoleSessions.CODE_LIFETIME.toSeconds(),
                 caller.grant().permissions().verbs().equals(List.of(Verb.READ))));
     }
 
     static Route openConsole(RemoteRequest request) {
         RemoteConsoles.Login login = request.gateway()
-                .consoles
+                .consoleSessions
                 .open(request.body(ConsoleLoginRequest.class).code())
                 .orElseThrow(() -> new UnauthenticatedException(
                         null, "this login URL was already used or has expired; run 'banyan console' for a new one"));
@@ -96,7 +96,7 @@ final class RemoteLogins {
 
     static Route endConsole(RemoteRequest request) {
         request.requireEmptyBody();
-        request.gateway().consoles.end(request.http);
+        request.gateway().consoleSessions.end(request.http);
         return ok(Map.of());
     }
 }

@@ -43,9 +43,9 @@ final class RemoteRequest extends ApiRequest {
     private volatile @Nullable Caller caller;
 
     // Guarded by this object.
-    private final Set<String> names = new LinkedHashSet<>();
-    private boolean hasLaterResult;
-    private boolean isRecorded;
+    private final Set<String> resourceNames = new LinkedHashSet<>();
+    private boolean isAuditDeferred;
+    private boolean isAuditDone;
 
     RemoteRequest(RemoteRoutes port, HttpRequest http, ApiRoute route, Map<String, String> variables) {
         super(http, route, variables);
@@ -88,7 +88,7 @@ final class RemoteRequest extends ApiRequest {
      */
     void require(Verb verb, String name) {
         synchronized (this) {
-            names.add(name);
+            resourceNames.add(name);
         }
         caller().require(verb, name);
     }
@@ -103,7 +103,7 @@ final class RemoteRequest extends ApiRequest {
         String key = header("Idempotency-Key")
                 .filter(given -> !given.isEmpty())
                 .map(given -> gateway()
-                        .keys
+                        .idempotencyKeys
                         .bind(
                                 List.of(
                                         client.grant().id(),
@@ -118,16 +118,16 @@ final class RemoteRequest extends ApiRequest {
     }
 
     /** Audits the result of this stage instead of the response, for work that continues after the status is sent. WebSocket handlers must call this. */
-    void auditResultOf(CompletionStage<?> work) {
+    void trackAndAuditResultOf(CompletionStage<?> work) {
         synchronized (this) {
-            hasLaterResult = true;
+            isAuditDeferred = true;
         }
         String grant = caller().grant().name();
         gateway().operations.add(grant, 1);
         work.whenComplete((result, failure) -> {
             gateway().operations.release(grant, 1);
             if (failure == null) {
-                record(AuditEntry.OK, summary(result));
+                auditIfRequired(AuditEntry.OK, summary(result));
             } else {
                 auditFailure(ErrorResponses.unwrap(failure));
             }
@@ -155,50 +155,56 @@ final class RemoteRequest extends ApiRequest {
 
     /** Lets the caller's grant follow and cancel a transfer that this request has started. */
     SendReport registerOwner(SendReport transfer) {
-        gateway().transfers.add(caller(), transfer.id());
+        gateway().transferOwners.add(caller(), transfer.id());
         return transfer;
     }
 
     /** Audits a failure before it is converted to a response, which has less detail. */
     void auditFailure(Throwable cause) {
-        if (cause instanceof UnauthenticatedException unknown && caller == null) {
+        if (cause instanceof UnauthenticatedException unauthenticated && caller == null) {
             // Registry clients ask without credentials to learn how to authenticate.
             if (http.getHeader("Authorization").isPresent()
                     || !http.getUri().path().equals("/v2/")) {
-                write(AuditLog.Part.ANONYMOUS, unknown.grant().orElse(""), AuditEntry.REFUSED, cause.getMessage());
+                writeAuditEntryOnce(
+                        AuditLog.Part.ANONYMOUS,
+                        unauthenticated.grant().orElse(""),
+                        AuditEntry.REFUSED,
+                        cause.getMessage());
             }
         } else if (cause instanceof DeploymentBusyException) {
             // The client repeats the request until it has its turn, so do not audit each attempt.
             synchronized (this) {
-                isRecorded = true;
+                isAuditDone = true;
             }
         } else {
             boolean isRefusal = ErrorResponses.isForbidden(cause) || cause instanceof UnauthenticatedException;
-            record(isRefusal ? AuditEntry.REFUSED : AuditEntry.FAILED, cause.getMessage());
+            auditIfRequired(isRefusal ? AuditEntry.REFUSED : AuditEntry.FAILED, cause.getMessage());
         }
     }
 
     /** Audits the response and returns it unchanged. Does nothing if the result is already audited or yet to come. */
     synchronized HttpResponse auditResponse(HttpResponse response) {
-        if (hasLaterResult || response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)) {
+        if (isAuditDeferred || response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)) {
             return response;
         }
         if (response.status().isFailure()) {
             String detail = response.entity() instanceof HttpEntity.Strict strict
                     ? strict.getData().utf8String()
                     : response.status().toString();
-            record(response.status().equals(StatusCodes.FORBIDDEN) ? AuditEntry.REFUSED : AuditEntry.FAILED, detail);
+            auditIfRequired(
+                    response.status().equals(StatusCodes.FORBIDDEN) ? AuditEntry.REFUSED : AuditEntry.FAILED, detail);
         } else {
-            record(AuditEntry.OK, variables.size() > 1 ? http.getUri().path() : "");
+            auditIfRequired(
+                    AuditEntry.OK, pathVariables.size() > 1 ? http.getUri().path() : "");
         }
         return response;
     }
 
-    private void record(String result, @Nullable String detail) {
+    private void auditIfRequired(String result, @Nullable String detail) {
         Caller known = caller;
         boolean isRefusal = result.equals(AuditEntry.REFUSED);
         if (known != null && (isRefusal || route.auditAction.isPresent())) {
-            write(
+            writeAuditEntryOnce(
                     isRefusal ? AuditLog.Part.REFUSALS : AuditLog.Part.ACTIONS,
                     known.grant().name(),
                     result,
@@ -206,11 +212,12 @@ final class RemoteRequest extends ApiRequest {
         }
     }
 
-    private synchronized void write(AuditLog.Part part, String grant, String result, @Nullable String detail) {
-        if (isRecorded) {
+    private synchronized void writeAuditEntryOnce(
+            AuditLog.Part part, String grant, String result, @Nullable String detail) {
+        if (isAuditDone) {
             return;
         }
-        isRecorded = true;
+        isAuditDone = true;
         Optional<Caller> known = Optional.ofNullable(caller);
         AuditEntry entry = new AuditEntry(
                 System.currentTimeMillis(),
@@ -221,7 +228,7 @@ final class RemoteRequest extends ApiRequest {
                         .map(peer -> peer.getAddress().getHostAddress())
                         .orElse(""),
                 route.auditAction.orElseGet(route::toString),
-                names.isEmpty() ? variables.getOrDefault("name", "") : String.join(",", names),
+                resourceNames.isEmpty() ? pathVariables.getOrDefault("name", "") : String.join(",", resourceNames),
                 environment(),
                 result,
                 Objects.requireNonNullElse(detail, ""));

@@ -78,7 +78,7 @@ final class RemoteRoutes extends PortRoutes {
                 new OpenStreams(system, settings, STREAMS_MAX, "remote operations is reached; retry later"));
         this.gateway = gateway;
         this.connections = new RemoteConnections(system, gateway.authenticator);
-        this.exceptions = ErrorResponses.ofExceptions(settings);
+        this.exceptions = ErrorResponses.exceptionHandler(settings);
     }
 
     @Override
@@ -95,13 +95,13 @@ final class RemoteRoutes extends PortRoutes {
                 .matchAny(failure -> refuse(request, ErrorResponses.unwrap(failure)))
                 .build();
         return mapResponse(
-                response -> withoutDiskUsage(http, request.auditResponse(response)),
+                response -> redactDiskFullErrors(http, request.auditResponse(response)),
                 () -> handleExceptions(refusals, () -> extractRequest(_ -> admit(request)))
                         .seal(rejections, exceptions));
     }
 
     /** Hides the names of stored content in disk-full errors in JSON responses. The image registry hides its own. */
-    private static HttpResponse withoutDiskUsage(HttpRequest http, HttpResponse response) {
+    private static HttpResponse redactDiskFullErrors(HttpRequest http, HttpResponse response) {
         if (isRegistry(http) || !response.entity().getContentType().equals(ContentTypes.APPLICATION_JSON)) {
             return response;
         }
@@ -130,15 +130,15 @@ final class RemoteRoutes extends PortRoutes {
         if (!remote.rule().isOpen()) {
             authenticate(request);
         }
-        request.checkParameters();
-        if (request.route.isStreamed) {
+        request.checkQueryParameters();
+        if (request.route.isBodyStreamed) {
             remote.rule().condition().accept(request);
             return withoutSizeLimit(
                     () -> withoutRequestTimeout(() -> remote.handler().apply(request)));
         }
         return request.readBodyThen(() -> {
             remote.rule().condition().accept(request);
-            return remote.rule().isOpen() || hasRoom(request)
+            return remote.rule().isOpen() || isBelowOperationLimit(request)
                     ? remote.handler().apply(request)
                     : complete(Responses.error(
                             StatusCodes.TOO_MANY_REQUESTS,
@@ -148,7 +148,7 @@ final class RemoteRoutes extends PortRoutes {
     }
 
     /** Whether the grant may start another operation. Only audited routes start one; the registry's streamed routes have their own limit. */
-    private boolean hasRoom(RemoteRequest request) {
+    private boolean isBelowOperationLimit(RemoteRequest request) {
         return request.route.auditAction.isEmpty()
                 || gateway.operations.hasRoom(request.caller().grant().name(), 1);
     }
@@ -157,7 +157,7 @@ final class RemoteRoutes extends PortRoutes {
         HttpRequest http = request.http;
         Caller caller = token(http)
                 .map(gateway.authenticator::authenticate)
-                .or(() -> gateway.consoles.caller(http).map(gateway.authenticator::revalidate))
+                .or(() -> gateway.consoleSessions.caller(http).map(gateway.authenticator::revalidate))
                 .orElseThrow(() -> new UnauthenticatedException(
                         null,
                         isRegistry(http)

@@ -59,7 +59,7 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
     }
 
     /** Adds a check, which throws a {@link ForbiddenException} to refuse the request. */
-    RemoteRule and(Consumer<RemoteRequest> further) {
-        return new RemoteRule(isOpen, condition.andThen(further));
+    RemoteRule and(Consumer<RemoteRequest> check) {
+        return new RemoteRule(isOpen, condition.andThen(check));
     }
 }

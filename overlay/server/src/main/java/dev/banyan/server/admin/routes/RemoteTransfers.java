@@ -72,14 +72,14 @@ final class RemoteTransfers {
 
     static Route list(RemoteRequest request) {
         List<TransferReport> own = request.backend().transfers().reports().stream()
-                .filter(transfer -> request.gateway().transfers.isOwner(request.caller(), transfer.id()))
+                .filter(transfer -> request.gateway().transferOwners.isOwner(request.caller(), transfer.id()))
                 .toList();
         return ok(Map.of("transfers", own));
     }
 
     /** Throws unless the caller's grant started the transfer. The error does not reveal whether the transfer exists. */
     static void requireOwnTransfer(RemoteRequest request) {
-        if (!request.gateway().transfers.isOwner(request.caller(), id(request))) {
+        if (!request.gateway().transferOwners.isOwner(request.caller(), id(request))) {
             throw new ForbiddenException(
                     "transfer " + id(request) + " was not started with this grant, or the node has restarted since");
         }
@@ -131,12 +131,12 @@ final class RemoteTransfers {
                         request, name, rollback.version().get())
                 .thenCompose(_ -> request.backend().transfers().rollback(name, rollback.version(), options))
                 .thenApply(request::registerOwner);
-        request.auditResultOf(begun);
+        request.trackAndAuditResultOf(begun);
         return onSuccess(begun, report -> complete(Responses.json(StatusCodes.ACCEPTED, report)));
     }
 
     /** Requires a member within the grant to hold the version. Members would otherwise fetch it from outside the grant. */
-    private static CompletionStage<?> requireVersionInGrant(RemoteRequest request, String name, String digits) {
+    private static CompletionStage<?> requireVersionInGrant(RemoteRequest request, String name, String versionPrefix) {
         if (request.caller().grantSelector().isEmpty()) {
             return CompletableFuture.completedStage(name);
         }
@@ -144,9 +144,9 @@ final class RemoteTransfers {
             Set<String> membersInGrant = membersInGrant(request);
             if (ReleasesReport.of(answers).versions().stream()
                     .filter(version -> membersInGrant.contains(version.member()))
-                    .noneMatch(version -> version.version().startsWith(digits.toLowerCase(Locale.ROOT)))) {
+                    .noneMatch(version -> version.version().startsWith(versionPrefix.toLowerCase(Locale.ROOT)))) {
                 throw new OverlayException("no member of the grant has a version of " + name + " that begins with "
-                        + BadRequestException.quoted(digits) + "; 'banyan release list " + name
+                        + BadRequestException.quoted(versionPrefix) + "; 'banyan release list " + name
                         + "' lists the versions");
             }
         });

@@ -27,10 +27,10 @@ final class RemoteWork {
 
     /** Starts a command, and records its result in the audit log. */
     static Route start(RemoteRequest request, Supplier<CompletionStage<?>> command) {
-        return request.port().deferred.start(() -> {
+        return request.port().deferredResponses.start(() -> {
             CompletionStage<?> result = command.get()
                     .exceptionallyCompose(failure -> CompletableFuture.failedStage(redactDiskFull(failure)));
-            request.auditResultOf(result);
+            request.trackAndAuditResultOf(result);
             return result;
         });
     }
@@ -66,7 +66,7 @@ final class RemoteWork {
                     return report;
                 })
                 .watchTermination((value, ended) -> {
-                    request.auditResultOf(result);
+                    request.trackAndAuditResultOf(result);
                     ended.whenComplete((_, failure) -> result.completeExceptionally(
                             failure == null ? new OverlayException("the client has closed the connection") : failure));
                     return value;

@@ -13,7 +13,7 @@ final class RequestKeys {
     private static final int KEYS_MAX = 4096;
 
     /** A key's latest use. The body's digest identifies a repetition even after its upload has been deleted. */
-    private record Use(String body, String meaning) {}
+    private record Use(String bodyDigest, String commandDigest) {}
 
     private final Map<String, Use> uses = new LinkedHashMap<>();
 
@@ -22,17 +22,17 @@ final class RequestKeys {
      * a different command is not mistaken for a repetition, even after a restart.
      *
      * @param scope the caller, the target of the request and the idempotency key
-     * @param meaning the command in canonical form, the same for all repetitions even if they name different uploads; must not block
+     * @param command the command in canonical form, the same for all repetitions even if they name different uploads; must not block
      * @throws RefusedException if the key has been used for another command
      */
-    synchronized String bind(List<String> scope, byte[] body, Supplier<String> meaning) {
+    synchronized String bind(List<String> scope, byte[] body, Supplier<String> command) {
         String key = Sha256.hex(String.join("\n", scope));
         String bodyDigest = Sha256.hex(body);
         Use earlier = uses.get(key);
-        Use use = earlier != null && earlier.body.equals(bodyDigest)
+        Use use = earlier != null && earlier.bodyDigest.equals(bodyDigest)
                 ? earlier
-                : new Use(bodyDigest, Sha256.hex(meaning.get()));
-        if (earlier != null && !earlier.meaning.equals(use.meaning)) {
+                : new Use(bodyDigest, Sha256.hex(command.get()));
+        if (earlier != null && !earlier.commandDigest.equals(use.commandDigest)) {
             throw new RefusedException(
                     StatusCodes.UNPROCESSABLE_CONTENT,
                     "this Idempotency-Key was used for a request with other content or options; use a new key");
@@ -41,6 +41,6 @@ final class RequestKeys {
         if (uses.size() > KEYS_MAX) {
             uses.remove(uses.keySet().iterator().next());
         }
-        return key + use.meaning;
+        return key + use.commandDigest;
     }
 }

@@ -112,8 +112,8 @@ final class Responses {
 
     /** Converts one of Pekko's plain-text errors to JSON, keeping its headers. */
     static HttpResponse asJson(HttpResponse plain) {
-        boolean ours = plain.entity().getContentType().equals(ContentTypes.APPLICATION_JSON);
-        if (ours) {
+        boolean isAlreadyJson = plain.entity().getContentType().equals(ContentTypes.APPLICATION_JSON);
+        if (isAlreadyJson) {
             return plain;
         }
         String message = plain.entity() instanceof HttpEntity.Strict strict

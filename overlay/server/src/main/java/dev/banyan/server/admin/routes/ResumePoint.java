@@ -117,17 +117,17 @@ final class ResumePoint {
      * @return whether messages may have been missed without a gap being reported; the subscriber must be told so before
      *     it gets another ID
      */
-    boolean resume(long currentRun, Instant now, Duration retention, Instant lastInterruption) {
-        Instant informed = later(openedAt, caughtUpAt);
+    boolean resume(long currentRunId, Instant now, Duration retention, Instant lastInterruption) {
+        Instant upToDateAt = later(openedAt, caughtUpAt);
         // A later start can skip unread messages: caughtUpAt also advances while a replay has yet to begin.
         boolean interrupted = resumedStart(retention).isAfter(start)
-                || runId != currentRun
-                || !lastInterruption.isBefore(informed)
+                || runId != currentRunId
+                || !lastInterruption.isBefore(upToDateAt)
                 // The clock has been set back, so the length of the absence is unknown.
-                || informed.isAfter(now)
-                || informed.plus(retention.dividedBy(2)).isBefore(now);
+                || upToDateAt.isAfter(now)
+                || upToDateAt.plus(retention.dividedBy(2)).isBefore(now);
         if (interrupted) {
-            runId = currentRun;
+            runId = currentRunId;
             openedAt = now;
             caughtUpAt = caughtUpAt.isAfter(now) ? Instant.EPOCH : caughtUpAt;
         }

@@ -54,21 +54,21 @@ final class RouteTable {
     private static final List<ApiRoute> ROUTES = new ArrayList<>();
 
     static {
-        node();
-        logins();
-        stateAndQueries();
-        topics();
-        transfers();
-        storage();
-        deployments();
-        images();
-        uploads();
+        addNodeRoutes();
+        addLoginRoutes();
+        addStateAndQueryRoutes();
+        addTopicRoutes();
+        addTransferRoutes();
+        addStorageRoutes();
+        addDeploymentRoutes();
+        addImageRoutes();
+        addUploadRoutes();
         registry();
     }
 
     private RouteTable() {}
 
-    private static void node() {
+    private static void addNodeRoutes() {
         get("/health")
                 .local(
                         PROBE,
@@ -94,10 +94,10 @@ final class RouteTable {
     }
 
     /** The console's files and its login need no token: the files reveal nothing about the node, and a login requires a code. */
-    private static void logins() {
-        get("/v1/access").remote(can(READ), RemoteLogins::access);
+    private static void addLoginRoutes() {
+        get("/v1/access").remote(can(READ), RemoteLogins::describeAccess);
         post("/v1/sessions").remote(open(), RemoteLogins::openSession).audited("login");
-        post("/v1/console").local(BEARER_TOKEN, ConsoleRoutes::newCode).remote(can(READ), RemoteLogins::newCode);
+        post("/v1/console").local(BEARER_TOKEN, ConsoleRoutes::newCode).remote(can(READ), RemoteLogins::newLoginCode);
         get("/console").local(NO_TOKEN, ConsoleRoutes::indexPage).remote(open(), RemoteLogins::indexPage);
         get("/console/session")
                 .local(NO_TOKEN, ConsoleRoutes::sessionStatus)
@@ -110,7 +110,7 @@ final class RouteTable {
         get("/console/{file}").local(NO_TOKEN, ConsoleRoutes::file).remote(open(), ConsoleRoutes::file);
     }
 
-    private static void stateAndQueries() {
+    private static void addStateAndQueryRoutes() {
         get("/v1/state").local(READ_TOKEN, StateRoutes::tables);
         get("/v1/state/{table}").local(READ_TOKEN, StateRoutes::values);
         get("/v1/state/{table}/changes").local(READ_TOKEN, StateRoutes::changes);
@@ -128,7 +128,7 @@ final class RouteTable {
                 .local(ADMIN_TOKEN, request -> request.port().questions.answer(request));
     }
 
-    private static void topics() {
+    private static void addTopicRoutes() {
         get("/v1/topics").local(READ_TOKEN, TopicRoutes::list);
         get("/v1/topics/{topic}/messages")
                 .accepts(SubscribeRoutes.PARAMETERS)
@@ -154,8 +154,8 @@ final class RouteTable {
         post("/v1/durable/backup").local(ADMIN_TOKEN, StorageRoutes::backUp);
     }
 
-    private static void transfers() {
-        RemoteRule own = can(SEND, ROLLBACK).and(RemoteTransfers::requireOwnTransfer);
+    private static void addTransferRoutes() {
+        RemoteRule ownTransfer = can(SEND, ROLLBACK).and(RemoteTransfers::requireOwnTransfer);
         post("/v1/send")
                 .local(ADMIN_TOKEN, SendRoutes::sendLocalFile)
                 .remote(can(SEND), UploadCommandRoutes::send)
@@ -167,14 +167,14 @@ final class RouteTable {
                 .remote(named(SEND, SendRoutes::name), RemoteTransfers::send)
                 .audited("send");
         get("/v1/transfers").local(READ_TOKEN, TransferRoutes::list).remote(can(READ), RemoteTransfers::list);
-        get(TRANSFER).local(READ_TOKEN, TransferRoutes::progress).remote(own, RemoteTransfers::status);
+        get(TRANSFER).local(READ_TOKEN, TransferRoutes::progress).remote(ownTransfer, RemoteTransfers::status);
         get(TRANSFER + "/members").local(READ_TOKEN, TransferRoutes::members);
-        get(TRANSFER + "/links").local(READ_TOKEN, TransferRoutes::links).remote(own, RemoteTransfers::links);
+        get(TRANSFER + "/links").local(READ_TOKEN, TransferRoutes::links).remote(ownTransfer, RemoteTransfers::links);
         get(TRANSFER + "/bottleneck").local(READ_TOKEN, TransferRoutes::bottleneck);
         post(TRANSFER + "/limit").local(ADMIN_TOKEN, TransferRoutes::setLimit);
         post(TRANSFER + "/cancel")
                 .local(ADMIN_TOKEN, TransferRoutes::cancel)
-                .remote(own, RemoteTransfers::cancel)
+                .remote(ownTransfer, RemoteTransfers::cancel)
                 .audited("cancel");
         get("/v1/releases")
                 .accepts(SendRoutes.NAME)
@@ -188,7 +188,7 @@ final class RouteTable {
         post("/v1/preload").local(ADMIN_TOKEN, FetchRoutes::preload);
     }
 
-    private static void storage() {
+    private static void addStorageRoutes() {
         get("/v1/storage").accepts("all", RequestValues.WHERE).local(READ_TOKEN, StorageRoutes::usage);
         post("/v1/storage/prune").local(ADMIN_TOKEN, StorageRoutes::prune);
         get("/v1/pins").accepts("prefix").local(READ_TOKEN, StorageRoutes::pins);
@@ -196,7 +196,7 @@ final class RouteTable {
         post("/v1/pins/remove").local(ADMIN_TOKEN, StorageRoutes::unpin);
     }
 
-    private static void deployments() {
+    private static void addDeploymentRoutes() {
         RemoteRule mayDeploy = named(DEPLOY, UploadCommandRoutes::deploymentName)
                 .inEnvironmentOrDefault()
                 .and(UploadCommandRoutes::requireImageAccess);
@@ -222,18 +222,19 @@ final class RouteTable {
                 .local(ADMIN_TOKEN, DeploymentRoutes::deploy)
                 .remote(mayDeploy, UploadCommandRoutes::deploy)
                 .audited("deploy");
-        command("promote", DeploymentRoutes::promote, mayPromote, RemoteDeployments::promotionView);
-        command("pause", DeploymentRoutes::pause, deployment(ROLLBACK), RemoteDeployments::commandView);
-        command("resume", DeploymentRoutes::resume, deployment(DEPLOY), RemoteDeployments::commandView);
-        command("rollback", DeploymentRoutes::rollback, deployment(ROLLBACK), RemoteDeployments::commandView);
-        command("verify", DeploymentRoutes::verify, deployment(READ), RemoteDeployments::verificationView);
-        command("repair", DeploymentRoutes::repair, deployment(DEPLOY), RemoteDeployments::commandView);
-        command("remove", DeploymentRoutes::remove, deployment(REMOVE), RemoteDeployments::commandView);
+        addDeploymentCommand("promote", DeploymentRoutes::promote, mayPromote, RemoteDeployments::promotionView);
+        addDeploymentCommand("pause", DeploymentRoutes::pause, deployment(ROLLBACK), RemoteDeployments::commandView);
+        addDeploymentCommand("resume", DeploymentRoutes::resume, deployment(DEPLOY), RemoteDeployments::commandView);
+        addDeploymentCommand(
+                "rollback", DeploymentRoutes::rollback, deployment(ROLLBACK), RemoteDeployments::commandView);
+        addDeploymentCommand("verify", DeploymentRoutes::verify, deployment(READ), RemoteDeployments::verificationView);
+        addDeploymentCommand("repair", DeploymentRoutes::repair, deployment(DEPLOY), RemoteDeployments::commandView);
+        addDeploymentCommand("remove", DeploymentRoutes::remove, deployment(REMOVE), RemoteDeployments::commandView);
         post(UNKNOWN_COMMAND).accepts(ENVIRONMENT).local(ADMIN_TOKEN, _ -> reject());
     }
 
     /** @param remoteView returns the API that runs a remote command, for an environment of the caller's grant */
-    private static void command(
+    private static void addDeploymentCommand(
             String name,
             DeploymentRoutes.Command command,
             RemoteRule rule,
@@ -245,7 +246,7 @@ final class RouteTable {
                 .audited(name);
     }
 
-    private static void images() {
+    private static void addImageRoutes() {
         get("/v1/images").local(READ_TOKEN, ImageRoutes::list).remote(can(READ), ImageRoutes::list);
         get("/v1/images/pushes/{push}")
                 .accepts("by")
@@ -258,7 +259,7 @@ final class RouteTable {
         get("/v1/images/push")
                 .accepts(ImageRoutes.PARAMETERS)
                 .local(ADMIN_TOKEN, ImageRoutes::pushSocket)
-                .remote(can(PUSH).and(RemoteImages::requireTags), RemoteImages::push)
+                .remote(can(PUSH).and(RemoteImages::requirePushableTags), RemoteImages::push)
                 .audited("push");
         post("/v1/images/push").remote(can(PUSH), UploadCommandRoutes::push).audited("push");
         post("/v1/images/remove")
@@ -267,7 +268,7 @@ final class RouteTable {
                 .audited("remove image");
     }
 
-    private static void uploads() {
+    private static void addUploadRoutes() {
         RemoteRule mayUpload = can(DEPLOY, SEND, PUSH);
         post("/v1/uploads").accepts(ENVIRONMENT).streamed().remote(mayUpload, UploadRoutes::begin);
         route(PUT, "/v1/uploads/{id}/chunks").streamed().remote(mayUpload, UploadRoutes::append);
@@ -300,7 +301,7 @@ final class RouteTable {
                 .acceptsAnyParameter()
                 .streamed()
                 .remote(rule, request -> {
-                    String reference = request.variables.getOrDefault("reference", "");
+                    String reference = request.pathVariables.getOrDefault("reference", "");
                     return request.gateway()
                             .registry
                             .serve(operation, request.http, request.caller(), request.name(), reference);

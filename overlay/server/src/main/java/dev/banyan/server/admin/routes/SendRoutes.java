@@ -50,21 +50,21 @@ final class SendRoutes {
                 () -> request.backend().transfers().send(file, body.name(), options),
                 request.port().system.dispatchers().lookup(DispatcherSelector.blocking()));
         return Files.isDirectory(file)
-                ? request.port().deferred.start(begin)
+                ? request.port().deferredResponses.start(begin)
                 : completeWithFuture(begin.get().thenApply(begun -> Responses.json(StatusCodes.ACCEPTED, begun)));
     }
 
     /** Sends the body of the request as a file. */
     static Route sendBody(LocalRequest request) {
-        return request.port().streams.bodyUpload(transfer(request), StatusCodes.ACCEPTED);
+        return request.port().streams.bodyUpload(transferFlow(request), StatusCodes.ACCEPTED);
     }
 
     /** Sends the concatenated binary messages of a WebSocket as a file. */
     static Route sendFromSocket(LocalRequest request) {
-        return request.port().streams.socketUpload(transfer(request).map(UploadReport::sent));
+        return request.port().streams.socketUpload(transferFlow(request).map(UploadReport::sent));
     }
 
-    private static Flow<ByteString, SendReport, NotUsed> transfer(LocalRequest request) {
+    private static Flow<ByteString, SendReport, NotUsed> transferFlow(LocalRequest request) {
         return request.backend().transfers().send(name(request), options(request.query()));
     }
 

@@ -25,22 +25,22 @@ final class SharedBudget {
      * Whether the token may take the amount. A token that uses nothing yet may exceed its quarter, and may even exceed
      * the limit if nothing at all is in use.
      */
-    boolean hasRoom(TopicAccess sender, long amount) {
+    boolean hasRoom(TopicAccess token, long amount) {
         long share = limit / SHARES;
-        long own = used.getOrDefault(sender.namespace(), 0L);
+        long tokenUsage = used.getOrDefault(token.namespace(), 0L);
         return total == 0
-                || (sender.isAdmin()
+                || (token.isAdmin()
                         ? total + amount <= limit
-                        : total + amount <= limit - share && (own == 0 || own + amount <= share));
+                        : total + amount <= limit - share && (tokenUsage == 0 || tokenUsage + amount <= share));
     }
 
-    void take(TopicAccess sender, long amount) {
+    void take(TopicAccess token, long amount) {
         total += amount;
-        used.merge(sender.namespace(), amount, Long::sum);
-        used.remove(sender.namespace(), 0L);
+        used.merge(token.namespace(), amount, Long::sum);
+        used.remove(token.namespace(), 0L);
     }
 
-    void release(TopicAccess sender, long amount) {
-        take(sender, -amount);
+    void release(TopicAccess token, long amount) {
+        take(token, -amount);
     }
 }

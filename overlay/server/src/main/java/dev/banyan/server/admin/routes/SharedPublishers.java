@@ -33,7 +33,7 @@ final class SharedPublishers {
     private static final class Shared {
         final Publisher<byte[]> publisher;
         final PublishQueue queue;
-        int requests;
+        int activeRequests;
         boolean usedSinceCheck;
 
         Shared(Publisher<byte[]> publisher, PublishQueue queue) {
@@ -53,7 +53,7 @@ final class SharedPublishers {
     private final TopicBackend backend;
 
     /** The least recently used first. */
-    private final Map<PublishTarget, Shared> open = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<PublishTarget, Shared> publishersByTarget = new LinkedHashMap<>(16, 0.75f, true);
 
     private boolean checkScheduled;
 
@@ -76,11 +76,11 @@ final class SharedPublishers {
     }
 
     private synchronized Shared acquire(PublishTarget target) {
-        Shared shared = open.get(target);
+        Shared shared = publishersByTarget.get(target);
         if (shared == null) {
-            if (open.size() >= PUBLISHERS_MAX) {
-                open.entrySet().stream()
-                        .filter(entry -> entry.getValue().requests == 0)
+            if (publishersByTarget.size() >= PUBLISHERS_MAX) {
+                publishersByTarget.entrySet().stream()
+                        .filter(entry -> entry.getValue().activeRequests == 0)
                         .findFirst()
                         .ifPresent(idle -> close(idle.getKey(), idle.getValue()));
             }
@@ -93,23 +93,23 @@ final class SharedPublishers {
                             backend.topicSettings().publishBufferBytes(),
                             overhead,
                             CALLBACKS));
-            open.put(target, shared);
-            scheduleCheck();
+            publishersByTarget.put(target, shared);
+            scheduleIdleCheck();
         }
-        shared.requests++;
+        shared.activeRequests++;
         return shared;
     }
 
     private synchronized void release(PublishTarget target, Shared shared, boolean failed) {
-        shared.requests--;
+        shared.activeRequests--;
         shared.usedSinceCheck = true;
         if (failed && shared.hasStopped()) {
             close(target, shared);
         }
     }
 
-    private void scheduleCheck() {
-        if (!checkScheduled && !open.isEmpty()) {
+    private void scheduleIdleCheck() {
+        if (!checkScheduled && !publishersByTarget.isEmpty()) {
             checkScheduled = true;
             CompletableFuture.delayedExecutor(IDLE_CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS)
                     .execute(this::closeIdle);
@@ -117,18 +117,18 @@ final class SharedPublishers {
     }
 
     private synchronized void closeIdle() {
-        new HashMap<>(open).forEach((target, shared) -> {
-            if (shared.requests == 0 && !shared.usedSinceCheck) {
+        new HashMap<>(publishersByTarget).forEach((target, shared) -> {
+            if (shared.activeRequests == 0 && !shared.usedSinceCheck) {
                 close(target, shared);
             }
             shared.usedSinceCheck = false;
         });
         checkScheduled = false;
-        scheduleCheck();
+        scheduleIdleCheck();
     }
 
     private void close(PublishTarget target, Shared shared) {
-        open.remove(target, shared);
+        publishersByTarget.remove(target, shared);
         shared.publisher.close();
     }
 }

@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
 
 /** Fails an upload if requested bytes do not arrive in time. Unlike {@code idleTimeout}, ignores back-pressure. */
 final class StallTimeout extends GraphStage<FlowShape<ByteString, ByteString>> {
-    private static final String STALLED = "stalled";
+    private static final String TIMER_KEY = "stalled";
 
     private final Inlet<ByteString> in = Inlet.create("StallTimeout.in");
     private final Outlet<ByteString> out = Outlet.create("StallTimeout.out");
@@ -39,14 +39,14 @@ final class StallTimeout extends GraphStage<FlowShape<ByteString, ByteString>> {
                 setHandler(in, new AbstractInHandler() {
                     @Override
                     public void onPush() {
-                        cancelTimer(STALLED);
+                        cancelTimer(TIMER_KEY);
                         push(out, grab(in));
                     }
                 });
                 setHandler(out, new AbstractOutHandler() {
                     @Override
                     public void onPull() {
-                        scheduleOnce(STALLED, timeout);
+                        scheduleOnce(TIMER_KEY, timeout);
                         pull(in);
                     }
                 });

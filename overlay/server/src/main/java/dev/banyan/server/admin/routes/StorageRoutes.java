@@ -58,6 +58,6 @@ final class StorageRoutes {
     }
 
     private static Route defer(LocalRequest request, Supplier<CompletionStage<?>> work) {
-        return request.port().deferred.start(work, StatusCodes.OK, ErrorResponses::ofFailure);
+        return request.port().deferredResponses.start(work, StatusCodes.OK, ErrorResponses::ofFailure);
     }
 }

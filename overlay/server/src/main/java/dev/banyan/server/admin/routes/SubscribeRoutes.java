@@ -59,7 +59,7 @@ final class SubscribeRoutes extends AllDirectives {
     private final ActorSystem<?> system;
     private final TopicBackend backend;
     private final OpenStreams adminStreams;
-    private final OpenStreams subscribers;
+    private final OpenStreams subscriberStreams;
     private final Duration keepAlive;
     private final long runId;
 
@@ -77,7 +77,7 @@ final class SubscribeRoutes extends AllDirectives {
         this.system = system;
         this.backend = backend;
         this.adminStreams = streams;
-        this.subscribers = new OpenStreams(
+        this.subscriberStreams = new OpenStreams(
                 system,
                 settings,
                 settings.subscriberLimit(),
@@ -89,9 +89,9 @@ final class SubscribeRoutes extends AllDirectives {
         this.sessions = gateway.sessions;
     }
 
-    /** Completes when all streams in {@link #subscribers} have ended and flushed, or soon after the timeout. */
+    /** Completes when all streams in {@link #subscriberStreams} have ended and flushed, or soon after the timeout. */
     CompletableFuture<Done> drained(Duration timeout) {
-        return subscribers.drained(timeout);
+        return subscriberStreams.drained(timeout);
     }
 
     Route streamMessages(LocalRequest request) {
@@ -99,7 +99,7 @@ final class SubscribeRoutes extends AllDirectives {
     }
 
     private Route streamMessages(HttpRequest request, TopicAccess access, String topic, QueryParameters query) {
-        ListenOptions requested = options(access, query);
+        ListenOptions requested = parseOptions(access, query);
         Optional<EventStream> sse = EventStream.isRequested(request)
                 ? Optional.of(new EventStream(
                         request, requested, runId, backend.topicRetention(), backend.lastTopicInterruption()))
@@ -108,19 +108,19 @@ final class SubscribeRoutes extends AllDirectives {
             throw new BadRequestException("the header Last-Event-ID requires 'Accept: text/event-stream'");
         }
         Source<SubscriptionEvent, Subscription> source = sse.map(
-                        stream -> stream.trackCursor(source(access, topic, query, stream.options())))
-                .orElseGet(() -> source(access, topic, query, requested));
-        OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
+                        stream -> stream.trackCursor(authorizedSource(access, topic, query, stream.options())))
+                .orElseGet(() -> authorizedSource(access, topic, query, requested));
+        OpenStreams openStreams = sse.isEmpty() && access.isAdmin() ? adminStreams : subscriberStreams;
         return onSuccess(
                 endPreviousSession(request, requested, topic),
-                _ -> limit.ifBelowLimit(() -> {
+                _ -> openStreams.ifBelowLimit(() -> {
                     Source<SubscriptionEvent, NotUsed> events = withReadyLine(
                             requested
                                     .durableName()
                                     .map(name -> sessions.open(name, topic).attachTo(source))
                                     .orElse(source)
                                     .via(access.untilRevoked()),
-                            limit);
+                            openStreams);
                     return complete(sse.map(stream ->
                                     EventStream.response(runInChunks(stream.body(events, keepAlive)), keepAlive))
                             .orElseGet(() -> Responses.encodedLines(
@@ -153,7 +153,7 @@ final class SubscribeRoutes extends AllDirectives {
         return onSuccess(ended.thenCompose(_ -> backend.savePosition(fullName)), _ -> done);
     }
 
-    private ListenOptions options(TopicAccess access, QueryParameters query) {
+    private ListenOptions parseOptions(TopicAccess access, QueryParameters query) {
         ListenOptions options = query.parsed(
                         "from", StartPositions.FORMS, text -> StartPositions.parse(text, Instant.now()))
                 .orElseGet(ListenOptions::latest)
@@ -174,20 +174,22 @@ final class SubscribeRoutes extends AllDirectives {
     }
 
     private ListenOptions withDeliveryLimit(ListenOptions options, TopicAccess access, QueryParameters query) {
-        Optional<Integer> attempts = query.positiveInt(MAX_DELIVERIES);
+        Optional<Integer> maxDeliveries = query.positiveInt(MAX_DELIVERIES);
         Optional<String> deadLetter = query.text(DEAD_LETTER);
-        if (attempts.isEmpty() && deadLetter.isEmpty()) {
+        if (maxDeliveries.isEmpty() && deadLetter.isEmpty()) {
             return options;
         }
-        if (attempts.isEmpty() || deadLetter.isEmpty() || options.durableName().isEmpty()) {
+        if (maxDeliveries.isEmpty()
+                || deadLetter.isEmpty()
+                || options.durableName().isEmpty()) {
             throw new BadRequestException(
                     "a delivery limit requires all of the parameters durable, max-deliveries and dead-letter");
         }
         access.checkPublish(deadLetter.get(), backend);
-        return options.withDeliveryLimit(attempts.get(), deadLetter.get());
+        return options.withDeliveryLimit(maxDeliveries.get(), deadLetter.get());
     }
 
-    private Source<SubscriptionEvent, Subscription> source(
+    private Source<SubscriptionEvent, Subscription> authorizedSource(
             TopicAccess access, String topic, QueryParameters query, ListenOptions options) {
         if (!query.flag("pattern")) {
             access.checkSubscribe(topic);
@@ -231,18 +233,18 @@ final class SubscribeRoutes extends AllDirectives {
 
     /** Adds the line that says the subscription is ready: before all messages, or among them if it is late. */
     private static Source<SubscriptionEvent, NotUsed> withReadyLine(
-            Source<SubscriptionEvent, Subscription> source, OpenStreams limit) {
+            Source<SubscriptionEvent, Subscription> source, OpenStreams openStreams) {
         CompletableFuture<List<SubscriptionEvent>> ready = new CompletableFuture<>();
-        CompletableFuture<List<SubscriptionEvent>> early =
+        CompletableFuture<List<SubscriptionEvent>> timelyReadyLine =
                 ready.copy().completeOnTimeout(List.of(), READY_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-        CompletionStage<List<SubscriptionEvent>> late =
-                early.thenCombine(ready, (sent, event) -> sent.isEmpty() ? event : List.of());
-        return source.watchTermination(limit::counted)
+        CompletionStage<List<SubscriptionEvent>> lateReadyLine =
+                timelyReadyLine.thenCombine(ready, (sent, event) -> sent.isEmpty() ? event : List.of());
+        return source.watchTermination(openStreams::counted)
                 // A stream failure would overtake the messages that are buffered downstream, so turn it into an
                 // ordinary line.
                 .recover(OpenStreams.failureAsLastElement(SubscribeRoutes::errorEvent))
-                .prependLazy(Source.completionStage(early).mapConcat(event -> event))
-                .merge(Source.completionStage(late).mapConcat(event -> event))
+                .prependLazy(Source.completionStage(timelyReadyLine).mapConcat(event -> event))
+                .merge(Source.completionStage(lateReadyLine).mapConcat(event -> event))
                 .mapMaterializedValue(subscription -> {
                     subscription
                             .ready()

@@ -22,10 +22,10 @@ final class TopicAccess {
     static final TopicAccess ADMIN = new TopicAccess(null);
 
     private final @Nullable TopicToken token;
-    private final SharedKillSwitch revocation = KillSwitches.shared("topic-token");
+    private final SharedKillSwitch revocationSwitch = KillSwitches.shared("topic-token");
 
     /** One future for each waiting request. {@link PublishRoutes} bounds their number. */
-    private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> waitingRequests = ConcurrentHashMap.newKeySet();
 
     private volatile boolean revoked;
 
@@ -46,11 +46,11 @@ final class TopicAccess {
         return revoked;
     }
 
-    boolean hasOrigins() {
+    boolean listsWebOrigins() {
         return token != null && !token.origins().isEmpty();
     }
 
-    boolean allowsOrigin(String origin) {
+    boolean allowsWebOrigin(String origin) {
         return token != null && token.origins().contains(origin);
     }
 
@@ -98,21 +98,21 @@ final class TopicAccess {
     /** Returns a copy of the stage that fails as soon as the token is revoked. */
     @SuppressWarnings("CollectionUndefinedEquality") // by identity
     <T> CompletionStage<T> unlessRevoked(CompletionStage<T> stage) {
-        CompletableFuture<T> wait = stage.toCompletableFuture().copy();
-        waits.add(wait);
-        revocationError().ifPresent(wait::completeExceptionally);
-        return wait.whenComplete((_, _) -> waits.remove(wait));
+        CompletableFuture<T> request = stage.toCompletableFuture().copy();
+        waitingRequests.add(request);
+        revocationError().ifPresent(request::completeExceptionally);
+        return request.whenComplete((_, _) -> waitingRequests.remove(request));
     }
 
     /** Fails a stream when the token is revoked. */
     <T> Flow<T, T, SharedKillSwitch> untilRevoked() {
-        return Flow.fromGraph(revocation.<T>flow());
+        return Flow.fromGraph(revocationSwitch.<T>flow());
     }
 
     void revoke() {
         revoked = true;
-        waits.forEach(wait -> revocationError().ifPresent(wait::completeExceptionally));
-        revocation.abort(new OverlayException("the token was revoked or changed"));
+        waitingRequests.forEach(request -> revocationError().ifPresent(request::completeExceptionally));
+        revocationSwitch.abort(new OverlayException("the token was revoked or changed"));
     }
 
     private static RefusedException forbidden(String verb, String topic, List<TopicFilter> allowed) {

@@ -15,7 +15,7 @@ public final class TopicGateway {
     final TopicTokens tokens;
     final SharedPublishers publishers;
     final DurableSessions sessions = new DurableSessions();
-    final IdempotencyKeys<KeyedPublication.Result> keys =
+    final IdempotencyKeys<KeyedPublication.Result> idempotencyKeys =
             new IdempotencyKeys<>(IdempotencyKeys.KEYS_MAX, System::nanoTime);
 
     /** A random number that distinguishes the IDs of Server-Sent Events from those of other nodes and earlier runs. */
@@ -25,14 +25,14 @@ public final class TopicGateway {
     final Optional<KeyJournal> journal;
 
     public TopicGateway(AdminBackend backend, TopicTokens tokens, Optional<Path> stateDirectory) {
-        this.journal = stateDirectory.map(
-                directory -> new KeyJournal(directory, diskThread(), System::currentTimeMillis, System::nanoTime));
+        this.journal = stateDirectory.map(directory ->
+                new KeyJournal(directory, newJournalExecutor(), System::currentTimeMillis, System::nanoTime));
         this.tokens = tokens;
         this.publishers = new SharedPublishers(backend.topics());
     }
 
     /** Its one thread ends when idle. Its queue needs no limit, because only requests in progress add tasks. */
-    private static Executor diskThread() {
+    private static Executor newJournalExecutor() {
         return new ThreadPoolExecutor(
                 0,
                 1,

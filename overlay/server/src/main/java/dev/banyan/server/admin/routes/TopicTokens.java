@@ -39,12 +39,12 @@ public final class TopicTokens {
     }
 
     boolean anyAllowsOrigin(String origin) {
-        return current.values().stream().anyMatch(access -> access.allowsOrigin(origin));
+        return current.values().stream().anyMatch(access -> access.allowsWebOrigin(origin));
     }
 
-    Optional<TopicAccess> find(String presented) {
+    Optional<TopicAccess> find(String presentedSecret) {
         return current.entrySet().stream()
-                .filter(entry -> entry.getKey().secret().matches(presented))
+                .filter(entry -> entry.getKey().secret().matches(presentedSecret))
                 .map(Map.Entry::getValue)
                 .findAny();
     }

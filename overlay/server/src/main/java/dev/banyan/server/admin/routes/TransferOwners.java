@@ -10,16 +10,16 @@ final class TransferOwners {
     private static final int TRANSFERS_MAX = 4096;
 
     /** Oldest first. */
-    private final Map<String, String> grantIds = new LinkedHashMap<>();
+    private final Map<String, String> grantIdsByTransfer = new LinkedHashMap<>();
 
     synchronized void add(Caller caller, String transferId) {
-        grantIds.put(transferId, caller.grant().id());
-        if (grantIds.size() > TRANSFERS_MAX) {
-            grantIds.remove(grantIds.keySet().iterator().next());
+        grantIdsByTransfer.put(transferId, caller.grant().id());
+        if (grantIdsByTransfer.size() > TRANSFERS_MAX) {
+            grantIdsByTransfer.remove(grantIdsByTransfer.keySet().iterator().next());
         }
     }
 
     synchronized boolean isOwner(Caller caller, String transferId) {
-        return caller.grant().id().equals(grantIds.get(transferId));
+        return caller.grant().id().equals(grantIdsByTransfer.get(transferId));
     }
 }

@@ -27,8 +27,8 @@ import org.apache.pekko.http.javadsl.server.Route;
 /** Handles the requests about running transfers and sent directories on the admin port. */
 final class TransferRoutes {
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,18}");
-    private static final int LONG_BITS = 63;
-    private static final String SEE_LIST = "; GET /v1/transfers lists the known transfers";
+    private static final int LONG_VALUE_BITS = 63;
+    private static final String LIST_HINT = "; GET /v1/transfers lists the known transfers";
 
     private TransferRoutes() {}
 
@@ -44,7 +44,7 @@ final class TransferRoutes {
 
     private static String number(ApiRequest request, String variable) {
         String text = request.variable(variable);
-        if (!NUMBER.matcher(text).matches() || new BigInteger(text).bitLength() > LONG_BITS) {
+        if (!NUMBER.matcher(text).matches() || new BigInteger(text).bitLength() > LONG_VALUE_BITS) {
             throw new BadRequestException("the " + variable + " of a transfer must be a number between 0 and "
                     + Long.MAX_VALUE + ", was " + BadRequestException.quoted(text));
         }
@@ -79,28 +79,30 @@ final class TransferRoutes {
     private static Route reportOr404(String id, Optional<SendReport> report) {
         return report.map(Responses::ok)
                 .orElseGet(
-                        () -> notFound("transfer " + id + " was not started on this node, or has expired" + SEE_LIST));
+                        () -> notFound("transfer " + id + " was not started on this node, or has expired" + LIST_HINT));
     }
 
     static Route members(LocalRequest request) {
-        return ifKnown(request, Responses::ok);
+        return handleIfTransferKnown(request, Responses::ok);
     }
 
     static Route links(LocalRequest request) {
-        return ifKnown(request, _ -> okWhenDone(request.backend().transfers().links(id(request))));
+        return handleIfTransferKnown(
+                request, _ -> okWhenDone(request.backend().transfers().links(id(request))));
     }
 
     static Route bottleneck(LocalRequest request) {
-        return ifKnown(request, _ -> okWhenDone(request.backend().transfers().bottleneck(id(request))));
+        return handleIfTransferKnown(
+                request, _ -> okWhenDone(request.backend().transfers().bottleneck(id(request))));
     }
 
-    private static Route ifKnown(LocalRequest request, Function<TransferMembers, Route> handler) {
+    private static Route handleIfTransferKnown(LocalRequest request, Function<TransferMembers, Route> handler) {
         String id = id(request);
         return request.backend()
                 .transfers()
                 .recipientProgress(id)
                 .map(handler)
-                .orElseGet(() -> notFound("unknown transfer " + id + SEE_LIST));
+                .orElseGet(() -> notFound("unknown transfer " + id + LIST_HINT));
     }
 
     static Route releases(LocalRequest request) {
@@ -112,6 +114,6 @@ final class TransferRoutes {
         ReleaseRollbackRequest body = request.body(ReleaseRollbackRequest.class);
         return respond(
                 request.backend().transfers().rollback(request.name(), body.version(), body.options()),
-                begun -> Responses.json(StatusCodes.ACCEPTED, begun));
+                report -> Responses.json(StatusCodes.ACCEPTED, report));
     }
 }

@@ -30,11 +30,11 @@ final class UploadCommandRoutes {
     }
 
     /** Identifies the request by the upload's digest, not its ID, because a retry may upload the content again. */
-    private static Requester requester(RemoteRequest request, String upload) {
-        return request.requester(body -> body.replace(upload, "")
+    private static Requester requester(RemoteRequest request, String uploadId) {
+        return request.requester(body -> body.replace(uploadId, "")
                 + request.gateway()
                         .uploads
-                        .get(request.caller(), upload)
+                        .get(request.caller(), uploadId)
                         .description()
                         .digest());
     }
@@ -45,7 +45,7 @@ final class UploadCommandRoutes {
         // Throws if the selector exceeds the caller's grant. The Deployments view checks that too, but only after the
         // upload has been found.
         request.caller().restrict(options.selector());
-        Deployments view = DeploymentRoutes.view(request).onBehalfOf(requester(request, body.upload()));
+        Deployments view = DeploymentRoutes.deploymentsFor(request).onBehalfOf(requester(request, body.upload()));
         UploadCommands uploads = request.gateway().uploads;
         return RemoteWork.start(
                 request,
@@ -55,25 +55,29 @@ final class UploadCommandRoutes {
     static Route send(RemoteRequest request) {
         SendUploadRequest body = request.body(SendUploadRequest.class);
         SendOptions options = RemoteTransfers.restrictToGrant(request, body.options());
-        String key = requester(request, body.upload()).requestKey();
+        String idempotencyKey = requester(request, body.upload()).requestKey();
         UploadCommands uploads = request.gateway().uploads;
         return RemoteWork.start(
                 request,
                 () -> uploads.send(
-                                request.caller(), key, body.upload(), options, name -> request.require(Verb.SEND, name))
+                                request.caller(),
+                                idempotencyKey,
+                                body.upload(),
+                                options,
+                                name -> request.require(Verb.SEND, name))
                         .thenApply(request::registerOwner));
     }
 
     static Route push(RemoteRequest request) {
         PushUploadRequest body = request.body(PushUploadRequest.class);
         ImageRequest options = options(request, body);
-        String key = requester(request, body.upload()).requestKey();
+        String idempotencyKey = requester(request, body.upload()).requestKey();
         UploadCommands uploads = request.gateway().uploads;
         return RemoteWork.start(
                 request,
                 () -> uploads.push(
                         request.caller(),
-                        key,
+                        idempotencyKey,
                         body.upload(),
                         options,
                         repository -> request.require(Verb.PUSH, repository)));
@@ -81,21 +85,21 @@ final class UploadCommandRoutes {
 
     /** Converts the body to the query parameters of a local push, so that both are validated by the same code. */
     private static ImageRequest options(RemoteRequest request, PushUploadRequest body) {
-        Map<String, List<String>> options = new HashMap<>();
-        options.put("allMembers", List.of(String.valueOf(body.allMembers())));
+        Map<String, List<String>> parameters = new HashMap<>();
+        parameters.put("allMembers", List.of(String.valueOf(body.allMembers())));
         if (body.selector().isPresent() || body.allMembers()) {
             request.caller()
                     .restrict(body.selector())
                     .map(Selector::toString)
-                    .ifPresent(selector -> options.put(RequestValues.WHERE, List.of(selector)));
+                    .ifPresent(selector -> parameters.put(RequestValues.WHERE, List.of(selector)));
         }
         if (!body.tags().isEmpty()) {
-            options.put("tags", List.of(String.join(",", body.tags())));
+            parameters.put("tags", List.of(String.join(",", body.tags())));
         }
-        body.image().ifPresent(image -> options.put("image", List.of(image)));
-        body.keep().ifPresent(keep -> options.put("keep", List.of(keep.toString())));
-        body.maxFailures().ifPresent(count -> options.put("maxFailures", List.of(count.toString())));
-        options.put("pin", List.of(String.valueOf(body.pin())));
-        return ImageRoutes.options(new QueryParameters(options));
+        body.image().ifPresent(image -> parameters.put("image", List.of(image)));
+        body.keep().ifPresent(keep -> parameters.put("keep", List.of(keep.toString())));
+        body.maxFailures().ifPresent(count -> parameters.put("maxFailures", List.of(count.toString())));
+        parameters.put("pin", List.of(String.valueOf(body.pin())));
+        return ImageRoutes.options(new QueryParameters(parameters));
     }
 }

@@ -101,7 +101,7 @@ final class UploadRoutes {
                 ChunkBatch.ENCODED_BYTES_MAX,
                 body -> uploads.append(
                                 uploads.get(request.caller(), request.variable(ID)), new ByteBufInputStream(body))
-                        .thenApply(next -> Map.of("batchBytes", next)));
+                        .thenApply(nextBatchBytes -> Map.of("batchBytes", nextBatchBytes)));
     }
 
     static Route remove(RemoteRequest request) {
@@ -113,24 +113,25 @@ final class UploadRoutes {
     }
 
     private static Route defer(RemoteRequest request, CompletionStage<?> work) {
-        return completeWithFuture(request.port().deferred.responseFor(work, StatusCodes.OK, ErrorResponses::ofFailure));
+        return completeWithFuture(
+                request.port().deferredResponses.responseFor(work, StatusCodes.OK, ErrorResponses::ofFailure));
     }
 
     /** Reads a body within the limits of its size, its duration and the memory of all bodies. The buffer is valid until the handler's stage completes. */
     private static Route withBody(RemoteRequest request, int bytesMax, Function<ByteBuf, CompletionStage<?>> handler) {
-        long announced = request.http.entity().getContentLengthOption().orElse(bytesMax);
-        if (announced > bytesMax) {
+        long contentLength = request.http.entity().getContentLengthOption().orElse(bytesMax);
+        if (contentLength > bytesMax) {
             return complete(Responses.error(StatusCodes.CONTENT_TOO_LARGE, "the body exceeds " + bytesMax + " bytes"));
         }
         GrantShares buffers = request.port().uploadBuffers;
         String grant = request.caller().grant().name();
-        long reserved = Math.max(announced, RESERVED_BYTES_MIN);
+        long reserved = Math.max(contentLength, RESERVED_BYTES_MIN);
         if (!buffers.tryAdd(grant, reserved)) {
             return complete(Responses.error(
                     StatusCodes.TOO_MANY_REQUESTS, "the node is receiving too many uploads at once; retry later"));
         }
         // On the heap, bodies would outlive young collections and cause full collections.
-        ByteBuf bytes = BufferPools.FILES.directBuffer((int) announced, bytesMax);
+        ByteBuf bytes = BufferPools.FILES.directBuffer((int) contentLength, bytesMax);
         CompletableFuture<ByteBuf> body = request.http
                 .entity()
                 .withSizeLimit(bytesMax)

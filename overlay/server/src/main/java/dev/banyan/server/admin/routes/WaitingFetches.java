@@ -24,17 +24,17 @@ final class WaitingFetches {
      * Serves a request from the waiting fetch with the same ID and body, or starts a new one.
      *
      * @param id the request ID that the client has chosen; if it is empty, a new fetch is always started
-     * @param answer builds the response; its stage completes when the first bytes have arrived
+     * @param respond builds the response; its stage completes when the first bytes have arrived
      */
     <T> CompletionStage<T> join(
             String id,
             FetchRequest request,
             Supplier<CompletionStage<FetchedContent>> fetch,
-            Function<FetchedContent, CompletionStage<T>> answer) {
+            Function<FetchedContent, CompletionStage<T>> respond) {
         Key key = new Key(id, request);
         CompletionStage<FetchedContent> content = id.isEmpty() || waiting.size() >= COUNT_MAX
                 ? fetch.get()
                 : waiting.computeIfAbsent(key, _ -> fetch.get());
-        return content.thenCompose(answer).whenComplete((_, _) -> waiting.remove(key, content));
+        return content.thenCompose(respond).whenComplete((_, _) -> waiting.remove(key, content));
     }
 }

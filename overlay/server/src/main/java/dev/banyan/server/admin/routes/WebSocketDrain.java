@@ -76,7 +76,7 @@ final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
             }
 
             @Override
-            public void onTimer(Object end) {
+            public void onTimer(Object timerKey) {
                 completeStage();
             }
         };

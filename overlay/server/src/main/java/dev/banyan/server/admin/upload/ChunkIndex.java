@@ -53,15 +53,17 @@ public final class ChunkIndex {
     /** Indexes the content, on several processors. Throws {@link IllegalArgumentException} if the content exceeds {@link #BYTES_MAX}. */
     public static ChunkIndex of(SourceContent content) throws StoreException {
         ChunkIndex index = new ChunkIndex(content.sizeBytes());
-        int run = Math.max(1, HASH_RANGE_BYTES / index.chunkBytes);
+        int chunksPerRange = Math.max(1, HASH_RANGE_BYTES / index.chunkBytes);
         AtomicInteger next = new AtomicInteger();
         AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
-        IntStream.range(0, Math.min(THREADS_MAX, index.chunkCount() / run + 1))
+        IntStream.range(0, Math.min(THREADS_MAX, index.chunkCount() / chunksPerRange + 1))
                 .parallel()
                 .forEach(_ -> {
                     try {
-                        for (int first; failure.get() == null && (first = next.getAndAdd(run)) < index.chunkCount(); ) {
-                            index.hashChunks(content, first, Math.min(index.chunkCount(), first + run));
+                        for (int first;
+                                failure.get() == null
+                                        && (first = next.getAndAdd(chunksPerRange)) < index.chunkCount(); ) {
+                            index.hashChunks(content, first, Math.min(index.chunkCount(), first + chunksPerRange));
                         }
                     } catch (StoreException e) {
                         failure.set(e);
@@ -90,10 +92,10 @@ public final class ChunkIndex {
      * Checks that the content still matches this index. Mutable content is read again, because a write through a memory mapping may not
      * change the modification time. Skips the chunks that are about to be uploaded, because they are read again and verified anyway.
      */
-    public void requireUnchanged(SourceContent content, BitSet uploaded) throws StoreException {
-        IntStream skipped = IntStream.range(0, chunkCount()).filter(chunk -> !uploaded.get(chunk));
+    public void requireUnchanged(SourceContent content, BitSet chunksToUpload) throws StoreException {
+        IntStream chunksToCheck = IntStream.range(0, chunkCount()).filter(chunk -> !chunksToUpload.get(chunk));
         content.requireUnchanged(
-                skipped,
+                chunksToCheck,
                 chunkBytes,
                 Unpooled.buffer(chunkBytes),
                 (chunk, read) -> ChunkSums.of(read) == checksums(chunk));

@@ -27,13 +27,13 @@ final class ChunkReuse implements ChunkSearch.CandidateVerifier<IOException> {
     /** Copies the chunks found in {@code base}, the earlier version, in one pass. Chunks copied before a failure remain. */
     static void copy(SourceContent base, Upload upload) throws IOException {
         ChunkIndex index = upload.description().index();
-        ChunkSearch.PreviousVersion<IOException> reading = (position, into, from, length) -> base.read(
+        ChunkSearch.PreviousVersion<IOException> baseReader = (position, into, from, length) -> base.read(
                 position, length, Unpooled.wrappedBuffer(into, from, length).clear());
         int last = index.chunkCount() - 1;
         // The search finds only chunks of the full size, so compare the last chunk with the end of the base.
         if (last >= 0 && base.sizeBytes() >= index.length(last)) {
             byte[] tail = new byte[index.length(last)];
-            reading.read(base.sizeBytes() - tail.length, tail, 0, tail.length);
+            baseReader.read(base.sizeBytes() - tail.length, tail, 0, tail.length);
             upload.storeIfMatches(last, tail, 0);
         }
         int[] wanted = upload.missingChunks().stream()
@@ -41,9 +41,9 @@ final class ChunkReuse implements ChunkSearch.CandidateVerifier<IOException> {
                 .toArray();
         long[] sums = Arrays.stream(wanted).mapToLong(index::checksums).toArray();
         ChunkSearch search = new ChunkSearch(index.chunkBytes(), wanted, sums, base.sizeBytes());
-        ChunkReuse hits = new ChunkReuse(upload);
+        ChunkReuse verifier = new ChunkReuse(upload);
         try {
-            while (search.next(reading, hits)) {
+            while (search.next(baseReader, verifier)) {
                 upload.touch();
             }
         } catch (UncheckedIOException e) {
@@ -55,15 +55,15 @@ final class ChunkReuse implements ChunkSearch.CandidateVerifier<IOException> {
     public boolean verify(int chunk, byte[] bytes, int from, int length) throws IOException {
         searchBuffer = bytes;
         hitOffset = from;
-        boolean isRight = upload.storeIfMatches(chunk, bytes, from);
-        if (!isRight && ++falseHits > FALSE_HITS_MAX) {
+        boolean digestMatches = upload.storeIfMatches(chunk, bytes, from);
+        if (!digestMatches && ++falseHits > FALSE_HITS_MAX) {
             throw new IOException("the checksums of the upload do not belong to its digests");
         }
-        return isRight;
+        return digestMatches;
     }
 
     @Override
-    public void duplicate(int right, int other) {
+    public void duplicate(int verified, int other) {
         try {
             upload.storeIfMatches(other, searchBuffer, hitOffset);
         } catch (IOException e) {

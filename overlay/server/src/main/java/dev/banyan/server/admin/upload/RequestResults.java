@@ -26,20 +26,20 @@ final class RequestResults<R> {
             return request.get();
         }
         Key key = new Key(owner, requestKey);
-        CompletableFuture<Supplier<CompletionStage<R>>> start = new CompletableFuture<>();
+        CompletableFuture<Supplier<CompletionStage<R>>> startOutsideLock = new CompletableFuture<>();
         CompletableFuture<R> result;
         synchronized (this) {
             CompletableFuture<R> earlier = results.get(key);
             if (earlier != null && !earlier.isCompletedExceptionally()) {
                 return earlier.copy();
             }
-            result = start.thenCompose(Supplier::get);
+            result = startOutsideLock.thenCompose(Supplier::get);
             results.put(key, result);
             if (results.size() > RESULTS_MAX) {
                 results.remove(results.keySet().iterator().next());
             }
         }
-        start.complete(request);
+        startOutsideLock.complete(request);
         return result.copy();
     }
 }

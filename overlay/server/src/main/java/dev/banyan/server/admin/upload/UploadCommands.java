@@ -50,10 +50,10 @@ public final class UploadCommands {
         /**
          * Pushes the images of an archive.
          *
-         * @param limit the selector of the grant, which limits the recipients; empty for all members
+         * @param grantSelector the selector of the grant, which limits the recipients; empty for all members
          * @param authorise is given every repository before anything is recorded, and throws to refuse it
          */
-        PushReport push(InputStream archive, ImageRequest request, String limit, Consumer<String> authorise);
+        PushReport push(InputStream archive, ImageRequest request, String grantSelector, Consumer<String> authorise);
     }
 
     private final UploadStore store;
@@ -75,7 +75,7 @@ public final class UploadCommands {
      * Returns the caller as an owner, which includes the grant's ID. An upload can hold chunks of any content that its grant may read,
      * so a later grant of the same name must not see the upload.
      */
-    private static Upload.Owner owner(Caller caller) {
+    private static Upload.Owner ownerOf(Caller caller) {
         return new Upload.Owner(caller.grant().name(), caller.grant().id() + " " + caller.subject());
     }
 
@@ -91,14 +91,14 @@ public final class UploadCommands {
     /** Begins an upload. Reuses only content that the grant may read, so the missing chunks reveal no other content. */
     public CompletionStage<Upload> begin(Caller caller, UploadDescription description) {
         Verb verb = verb(description.purpose());
-        List<UploadStore.Base> bases = description.names().stream()
+        List<UploadStore.Base> chunkSources = description.names().stream()
                 .filter(name -> caller.can(verb, name))
-                .flatMap(name -> bases(caller, description.purpose(), name))
+                .flatMap(name -> chunkSources(caller, description.purpose(), name))
                 .toList();
-        return CompletableFuture.supplyAsync(() -> store.begin(owner(caller), description, bases), blocking);
+        return CompletableFuture.supplyAsync(() -> store.begin(ownerOf(caller), description, chunkSources), blocking);
     }
 
-    private Stream<UploadStore.Base> bases(Caller caller, Purpose purpose, String name) {
+    private Stream<UploadStore.Base> chunkSources(Caller caller, Purpose purpose, String name) {
         return switch (purpose) {
             case DEPLOY ->
                 deployments.versions(name, caller::hasEnvironment, caller::coversSelector).stream()
@@ -116,7 +116,7 @@ public final class UploadCommands {
 
     /** See {@link UploadStore#get}. */
     public Upload get(Caller caller, String id) {
-        return store.get(owner(caller), id);
+        return store.get(ownerOf(caller), id);
     }
 
     /** Appends a batch of chunks, and returns the maximum size of the client's next batch, in bytes. */
@@ -182,7 +182,7 @@ public final class UploadCommands {
      */
     public CompletionStage<SendReport> send(
             Caller caller, String requestKey, String id, SendOptions options, Consumer<String> authorise) {
-        return sends.executeOnce(owner(caller), requestKey, () -> {
+        return sends.executeOnce(ownerOf(caller), requestKey, () -> {
             Upload upload = get(caller, id, Purpose.SEND);
             authorise.accept(upload.description().label());
             return CompletableFuture.supplyAsync(() -> send(caller, upload, options), blocking);
@@ -227,7 +227,7 @@ public final class UploadCommands {
     public CompletionStage<PushReport> push(
             Caller caller, String requestKey, String id, ImageRequest request, Consumer<String> authorise) {
         return pushes.executeOnce(
-                owner(caller),
+                ownerOf(caller),
                 requestKey,
                 () -> withContent(
                         get(caller, id, Purpose.PUSH),

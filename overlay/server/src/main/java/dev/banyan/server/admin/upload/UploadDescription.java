@@ -45,11 +45,12 @@ public record UploadDescription(
         if (purpose != Purpose.PUSH) {
             TransferHeader.requireFileName(names.getFirst());
         }
-        long least = purpose == Purpose.DEPLOY ? 1 : 0;
-        long most = purpose == Purpose.PUSH ? 0 : Math.min(index.bytes(), DirectoryHeader.MANIFEST_BYTES_MAX);
-        if (manifestBytes < least || manifestBytes > most) {
-            throw new IllegalArgumentException(
-                    "the manifest of this upload must have " + least + " to " + most + " bytes, had " + manifestBytes);
+        long manifestBytesMin = purpose == Purpose.DEPLOY ? 1 : 0;
+        long manifestBytesMax =
+                purpose == Purpose.PUSH ? 0 : Math.min(index.bytes(), DirectoryHeader.MANIFEST_BYTES_MAX);
+        if (manifestBytes < manifestBytesMin || manifestBytes > manifestBytesMax) {
+            throw new IllegalArgumentException("the manifest of this upload must have " + manifestBytesMin + " to "
+                    + manifestBytesMax + " bytes, had " + manifestBytes);
         }
         if (notes.stream().mapToLong(note -> note.length() + 1L).sum() > NOTES_CHARS_MAX) {
             throw new IllegalArgumentException("the notes of an upload exceed " + NOTES_CHARS_MAX + " characters");

@@ -81,8 +81,8 @@ public final class AccessCommand {
                     boolean quiet,
             @Option(names = "--json", description = JSON_HELP) boolean json) {
         String secret = AccessDirectory.newSecret();
-        Grant grant = grant(name, options, secret);
-        RemoteSettings settings = settings();
+        Grant grant = newGrant(name, options, secret);
+        RemoteSettings settings = remoteSettings();
         AccessToken token = new AccessToken(
                 settings.addresses(),
                 certificates(settings).pin(),
@@ -100,14 +100,14 @@ public final class AccessCommand {
         console.print(token.encode());
         if (!quiet) {
             console.note("grant " + name + " can " + joined(report.can()) + " " + joined(report.names()) + " on "
-                    + members(report) + " through " + joined(settings.addresses())
+                    + describeMembers(report) + " through " + joined(settings.addresses())
                     + (report.expires() == null ? ", and never expires" : " until " + report.expires()) + "; set "
                     + AccessToken.VARIABLE + " to the token above"
                     + (grant.oidc() == null ? "" : ", which contains no secret"));
         }
     }
 
-    private static Grant grant(String name, GrantOptions options, String secret) {
+    private static Grant newGrant(String name, GrantOptions options, String secret) {
         if (!Grant.isName(name)) {
             throw CommandFailedException.usage(
                     "the name of a grant must be up to 64 lower-case letters, digits, '_', '.' and '-', was '" + name
@@ -192,7 +192,7 @@ public final class AccessCommand {
                     joined(report.can()),
                     joined(report.names()),
                     joined(report.environments()),
-                    members(report),
+                    describeMembers(report),
                     grant.isExpired(Instant.now()) ? "expired" : Objects.requireNonNullElse(report.expires(), "never"),
                     oidc == null ? "secret" : oidc.issuer()));
         }
@@ -277,10 +277,10 @@ public final class AccessCommand {
             },
             footer = {"banyan access ca > ca.crt"})
     void ca() {
-        console.print(
-                SecretFiles.Content.of(Path.of(""), certificates(settings()).authorities())
-                        .text()
-                        .strip());
+        console.print(SecretFiles.Content.of(
+                        Path.of(""), certificates(remoteSettings()).authorities())
+                .text()
+                .strip());
     }
 
     private AccessDirectory directory() {
@@ -288,13 +288,13 @@ public final class AccessCommand {
     }
 
     private Section banyanSettings() {
-        node.checkMissingConfig();
+        node.refuseTokenOnlyUserIfNoConfig();
         Config config = node.settings().config();
         Enrolment.requireJoined(config);
         return Section.at(Enrolment.complete(config), "banyan");
     }
 
-    private RemoteSettings settings() {
+    private RemoteSettings remoteSettings() {
         return RemoteSettings.from(banyanSettings())
                 .orElseThrow(() -> new CommandFailedException("this node has no remote port; add a line such as"
                         + " 'banyan.remote.port = 7443' to " + node.file() + " and restart the node"));
@@ -327,7 +327,7 @@ public final class AccessCommand {
         }
     }
 
-    private static String members(GrantReport grant) {
+    private static String describeMembers(GrantReport grant) {
         return grant.selector().isEmpty() ? "all members" : grant.selector();
     }
 

@@ -104,10 +104,10 @@ final class GrantOptions {
             throw new IllegalArgumentException("--keep must be from 1 to " + ImageRetention.KEEP_MAX + ", was " + keep);
         }
         return new Permissions(
-                patterns("--names", names, NAME),
+                validatedPatterns("--names", names, NAME),
                 environments == null
                         ? List.of("*")
-                        : patterns(
+                        : validatedPatterns(
                                 "--environments",
                                 environments.stream()
                                         .map(name -> name.toLowerCase(Locale.ROOT))
@@ -117,10 +117,10 @@ final class GrantOptions {
                 verbs.stream().map(Verb::parse).toList(),
                 keep == null && pins.isEmpty()
                         ? null
-                        : new ImageRetention(keep == null ? 0 : keep, patterns("--pin", pins, TAG)));
+                        : new ImageRetention(keep == null ? 0 : keep, validatedPatterns("--pin", pins, TAG)));
     }
 
-    private static List<String> patterns(String option, List<String> given, Pattern valid) {
+    private static List<String> validatedPatterns(String option, List<String> given, Pattern valid) {
         List<String> patterns = given.stream().map(String::strip).toList();
         for (String pattern : patterns) {
             if (!valid.matcher(pattern).matches()) {

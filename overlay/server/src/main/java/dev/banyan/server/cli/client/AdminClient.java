@@ -157,8 +157,8 @@ public final class AdminClient {
         return connection.get("/v1/durable", DurableReport.class);
     }
 
-    public PurgeReport purge(String topic, boolean pattern) {
-        return connection.post("/v1/durable/purges", new PurgeRequest(topic, pattern), PurgeReport.class);
+    public PurgeReport purge(String topic, boolean isPattern) {
+        return connection.post("/v1/durable/purges", new PurgeRequest(topic, isPattern), PurgeReport.class);
     }
 
     public List<PurgeReport> purges() {
@@ -204,8 +204,8 @@ public final class AdminClient {
     }
 
     /** Submits a signed revocation, and returns how far it has spread. Idempotent. */
-    public RevocationReport revoke(String record) {
-        return connection.post("/v1/revocations", new RevokeRequest(record), RevocationReport.class);
+    public RevocationReport revoke(String signedRevocation) {
+        return connection.post("/v1/revocations", new RevokeRequest(signedRevocation), RevocationReport.class);
     }
 
     /** Reloads the node's configuration and certificates. */

@@ -31,8 +31,8 @@ abstract class AdminConnection {
     private record EmptyBody() {}
 
     /** The name under which this node knows an image; see {@link PushedName#withoutRemoteAddress}. */
-    PushedName nameOnNode(PushedName typed) {
-        return typed;
+    PushedName nameOnNode(PushedName enteredName) {
+        return enteredName;
     }
 
     /** See {@link AdminClient#setWaitLimit}. */

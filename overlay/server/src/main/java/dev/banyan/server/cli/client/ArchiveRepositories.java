@@ -28,14 +28,14 @@ final class ArchiveRepositories {
     static List<String> of(SourceContent archive, List<String> tags, UnaryOperator<PushedName> toNameOnNode) {
         return (tags.isEmpty() ? namesIn(archive) : tags)
                 .stream()
-                        .flatMap(ArchiveRepositories::parsed)
+                        .flatMap(ArchiveRepositories::parseIfValid)
                         .map(name -> toNameOnNode.apply(name).repository())
                         .distinct()
                         .limit(UploadDescription.NAMES_MAX)
                         .toList();
     }
 
-    private static Stream<PushedName> parsed(String name) {
+    private static Stream<PushedName> parseIfValid(String name) {
         try {
             return Stream.of(PushedName.parse(name));
         } catch (IllegalArgumentException e) {
@@ -53,7 +53,7 @@ final class ArchiveRepositories {
                     json.findValues("RepoTags").forEach(list -> list.forEach(name -> names.add(name.asText())));
                     names.addAll(json.findValuesAsText("io.containerd.image.name"));
                     json.findValuesAsText("org.opencontainers.image.ref.name").stream()
-                            .filter(label -> label.contains("/") || label.contains(":"))
+                            .filter(refName -> refName.contains("/") || refName.contains(":"))
                             .forEach(names::add);
                 }
             }

@@ -41,7 +41,7 @@ public final class DeploymentClient {
         return environmentName == null ? this : new DeploymentClient(connection, Optional.of(environmentName));
     }
 
-    private static String path(String name) {
+    private static String deploymentPath(String name) {
         return "/v1/deployments/" + UrlText.segment(name);
     }
 
@@ -54,14 +54,14 @@ public final class DeploymentClient {
     /** A deployment or a promotion that has not been sent. {@code start} sends the real request, and {@code plan} sends a dry run. */
     public record PreparedRollout(Supplier<DeploymentReport> start, Supplier<DeploymentPlan> plan) {}
 
-    private PreparedRollout postedRollout(String path, Record request, Record dryRun) {
+    private PreparedRollout prepareRollout(String path, Record request, Record dryRun) {
         return new PreparedRollout(
                 () -> connection.postDeferred(path + environmentQuery(), request, DeploymentReport.class),
                 () -> connection.postDeferred(path + environmentQuery(), dryRun, DeploymentPlan.class));
     }
 
     /** Uploads the content and requests its deployment. The node keeps the upload of a dry run for the real deployment. */
-    private <T> T upload(Path file, String name, DeployOptions options, boolean dryRun, Class<T> type) {
+    private <T> T uploadAndDeploy(Path file, String name, DeployOptions options, boolean dryRun, Class<T> type) {
         return new Uploader(
                         connection.remote().orElseThrow(), UploadDescription.Purpose.DEPLOY, environmentQuery(), name)
                 .execute(
@@ -75,24 +75,25 @@ public final class DeploymentClient {
     /** Prepares a deployment. The path must be absolute. A remote node receives the content as an upload. */
     public PreparedRollout prepareDeployment(Path file, String name, DeployOptions options) {
         if (isRemote()) {
-            DeployOptions remote = withImageNamesOnNode(options);
+            DeployOptions remoteOptions = withImageNamesOnNode(options);
             return new PreparedRollout(
-                    () -> upload(file, name, remote, false, DeploymentReport.class),
-                    () -> upload(file, name, remote, true, DeploymentPlan.class));
+                    () -> uploadAndDeploy(file, name, remoteOptions, false, DeploymentReport.class),
+                    () -> uploadAndDeploy(file, name, remoteOptions, true, DeploymentPlan.class));
         }
-        return postedRollout(
+        return prepareRollout(
                 "/v1/deploy",
                 DeployRequest.of(file, name, options, false),
                 DeployRequest.of(file, name, options, true));
     }
 
     /** Prepares a promotion to this client's environment. */
-    public PreparedRollout preparePromotion(String name, String from, Optional<String> version, DeployOptions given) {
-        DeployOptions options = withImageNamesOnNode(given);
-        return postedRollout(
-                path(name) + "/promote",
-                PromoteRequest.of(from, version, options, false),
-                PromoteRequest.of(from, version, options, true));
+    public PreparedRollout preparePromotion(
+            String name, String fromEnvironment, Optional<String> version, DeployOptions givenOptions) {
+        DeployOptions options = withImageNamesOnNode(givenOptions);
+        return prepareRollout(
+                deploymentPath(name) + "/promote",
+                PromoteRequest.of(fromEnvironment, version, options, false),
+                PromoteRequest.of(fromEnvironment, version, options, true));
     }
 
     /** Removes a remote node's address from the image names, because the node stores images without it. */
@@ -118,22 +119,24 @@ public final class DeploymentClient {
     }
 
     public DeploymentReport status(String name) {
-        return connection.get(path(name) + environmentQuery(), DeploymentReport.class);
+        return connection.get(deploymentPath(name) + environmentQuery(), DeploymentReport.class);
     }
 
     /** Returns the current state of the generation (history entry) that {@code earlier} describes. */
     public DeploymentReport refresh(DeploymentReport earlier) {
         return connection.poll(
-                path(earlier.name()) + "?generation=" + earlier.generation().id(), DeploymentReport.class);
+                deploymentPath(earlier.name()) + "?generation="
+                        + earlier.generation().id(),
+                DeploymentReport.class);
     }
 
     public DeploymentHistory history(String name) {
-        return connection.get(path(name) + "/history" + environmentQuery(), DeploymentHistory.class);
+        return connection.get(deploymentPath(name) + "/history" + environmentQuery(), DeploymentHistory.class);
     }
 
     /** Whether the name is deployed. False also if the node is too old to know deployments. */
     public boolean isDeployed(String name) {
-        return find(path(name) + "/environments", DeploymentEnvironments.class)
+        return getIfOk(deploymentPath(name) + "/environments", DeploymentEnvironments.class)
                 .map(DeploymentEnvironments::deployed)
                 .or(() -> findHistory(name).map(DeploymentHistory::deployed))
                 .orElse(false);
@@ -141,7 +144,7 @@ public final class DeploymentClient {
 
     /** Returns the environments of a deployment; none if the node is too old to support environments. */
     public List<String> environments(String name) {
-        return find(path(name) + "/environments", DeploymentEnvironments.class)
+        return getIfOk(deploymentPath(name) + "/environments", DeploymentEnvironments.class)
                 .map(DeploymentEnvironments::environments)
                 .orElse(List.of());
     }
@@ -154,10 +157,10 @@ public final class DeploymentClient {
     }
 
     private Optional<DeploymentHistory> findHistory(String name) {
-        return find(path(name) + "/history" + environmentQuery(), DeploymentHistory.class);
+        return getIfOk(deploymentPath(name) + "/history" + environmentQuery(), DeploymentHistory.class);
     }
 
-    private <T> Optional<T> find(String path, Class<T> type) {
+    private <T> Optional<T> getIfOk(String path, Class<T> type) {
         Response response = connection.send(path, null);
         return response.status() == HttpURLConnection.HTTP_OK
                 ? Optional.of(connection.read(response, type))
@@ -166,6 +169,7 @@ public final class DeploymentClient {
 
     /** Executes {@code pause}, {@code resume}, {@code rollback}, {@code verify}, {@code repair} or {@code remove}. */
     public DeploymentReport command(String name, String verb, Record request) {
-        return connection.postDeferred(path(name) + "/" + verb + environmentQuery(), request, DeploymentReport.class);
+        return connection.postDeferred(
+                deploymentPath(name) + "/" + verb + environmentQuery(), request, DeploymentReport.class);
     }
 }

@@ -47,28 +47,31 @@ final class HttpsEndpoint {
     }
 
     private final URL origin;
-    private final SSLSocketFactory sockets;
+    private final SSLSocketFactory socketFactory;
     private final boolean isPinned;
 
     /**
-     * @param pinned a socket factory that verifies the server, including its name; empty to use the JVM's default verification
-     * @param notes receives warnings about the proxy variables
+     * @param pinnedFactory a socket factory that verifies the server, including its name; empty to use the JVM's default verification
+     * @param warnings receives warnings about the proxy variables
      */
     HttpsEndpoint(
-            URL origin, Optional<SSLSocketFactory> pinned, Map<String, String> environment, Consumer<String> notes) {
+            URL origin,
+            Optional<SSLSocketFactory> pinnedFactory,
+            Map<String, String> environment,
+            Consumer<String> warnings) {
         InetSocketAddress target = InetSocketAddress.createUnresolved(
                 origin.getHost().replaceAll("^\\[|]$", ""),
                 origin.getPort() < 0 ? origin.getDefaultPort() : origin.getPort());
         // As in curl and Go, the proxy for plain HTTP is not used for TLS.
         Map<String, String> variables = new HashMap<>(environment);
         variables.remove("http_proxy");
-        Optional<HttpProxy> proxy = ProxyVariables.read(variables, List.of(), List.of(target), notes).stream()
+        Optional<HttpProxy> proxy = ProxyVariables.read(variables, List.of(), List.of(target), warnings).stream()
                 .findFirst()
                 .flatMap(settings -> settings.proxyFor(target));
         this.origin = origin;
-        this.isPinned = pinned.isPresent();
-        this.sockets = new TunnelSocketFactory(
-                pinned.orElseGet(HttpsURLConnection::getDefaultSSLSocketFactory), target, proxy);
+        this.isPinned = pinnedFactory.isPresent();
+        this.socketFactory = new TunnelSocketFactory(
+                pinnedFactory.orElseGet(HttpsURLConnection::getDefaultSSLSocketFactory), target, proxy);
     }
 
     /** Parses a URL, which may be relative to {@code base}. */
@@ -91,7 +94,7 @@ final class HttpsEndpoint {
         HttpURLConnection connection =
                 (HttpURLConnection) url(origin, request.target()).openConnection(Proxy.NO_PROXY);
         if (connection instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(sockets);
+            https.setSSLSocketFactory(socketFactory);
             if (isPinned) {
                 https.setHostnameVerifier((_, _) -> true);
             }

@@ -35,11 +35,11 @@ public final class ImageClient {
     /**
      * Uploads an archive, and returns when the node has recorded its tags.
      *
-     * @param name describes the archive in error messages
+     * @param archiveLabel describes the archive in error messages
      */
-    public PushReport push(Archive archive, String name, ImageRequest request) {
+    public PushReport push(Archive archive, String archiveLabel, ImageRequest request) {
         if (connection.remote().isPresent()) {
-            return pushRemotely(archive, name, request);
+            return pushRemotely(archive, archiveLabel, request);
         }
         String target = "/v1/images/push?pin=" + request.pin()
                 + UrlText.parameter("tags", String.join(",", request.tags()))
@@ -48,10 +48,10 @@ public final class ImageClient {
                 + (request.allMembers() ? "&allMembers=true" : "")
                 + (request.keep().isPresent() ? "&keep=" + request.keep().getAsInt() : "")
                 + (request.maxFailures() > 0 ? "&maxFailures=" + request.maxFailures() : "");
-        return connection.upload(target, archive.content(), PushReport.class, "cannot push " + name);
+        return connection.upload(target, archive.content(), PushReport.class, "cannot push " + archiveLabel);
     }
 
-    private PushReport pushRemotely(Archive archive, String name, ImageRequest request) {
+    private PushReport pushRemotely(Archive archive, String archiveLabel, ImageRequest request) {
         Function<String, Record> body = id -> new PushUploadRequest(
                 id,
                 request.tags(),
@@ -61,17 +61,17 @@ public final class ImageClient {
                 request.keep().stream().boxed().findFirst(),
                 request.pin(),
                 Optional.of(request.maxFailures()).filter(count -> count > 0));
-        return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.PUSH, "", name)
+        return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.PUSH, "", archiveLabel)
                 .execute(
-                        () -> UploadSource.archive(name, archive),
-                        content -> ArchiveRepositories.of(content, request.tags(), this::name),
+                        () -> UploadSource.archive(archiveLabel, archive),
+                        content -> ArchiveRepositories.of(content, request.tags(), this::nameOnNode),
                         "/v1/images/push",
                         body,
                         PushReport.class);
     }
 
     /** Returns an image's name without the node's remote address, with which the user may have prefixed it. */
-    public PushedName name(PushedName typed) {
+    public PushedName nameOnNode(PushedName typed) {
         return connection.nameOnNode(typed);
     }
 
@@ -80,9 +80,9 @@ public final class ImageClient {
     }
 
     /** Asks the members for the status of the push with this ID. With {@code byDigest}, a tag that now names another image is not a failure. */
-    public PushReport status(String push, boolean byDigest) {
+    public PushReport status(String pushId, boolean byDigest) {
         return connection.poll(
-                "/v1/images/pushes/" + UrlText.segment(push) + (byDigest ? "?by=digest" : ""), PushReport.class);
+                "/v1/images/pushes/" + UrlText.segment(pushId) + (byDigest ? "?by=digest" : ""), PushReport.class);
     }
 
     /** Removes an image, or all tags of its repository, and returns the removed images. */

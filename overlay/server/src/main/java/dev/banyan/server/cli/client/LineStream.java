@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 /** An open response of newline-delimited JSON. Read it once, with {@link #forEach}. */
 public final class LineStream {
     private final InputStream body;
-    private final String name;
+    private final String description;
 
     /** Consumes the lines of a stream. */
     @FunctionalInterface
@@ -23,9 +23,9 @@ public final class LineStream {
         boolean handle(String line) throws IOException;
     }
 
-    LineStream(InputStream body, String name) {
+    LineStream(InputStream body, String description) {
         this.body = body;
-        this.name = name;
+        this.description = description;
     }
 
     /**
@@ -57,7 +57,7 @@ public final class LineStream {
             return true;
         } catch (IOException e) {
             throw new CommandFailedException(
-                    name + " was interrupted: " + e.getMessage()
+                    description + " was interrupted: " + e.getMessage()
                             + "; the node may have stopped or rejoined its cluster",
                     e);
         }

@@ -249,10 +249,11 @@ final class LocalConnection extends AdminConnection {
                         + address.config() + " is the configuration of the node at that address");
             }
             String error = Json.read(body, ErrorBody.class).error();
-            boolean isOlder =
+            boolean isNodeOlder =
                     error.startsWith("unknown parameter") || error.startsWith("the body has an unknown field");
             return new CommandFailedException("the node at " + address.hostAndPort()
-                    + (isOlder ? " is older than this command; upgrade or restart it. It" : "") + " returned an error: "
+                    + (isNodeOlder ? " is older than this command; upgrade or restart it. It" : "")
+                    + " returned an error: "
                     + error);
         } catch (IOException e) {
             return notANode(status, e);

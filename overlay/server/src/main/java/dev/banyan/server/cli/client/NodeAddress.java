@@ -41,16 +41,16 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
         Config settings = overrides.isEmpty()
                 ? NodeConfig.readQuickly(config)
                 : NodeConfig.load(config, overrides).config();
-        String state = settings.getString(STATE_DIRECTORY_KEY);
-        if (state.isEmpty()) {
+        String stateDirectory = settings.getString(STATE_DIRECTORY_KEY);
+        if (stateDirectory.isEmpty()) {
             throw new ConfigException.Generic(config + ": " + STATE_DIRECTORY_KEY
                     + " is not set; set it, because commands read the admin token from that directory");
         }
         int port = settings.getInt(PORT_KEY);
         String address = port == 0
-                ? recordedAddress(config, Path.of(state, "admin.address"))
+                ? readAddressFile(config, Path.of(stateDirectory, "admin.address"))
                 : connectableHost(settings.getString(HOST_KEY)) + ":" + port;
-        return new NodeAddress(config, address, Path.of(state, "admin.token"));
+        return new NodeAddress(config, address, Path.of(stateDirectory, "admin.token"));
     }
 
     /** Replaces a wildcard address with loopback. */
@@ -68,7 +68,7 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
         return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 
-    private static String recordedAddress(Path config, Path file) {
+    private static String readAddressFile(Path config, Path file) {
         String address;
         try {
             address = Files.readString(file).strip();

@@ -56,10 +56,10 @@ final class RemoteConnection extends AdminConnection {
     /** @param tokenSource describes where the token is from, for messages */
     RemoteConnection(AccessToken token, String tokenSource, Console console) {
         Consumer<String> notes = note -> console.note("banyan: " + note);
-        Set<String> warned = ConcurrentHashMap.newKeySet();
+        Set<String> shownWarnings = ConcurrentHashMap.newKeySet();
         this.retries = new RetryPolicy(System::nanoTime, Waiting::pause, notes);
         this.transport = new RemoteTransport(token, console.environment(), retries::readTimeout, warning -> {
-            if (warned.add(warning)) {
+            if (shownWarnings.add(warning)) {
                 notes.accept(warning);
             }
         });
@@ -108,7 +108,7 @@ final class RemoteConnection extends AdminConnection {
     }
 
     /** Returns an idempotency key for one request and its retries. */
-    static String newRequestKey() {
+    static String newIdempotencyKey() {
         return UUID.randomUUID().toString();
     }
 
@@ -116,15 +116,15 @@ final class RemoteConnection extends AdminConnection {
     Response exchange(String target, @Nullable Object body) {
         return body == null
                 ? send(new HttpsEndpoint.Request("GET", target, Map.of(), new byte[0]))
-                : post(target, (Record) body, newRequestKey());
+                : post(target, (Record) body, newIdempotencyKey());
     }
 
     /** Posts JSON. Of all requests with the same key, the node executes only one. */
-    Response post(String target, Record body, String requestKey) {
+    Response post(String target, Record body, String idempotencyKey) {
         return send(new HttpsEndpoint.Request(
                 "POST",
                 target,
-                Map.of("Content-Type", "application/json", "Idempotency-Key", requestKey),
+                Map.of("Content-Type", "application/json", "Idempotency-Key", idempotencyKey),
                 RequestWriter.write(body).getBytes(StandardCharsets.UTF_8)));
     }
 

@@ -47,13 +47,13 @@ final class RemoteTransport {
     private final CiJob job;
     private final Supplier<Duration> readTimeout;
     private final Consumer<String> notes;
-    private final List<HttpsEndpoint> routes = new ArrayList<>();
+    private final List<HttpsEndpoint> endpoints = new ArrayList<>();
 
     /** The index of the endpoint that responded most recently. */
     private volatile int preferred;
 
     /** For an OIDC grant, the token that the node issued in exchange for the CI job's JWT. Guarded by this object. */
-    private @Nullable String session;
+    private @Nullable String sessionToken;
 
     RemoteTransport(
             AccessToken token,
@@ -69,7 +69,7 @@ final class RemoteTransport {
         for (String address : token.addresses()) {
             try {
                 URL origin = HttpsEndpoint.url(null, "https://" + address);
-                routes.add(new HttpsEndpoint(origin, Optional.of(tls), environment, notes));
+                endpoints.add(new HttpsEndpoint(origin, Optional.of(tls), environment, notes));
             } catch (MalformedURLException e) {
                 throw new CommandFailedException(
                         "the token has the invalid address '" + address + "'; create another token", e);
@@ -93,7 +93,7 @@ final class RemoteTransport {
 
     /** The {@code host:port} that responded most recently, or the first address if none has responded. */
     String address() {
-        return routes.get(preferred).address();
+        return endpoints.get(preferred).address();
     }
 
     /** Returns the response, whatever its status. Creates or renews the OIDC session, or returns the node's refusal. */
@@ -103,29 +103,29 @@ final class RemoteTransport {
             if (refusal.isPresent()) {
                 return refusal.get();
             }
-            String used = credential();
-            Response response = sendToAnyAddress(request.withHeader("Authorization", "Bearer " + used));
+            String bearerToken = credential();
+            Response response = sendToAnyAddress(request.withHeader("Authorization", "Bearer " + bearerToken));
             if (response.status() != HttpURLConnection.HTTP_UNAUTHORIZED || !mayRenew) {
                 return response;
             }
-            forgetSession(used);
+            forgetSession(bearerToken);
         }
     }
 
     /** The bearer token, which is a secret. For an OIDC grant, it is the session token once a request has succeeded. */
     synchronized String credential() {
-        return session == null ? token.encode() : session;
+        return sessionToken == null ? token.encode() : sessionToken;
     }
 
     private synchronized void forgetSession(String expired) {
-        if (expired.equals(session)) {
-            session = null;
+        if (expired.equals(sessionToken)) {
+            sessionToken = null;
         }
     }
 
     /** Creates a session if the grant needs one. Returns the response only if the node refuses. */
     private synchronized Optional<Response> ensureSession() throws IOException {
-        if (token.secret().isPresent() || session != null) {
+        if (token.secret().isPresent() || sessionToken != null) {
             return Optional.empty();
         }
         String jwt = job.idToken(token.grant(), notes);
@@ -137,25 +137,25 @@ final class RemoteTransport {
         if (!response.isSuccess()) {
             return Optional.of(response);
         }
-        session = Json.read(response.body(), Session.class).token();
+        sessionToken = Json.read(response.body(), Session.class).token();
         return Optional.empty();
     }
 
     private Response sendToAnyAddress(HttpsEndpoint.Request request) throws UnreachableException {
-        HttpsEndpoint.Request named =
+        HttpsEndpoint.Request withJobHeader =
                 job.urlOrId().map(url -> request.withHeader("Banyan-Job", url)).orElse(request);
         List<String> failures = new ArrayList<>();
         boolean isPermanent = true;
         int first = preferred;
-        for (int attempt = 0; attempt < routes.size(); attempt++) {
-            int index = (first + attempt) % routes.size();
-            HttpsEndpoint route = routes.get(index);
+        for (int attempt = 0; attempt < endpoints.size(); attempt++) {
+            int index = (first + attempt) % endpoints.size();
+            HttpsEndpoint endpoint = endpoints.get(index);
             try {
-                Response response = route.send(named, readTimeout.get());
+                Response response = endpoint.send(withJobHeader, readTimeout.get());
                 preferred = index;
                 return response;
             } catch (IOException e) {
-                failures.add(route.address() + " (" + HttpsEndpoint.describe(e) + ")");
+                failures.add(endpoint.address() + " (" + HttpsEndpoint.describe(e) + ")");
                 isPermanent &= HttpsEndpoint.isPermanent(e);
             }
         }

@@ -96,8 +96,9 @@ final class RetryPolicy {
             outageStartNanos = Optional.of(nanoClock.getAsLong());
             return Optional.of(FIRST_INTERVAL);
         }
-        Duration usual = hasResponded ? OUTAGE_TIMEOUT : FIRST_CONTACT_TIMEOUT;
-        Duration limit = timeLimit.filter(given -> given.compareTo(usual) < 0).orElse(usual);
+        Duration defaultLimit = hasResponded ? OUTAGE_TIMEOUT : FIRST_CONTACT_TIMEOUT;
+        Duration limit =
+                timeLimit.filter(given -> given.compareTo(defaultLimit) < 0).orElse(defaultLimit);
         if (since(outageStartNanos.get()).compareTo(limit) >= 0) {
             return Optional.empty();
         }

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * that the node can end an upload whose input has paused.
  */
 final class StreamingPut {
-    private static final int PART_BYTES = 256 * 1024;
+    private static final int CHUNK_BYTES = 256 * 1024;
 
     /** The size of an HTTP chunk header: the length as six hexadecimal digits, and CRLF. */
     private static final int CHUNK_HEADER_BYTES = 8;
@@ -82,20 +82,20 @@ final class StreamingPut {
     }
 
     private static void sendBody(InputStream content, Socket socket, AtomicReference<IOException> readFailure) {
-        byte[] part = new byte[CHUNK_HEADER_BYTES + PART_BYTES + 2];
+        byte[] chunk = new byte[CHUNK_HEADER_BYTES + CHUNK_BYTES + 2];
         try {
             for (int count = -1; count != 0; ) {
                 try {
-                    count = content.readNBytes(part, CHUNK_HEADER_BYTES, PART_BYTES);
+                    count = content.readNBytes(chunk, CHUNK_HEADER_BYTES, CHUNK_BYTES);
                 } catch (IOException | RuntimeException e) {
                     readFailure.set(new IOException(e.getMessage(), e));
                     socket.close();
                     return;
                 }
-                System.arraycopy(ascii(HexFormat.of().toHexDigits(count, 6) + "\r\n"), 0, part, 0, CHUNK_HEADER_BYTES);
-                part[CHUNK_HEADER_BYTES + count] = '\r';
-                part[CHUNK_HEADER_BYTES + count + 1] = '\n';
-                socket.getOutputStream().write(part, 0, CHUNK_HEADER_BYTES + count + 2);
+                System.arraycopy(ascii(HexFormat.of().toHexDigits(count, 6) + "\r\n"), 0, chunk, 0, CHUNK_HEADER_BYTES);
+                chunk[CHUNK_HEADER_BYTES + count] = '\r';
+                chunk[CHUNK_HEADER_BYTES + count + 1] = '\n';
+                socket.getOutputStream().write(chunk, 0, CHUNK_HEADER_BYTES + count + 2);
             }
         } catch (IOException e) {
             // The connection has ended. The reading thread gets the node's error response, or the same failure.

@@ -30,13 +30,13 @@ public final class TopicClient {
             MessageSource messages,
             Map<String, String> parameters,
             Consumer<PublishReport.OfMessage> onAcknowledged) {
-        String target = target(topic, "publish", parameters);
+        String path = requestPath(topic, "publish", parameters);
         return WebSocketUpload.send(
-                connection, target, messages, json -> publishResult(json, onAcknowledged), "publishing failed");
+                connection, path, messages, json -> handleReport(json, onAcknowledged), "publishing failed");
     }
 
     /** Passes the report's receipts to the listener. Returns the report if it is the final one, otherwise null. */
-    private static @Nullable PublishReport publishResult(String json, Consumer<PublishReport.OfMessage> onAcknowledged)
+    private static @Nullable PublishReport handleReport(String json, Consumer<PublishReport.OfMessage> onAcknowledged)
             throws IOException {
         PublishReport report = Json.read(json, PublishReport.class);
         if (report.receipts() != null) {
@@ -55,16 +55,17 @@ public final class TopicClient {
 
     /** Subscribes to a topic, with the given query parameters and request headers. */
     public LineStream subscribe(String topic, Map<String, String> parameters, Map<String, String> headers) {
-        return connection.openLineStream(target(topic, "messages", parameters), "the subscription", headers);
+        return connection.openLineStream(requestPath(topic, "messages", parameters), "the subscription", headers);
     }
 
     /** Acknowledges a durable subscription's messages, up to the one with this {@code ack} value. {@code end} ends the subscription. */
     public void acknowledge(String topic, String durableName, @Nullable String ack, boolean end) {
         connection.post(
-                target(topic, "ack", Map.of("durable", durableName)), new AckRequest(Optional.ofNullable(ack), end));
+                requestPath(topic, "ack", Map.of("durable", durableName)),
+                new AckRequest(Optional.ofNullable(ack), end));
     }
 
-    private static String target(String topic, String action, Map<String, String> parameters) {
+    private static String requestPath(String topic, String action, Map<String, String> parameters) {
         return "/v1/topics/" + UrlText.segment(topic) + "/" + action
                 + parameters.entrySet().stream()
                         .map(parameter -> parameter.getKey() + "=" + UrlText.encoded(parameter.getValue()))

@@ -122,14 +122,14 @@ public final class TransferClient {
         return progress(id, false);
     }
 
-    /** As {@link #progress(String)}. With {@code awaitsEnd}, the node waits up to {@link #LONG_POLL_WAIT} for the transfer to end. */
-    public SendReport progress(String id, boolean awaitsEnd) {
+    /** As {@link #progress(String)}. With {@code longPolls}, the node waits up to {@link #LONG_POLL_WAIT} for the transfer to end. */
+    public SendReport progress(String id, boolean longPolls) {
         long startNanos = System.nanoTime();
         while (true) {
             boolean mayRetry = System.nanoTime() - startNanos < RETRY_TIMEOUT.toNanos();
             try {
                 Response response =
-                        connection.longPoll("/v1/transfers/" + id, awaitsEnd ? LONG_POLL_WAIT : Duration.ZERO);
+                        connection.longPoll("/v1/transfers/" + id, longPolls ? LONG_POLL_WAIT : Duration.ZERO);
                 if (!mayRetry || response.status() != HttpURLConnection.HTTP_UNAVAILABLE) {
                     return connection.read(response, SendReport.class);
                 }

@@ -105,14 +105,14 @@ final class TunnelSocketFactory extends SSLSocketFactory {
             }
         }
 
-        private void tunnel(HttpProxy through, int timeoutMillis) throws IOException {
-            InetSocketAddress address = through.address();
+        private void tunnel(HttpProxy httpProxy, int timeoutMillis) throws IOException {
+            InetSocketAddress address = httpProxy.address();
             try {
                 super.connect(new InetSocketAddress(address.getHostString(), address.getPort()), timeoutMillis);
             } catch (IOException e) {
-                throw ProxyException.unreachable(through, HttpsEndpoint.describe(e));
+                throw ProxyException.unreachable(httpProxy, HttpsEndpoint.describe(e));
             }
-            ConnectExchange exchange = new ConnectExchange(through, target);
+            ConnectExchange exchange = new ConnectExchange(httpProxy, target);
             setSoTimeout(timeoutMillis);
             getOutputStream().write(exchange.request());
             try {
@@ -136,7 +136,7 @@ final class TunnelSocketFactory extends SSLSocketFactory {
                 public void write(byte[] bytes, int from, int length) throws IOException {
                     CompletableFuture<Boolean> written = new CompletableFuture<>();
                     var _ = written.completeOnTimeout(false, WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                            .thenAccept(TunnelSocket.this::closeUnless);
+                            .thenAccept(TunnelSocket.this::closeUnlessWritten);
                     try {
                         out.write(bytes, from, length);
                     } finally {
@@ -146,7 +146,7 @@ final class TunnelSocketFactory extends SSLSocketFactory {
             };
         }
 
-        private void closeUnless(boolean isWritten) {
+        private void closeUnlessWritten(boolean isWritten) {
             try {
                 if (!isWritten) {
                     close();

@@ -45,7 +45,7 @@ final class Uploader {
     private static final int ATTEMPTS_MAX = 10;
 
     /** Without a terminal, only an upload of at least this size prints its progress. */
-    private static final long LOGGED_BYTES_MIN = 16 * 1024 * 1024;
+    private static final long PROGRESS_LOG_BYTES_MIN = 16 * 1024 * 1024;
 
     /** Batches grow only while a batch takes less time than this, so that a slow uplink stays within the node's timeout. */
     private static final Duration QUICK_BATCH_TIME = Duration.ofSeconds(2);
@@ -94,7 +94,7 @@ final class Uploader {
         try (UploadSource source = opener.open()) {
             ChunkIndex index = ChunkIndex.of(source.content());
             UploadRequest description = describe(source, names.apply(source.content()), index);
-            String requestKey = RemoteConnection.newRequestKey();
+            String requestKey = RemoteConnection.newIdempotencyKey();
             connection.retries().startClock();
             for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
                 try {
@@ -172,18 +172,18 @@ final class Uploader {
         return state.id();
     }
 
-    /** Sends the given chunks to the URL path {@code upload}, and returns their size after compression. */
-    private long send(String upload, SourceContent content, ChunkIndex index, BitSet chunks, long totalBytes)
+    /** Sends the given chunks to the URL path {@code uploadPath}, and returns their size after compression. */
+    private long send(String uploadPath, SourceContent content, ChunkIndex index, BitSet chunks, long totalBytes)
             throws IOException {
         BlockingQueue<Integer> unsent =
                 new LinkedBlockingQueue<>(chunks.stream().boxed().toList());
         ExecutorService threads =
                 Executors.newFixedThreadPool(REQUESTS_IN_FLIGHT, task -> Threads.daemon("banyan-upload", task));
         CompletionService<SentBatch> batches = new ExecutorCompletionService<>(threads);
-        try (Progress progress = totalBytes < LOGGED_BYTES_MIN
+        try (Progress progress = totalBytes < PROGRESS_LOG_BYTES_MIN
                 ? connection.console().progress("uploading", totalBytes)
                 : connection.console().progressOrLog("uploading", totalBytes, "")) {
-            Callable<SentBatch> batch = () -> sendBatch(upload, content, index, unsent);
+            Callable<SentBatch> batch = () -> sendBatch(uploadPath, content, index, unsent);
             for (int request = 0; request < REQUESTS_IN_FLIGHT; request++) {
                 var _ = batches.submit(batch);
             }
@@ -213,7 +213,7 @@ final class Uploader {
                 throw failure;
             }
             // The content is unreadable or has changed, so this upload can never be completed.
-            connection.send(new HttpsEndpoint.Request("DELETE", upload, Map.of(), new byte[0]));
+            connection.send(new HttpsEndpoint.Request("DELETE", uploadPath, Map.of(), new byte[0]));
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
         } catch (InterruptedException e) {
             throw CommandFailedException.interrupted(e);
@@ -224,7 +224,8 @@ final class Uploader {
         }
     }
 
-    private SentBatch sendBatch(String upload, SourceContent content, ChunkIndex index, BlockingQueue<Integer> unsent)
+    private SentBatch sendBatch(
+            String uploadPath, SourceContent content, ChunkIndex index, BlockingQueue<Integer> unsent)
             throws IOException {
         List<Integer> batch = new ArrayList<>();
         if (unsent.drainTo(batch, ChunkBatch.chunksPerBatch(index, batchBytes)) == 0) {
@@ -232,12 +233,12 @@ final class Uploader {
         }
         long startNanos = System.nanoTime();
         byte[] body = ChunkBatch.encode(content, index, batch);
-        Response response = connection.send(
-                new HttpsEndpoint.Request("PUT", upload + "/chunks", Map.of("Content-Type", "application/gzip"), body));
-        int offered =
+        Response response = connection.send(new HttpsEndpoint.Request(
+                "PUT", uploadPath + "/chunks", Map.of("Content-Type", "application/gzip"), body));
+        int nodeLimitBytes =
                 connection.readDeferred(requireNotLost(response), Stored.class).batchBytes();
         boolean wasQuick = System.nanoTime() - startNanos < QUICK_BATCH_TIME.toNanos();
-        batchBytes = Math.max(ChunkBatch.BASIC_CONTENT_BYTES, wasQuick ? offered : 0);
+        batchBytes = Math.max(ChunkBatch.BASIC_CONTENT_BYTES, wasQuick ? nodeLimitBytes : 0);
         return new SentBatch(batch.stream().mapToLong(index::length).sum(), body.length);
     }
 }

@@ -24,11 +24,11 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
     public static final int MESSAGE_BYTES_MAX = 1 << 28;
 
     private static final long FINAL_REPORT_WAIT_MILLIS = 2000;
-    private static final String END = "{\"end\":true}";
+    private static final String END_MESSAGE = "{\"end\":true}";
 
     private final ReportParser<R> parser;
     private final CompletableFuture<R> result = new CompletableFuture<>();
-    private final StringBuilder report = new StringBuilder();
+    private final StringBuilder partialReport = new StringBuilder();
 
     public interface MessageSource {
         /** Passes every message to the sink, blocking as necessary. */
@@ -68,12 +68,12 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
             MessageSource messages,
             ReportParser<R> parser,
             String errorPrefix) {
-        WebSocketUpload<R> socket = new WebSocketUpload<>(parser);
-        WebSocket open = connection.openWebSocket(target, socket);
+        WebSocketUpload<R> upload = new WebSocketUpload<>(parser);
+        WebSocket webSocket = connection.openWebSocket(target, upload);
 
-        Threads.daemon("banyan-sender", () -> socket.send(open, messages)).start();
+        Threads.daemon("banyan-sender", () -> upload.send(webSocket, messages)).start();
         try {
-            return socket.result.get();
+            return upload.result.get();
         } catch (InterruptedException e) {
             throw CommandFailedException.interrupted(e);
         } catch (ExecutionException e) {
@@ -82,14 +82,14 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
                             + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
                     e);
         } finally {
-            open.abort();
+            webSocket.abort();
         }
     }
 
-    private void send(WebSocket open, MessageSource messages) {
+    private void send(WebSocket webSocket, MessageSource messages) {
         try {
-            messages.sendTo(message -> awaitSent(open.sendBinary(ByteBuffer.wrap(message), true)));
-            awaitSent(open.sendText(END, true));
+            messages.sendTo(message -> awaitSent(webSocket.sendBinary(ByteBuffer.wrap(message), true)));
+            awaitSent(webSocket.sendText(END_MESSAGE, true));
         } catch (ConnectionLostException e) {
             // The node's own error report is more informative, and may still be in transit.
             CompletableFuture.delayedExecutor(FINAL_REPORT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
@@ -116,21 +116,21 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
     }
 
     @Override
-    public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
-        report.append(text);
+    public @Nullable CompletionStage<?> onText(WebSocket webSocket, CharSequence text, boolean last) {
+        partialReport.append(text);
         if (last) {
-            onReport(report.toString());
-            report.setLength(0);
+            onReport(partialReport.toString());
+            partialReport.setLength(0);
         }
-        from.request(1);
+        webSocket.request(1);
         return null;
     }
 
     private void onReport(String text) {
         try {
-            R end = parser.parse(text);
-            if (end != null) {
-                result.complete(end);
+            R finalResult = parser.parse(text);
+            if (finalResult != null) {
+                result.complete(finalResult);
             }
         } catch (IOException e) {
             result.completeExceptionally(e);
@@ -138,13 +138,13 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
     }
 
     @Override
-    public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
+    public @Nullable CompletionStage<?> onClose(WebSocket webSocket, int status, String reason) {
         result.completeExceptionally(new IOException("the node closed the connection before the upload was complete"));
         return null;
     }
 
     @Override
-    public void onError(WebSocket from, Throwable error) {
+    public void onError(WebSocket webSocket, Throwable error) {
         result.completeExceptionally(new ConnectionLostException(error));
     }
 }

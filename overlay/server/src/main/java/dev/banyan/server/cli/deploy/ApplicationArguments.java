@@ -31,12 +31,14 @@ final class ApplicationArguments {
         if (noImages && !images.isEmpty()) {
             throw new IllegalArgumentException("--image and --no-images contradict each other; omit one");
         }
-        DeployOptions hooked = noHooks
+        DeployOptions optionsWithHooks = noHooks
                 ? given.withHooks(Map.of())
                 : project.flatMap(ProjectFile::hooks).map(given::withHooks).orElse(given);
         return noImages || !images.isEmpty()
-                ? hooked.withImages(normalized(images))
-                : project.flatMap(ProjectFile::images).map(hooked::withImages).orElse(hooked);
+                ? optionsWithHooks.withImages(normalized(images))
+                : project.flatMap(ProjectFile::images)
+                        .map(optionsWithHooks::withImages)
+                        .orElse(optionsWithHooks);
     }
 
     /** Normalizes image names. Accepts the forms that {@code image push} and {@code docker pull} accept. */

@@ -110,7 +110,7 @@ final class DeployArguments {
         if ((allMembers || !where.isEmpty())
                 && confirmation.isNeeded(console)
                 && client.currentGeneration(name)
-                        .filter(head -> !head.selector().equals(String.join(",", where)))
+                        .filter(current -> !current.selector().equals(String.join(",", where)))
                         .isPresent()) {
             request.plan().get().selectorChange().ifPresent(change -> {
                 confirmation.require(console, change);

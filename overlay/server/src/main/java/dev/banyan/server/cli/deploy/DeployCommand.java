@@ -88,7 +88,7 @@ public final class DeployCommand implements Runnable {
                     .ifPresent(other -> console.note("banyan: ignoring " + other.file() + ", which describes "
                             + other.name() + ", not " + name));
         }
-        Path path = path(project.flatMap(ProjectFile::path));
+        Path path = contentPath(project.flatMap(ProjectFile::path));
         String deploymentName =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
         // Without --name, the project file supplies the name. Refuse if FILE may not be that project's content.
@@ -122,7 +122,7 @@ public final class DeployCommand implements Runnable {
                 client.prepareDeployment(path, deploymentName, options));
     }
 
-    private Path path(Optional<Path> projectPath) {
+    private Path contentPath(Optional<Path> projectPath) {
         if (file == null) {
             return projectPath.orElseThrow(
                     () -> new UsageException("FILE is missing; name it, or set 'path' in " + ProjectFile.FILE_NAME));

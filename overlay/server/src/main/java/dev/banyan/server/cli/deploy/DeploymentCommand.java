@@ -83,17 +83,17 @@ public final class DeploymentCommand {
                 paramLabel = "NAME",
                 arity = "0..1",
                 description = "The name of the deployment (default: that in the project file).")
-        private @Nullable String typed;
+        private @Nullable String givenName;
 
         @Mixin
-        private final ProjectFile.Locator projects = new ProjectFile.Locator();
+        private final ProjectFile.Locator projectLocator = new ProjectFile.Locator();
 
         String name() {
-            return projects.name(typed);
+            return projectLocator.name(givenName);
         }
 
         Optional<ProjectFile> project() {
-            return projects.find(typed);
+            return projectLocator.find(givenName);
         }
     }
 
@@ -132,7 +132,7 @@ public final class DeploymentCommand {
             },
             footer = {"banyan deployment list", "banyan deployment list --verify"})
     void list(@Mixin CheckOptions checks) {
-        report(null, checks);
+        showAndCheck(null, checks);
     }
 
     @Command(
@@ -143,15 +143,17 @@ public final class DeploymentCommand {
                 EXIT_CODE_HELP
             },
             footer = {"banyan deployment status shop --json", "banyan deployment status shop --verify"})
-    void status(@Mixin NameArgument named, @Mixin CheckOptions checks) {
-        report(named.name(), checks);
+    void status(@Mixin NameArgument nameArgument, @Mixin CheckOptions checks) {
+        showAndCheck(nameArgument.name(), checks);
     }
 
     /** Shows one deployment in detail, or lists all if the name is null. Verifies or repairs first if requested. */
-    private void report(@Nullable String name, CheckOptions checks) {
+    private void showAndCheck(@Nullable String name, CheckOptions checks) {
         DeploymentClient client = client();
         List<DeploymentReport> reports = (name == null ? client.list() : statuses(client, name))
-                .stream().map(report -> applyChecks(client, report, checks)).toList();
+                .stream()
+                        .map(report -> verifyOrRepairIfRequested(client, report, checks))
+                        .toList();
         if (json) {
             // For a named deployment, print only its default environment (whose name is empty) if it has one, for
             // scripts that are unaware of environments.
@@ -191,7 +193,8 @@ public final class DeploymentCommand {
                         .toList();
     }
 
-    private DeploymentReport applyChecks(DeploymentClient client, DeploymentReport report, CheckOptions checks) {
+    private DeploymentReport verifyOrRepairIfRequested(
+            DeploymentClient client, DeploymentReport report, CheckOptions checks) {
         if (checks.repair) {
             return monitor()
                     .await(client, client.command(report.name(), "repair", new EmptyRequest()), Optional.empty());
@@ -212,14 +215,14 @@ public final class DeploymentCommand {
                     report.name() + " was not verified, because no target responds; check 'banyan member list"
                             + node.asArguments() + "'");
         }
-        List<DeploymentReport.Member> bad = DeploymentText.troubledMembers(report);
-        if (!bad.isEmpty()) {
+        List<DeploymentReport.Member> troubled = DeploymentText.troubledMembers(report);
+        if (!troubled.isEmpty()) {
             throw new CommandFailedException(DeploymentText.title(report)
-                    + (bad.stream().allMatch(DeploymentReport.Member::unhealthy)
+                    + (troubled.stream().allMatch(DeploymentReport.Member::unhealthy)
                             ? " is unhealthy on "
                             : " is not intact on ")
-                    + DeploymentText.names(bad) + " ("
-                    + DeploymentText.cause(bad.getFirst()) + ")"
+                    + DeploymentText.formatNames(troubled) + " ("
+                    + DeploymentText.cause(troubled.getFirst()) + ")"
                     + (checks.repair
                             ? ""
                             : "; 'banyan deployment status " + DeploymentText.commandArguments(report) + " --repair"
@@ -234,16 +237,19 @@ public final class DeploymentCommand {
             List<DeploymentReport.Member> members = report.membersIn(state);
             if (!members.isEmpty()) {
                 throw new CommandFailedException(unverified
-                        + DeploymentText.names(members)
+                        + DeploymentText.formatNames(members)
                         + (state == DeploymentStatus.MemberState.REFUSED
                                 ? ": " + members.getFirst().detail()
                                 : " (" + state.name().toLowerCase(Locale.ROOT) + "); try again later"));
             }
         }
-        List<DeploymentReport.Member> named = report.membersIn(DeploymentStatus.MemberState.OFFLINE);
+        List<DeploymentReport.Member> listedOffline = report.membersIn(DeploymentStatus.MemberState.OFFLINE);
         int offline = report.count(DeploymentStatus.MemberState.OFFLINE);
         if (offline > 0) {
-            String text = unverified + (named.size() == offline ? DeploymentText.names(named) : offline + " members")
+            String text = unverified
+                    + (listedOffline.size() == offline
+                            ? DeploymentText.formatNames(listedOffline)
+                            : offline + " members")
                     + " (offline)";
             if (!ignoreOffline) {
                 throw new CommandFailedException(text + "; try again later, or pass --ignore-offline");
@@ -256,9 +262,9 @@ public final class DeploymentCommand {
             name = "pause",
             description = {"Pause a rollout.", "The current wave finishes, and no other starts."},
             footer = {"banyan deployment pause shop"})
-    void pause(@Mixin NameArgument named) {
-        String deployment = named.name();
-        show(client().command(deployment, "pause", new EmptyRequest()));
+    void pause(@Mixin NameArgument nameArgument) {
+        String deployment = nameArgument.name();
+        showSummary(client().command(deployment, "pause", new EmptyRequest()));
     }
 
     @Command(
@@ -269,7 +275,7 @@ public final class DeploymentCommand {
             },
             footer = {"banyan deployment resume shop"})
     void resume(
-            @Mixin NameArgument named,
+            @Mixin NameArgument nameArgument,
             @Option(
                             names = "--ignore-offline",
                             description = "Stop counting the targets that are offline now towards --min-reachable.")
@@ -282,7 +288,7 @@ public final class DeploymentCommand {
                     @Nullable
                     MigrationDecision migration,
             @Mixin WaitArguments wait) {
-        String deployment = named.name();
+        String deployment = nameArgument.name();
         ResumeRequest request =
                 new ResumeRequest(ignoreOffline, Optional.ofNullable(migration).map(MigrationDecision::name));
         DeploymentClient client = client();
@@ -298,8 +304,8 @@ public final class DeploymentCommand {
                 "Each deployment, rollback and removal is a generation. Two with the same number were started on different sides of a partition; the first one listed has won."
             },
             footer = {"banyan deployment history shop"})
-    void history(@Mixin NameArgument named) {
-        String deployment = named.name();
+    void history(@Mixin NameArgument nameArgument) {
+        String deployment = nameArgument.name();
         if (json) {
             console.printJson(client().history(deployment));
             return;
@@ -333,7 +339,9 @@ public final class DeploymentCommand {
             confirmation.require(
                     console,
                     "this deletes all versions of " + DeploymentText.title(report) + ", including the running one"
-                            + (report.members().isEmpty() ? "" : ", on " + DeploymentText.names(report.members())));
+                            + (report.members().isEmpty()
+                                    ? ""
+                                    : ", on " + DeploymentText.formatNames(report.members())));
         }
         DeploymentReport removed = client().command(deployment, "remove", new RemoveDeploymentRequest(deleteFiles));
         String selector = removed.generation().selector();
@@ -341,10 +349,10 @@ public final class DeploymentCommand {
             console.note("banyan: the files are deleted where " + selector
                     + " matches; members that only earlier selectors matched keep theirs");
         }
-        show(removed);
+        showSummary(removed);
     }
 
-    private void show(DeploymentReport report) {
+    private void showSummary(DeploymentReport report) {
         console.printResult(json, report, () -> List.of(DeploymentText.summary(report)));
     }
 }

@@ -27,21 +27,21 @@ import org.jspecify.annotations.Nullable;
 /** Formats deployments. A deployment's details fit on one screen, however many members it has. */
 final class DeploymentText {
     private static final int NAMES_MAX = 5;
-    private static final int CAUSES_MAX = 3;
+    private static final int NOTE_LINES_MAX = 3;
     private static final int WAVES_MAX = 8;
     private static final String UNHEALTHY = "unhealthy";
 
     private DeploymentText() {}
 
-    static String displayName(String constant) {
-        return constant.toLowerCase(Locale.ROOT).replace('_', ' ');
+    static String displayName(String enumName) {
+        return enumName.toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     private static String displayName(MemberState state) {
         return state == MemberState.WAITING ? "waiting for content" : displayName(state.name());
     }
 
-    static String version(String id) {
+    static String shortVersion(String id) {
         return id.isEmpty() ? "none" : VersionId.abbreviate(id);
     }
 
@@ -61,7 +61,7 @@ final class DeploymentText {
     }
 
     /** Maps the display name of each state to its number of members, in the order of the states. Omits states without members. */
-    private static Map<String, Integer> counts(DeploymentReport report) {
+    private static Map<String, Integer> countsByState(DeploymentReport report) {
         int unhealthy =
                 (int) report.members().stream().filter(Member::unhealthy).count();
         Map<String, Integer> counts = new LinkedHashMap<>();
@@ -78,16 +78,17 @@ final class DeploymentText {
     /** Returns lines naming the members that count as current although they run their own stable version, not the desired one. */
     static List<String> otherVersionNotes(DeploymentReport report) {
         return report.membersIn(MemberState.CURRENT).stream()
-                .filter(member -> !version(member.version()).equals(desiredVersion(report.generation())))
+                .filter(member -> !shortVersion(member.version()).equals(desiredVersion(report.generation())))
                 .collect(Collectors.groupingBy(Member::version, TreeMap::new, Collectors.toList()))
                 .entrySet()
                 .stream()
-                .limit(CAUSES_MAX)
-                .map(group -> "the stable version of " + names(group.getValue()) + " is " + version(group.getKey()))
+                .limit(NOTE_LINES_MAX)
+                .map(group -> "the stable version of " + formatNames(group.getValue()) + " is "
+                        + shortVersion(group.getKey()))
                 .toList();
     }
 
-    static String names(List<Member> members) {
+    static String formatNames(List<Member> members) {
         return Format.names(members.stream().map(Member::name).toList(), NAMES_MAX);
     }
 
@@ -111,7 +112,7 @@ final class DeploymentText {
 
     /** The number of members in each state, such as "3 current, 1 offline". */
     static String tally(DeploymentReport report) {
-        return counts(report).entrySet().stream()
+        return countsByState(report).entrySet().stream()
                 .map(count -> count.getValue() + " " + count.getKey())
                 .collect(Collectors.joining(", "));
     }
@@ -125,24 +126,24 @@ final class DeploymentText {
     /** The version that the members should run: the stable version if the rollout is rolling back or has been rolled back. */
     private static String desiredVersion(GenerationLine generation) {
         boolean isReverted = generation.state().endsWith("_BACK");
-        return version(isReverted ? generation.stableVersion() : generation.version());
+        return shortVersion(isReverted ? generation.stableVersion() : generation.version());
     }
 
     static Table table(List<DeploymentReport> reports) {
-        List<String> shown = new ArrayList<>(List.of("current", "staged", "failed", "drifted", "offline"));
-        if (reports.stream().anyMatch(report -> counts(report).containsKey(UNHEALTHY))) {
-            shown.add(UNHEALTHY);
+        List<String> stateColumns = new ArrayList<>(List.of("current", "staged", "failed", "drifted", "offline"));
+        if (reports.stream().anyMatch(report -> countsByState(report).containsKey(UNHEALTHY))) {
+            stateColumns.add(UNHEALTHY);
         }
         Table table = new Table().name("name").text("version", 0).text("state", 0);
-        shown.forEach(state -> table.figure(state, 0));
-        table.figure("other", 1).text("where", 2);
+        stateColumns.forEach(state -> table.number(state, 0));
+        table.number("other", 1).text("where", 2);
         for (DeploymentReport report : reports) {
             List<String> row = new ArrayList<>(List.of(
                     title(report),
                     desiredVersion(report.generation()),
                     displayName(report.generation().state())));
-            Map<String, Integer> counts = counts(report);
-            shown.forEach(state -> row.add(String.valueOf(Objects.requireNonNullElse(counts.remove(state), 0))));
+            Map<String, Integer> counts = countsByState(report);
+            stateColumns.forEach(state -> row.add(String.valueOf(Objects.requireNonNullElse(counts.remove(state), 0))));
             int others = counts.values().stream().mapToInt(Integer::intValue).sum();
             row.add(others == 0 ? "" : String.valueOf(others));
             row.add(report.generation().selector());
@@ -165,35 +166,37 @@ final class DeploymentText {
                 "version",
                 desiredVersion(generation)
                         + (generation.stableVersion().isEmpty()
-                                        || version(generation.stableVersion()).equals(desiredVersion(generation))
+                                        || shortVersion(generation.stableVersion())
+                                                .equals(desiredVersion(generation))
                                 ? ""
-                                : " (stable: " + version(generation.stableVersion()) + ")")));
+                                : " (stable: " + shortVersion(generation.stableVersion()) + ")")));
         rows.add(List.of(
                 "generation",
                 generation.number() + ": " + generation.action()
-                        + (generation.action().equals("rollback") ? " to " : " of ") + version(generation.version())
+                        + (generation.action().equals("rollback") ? " to " : " of ")
+                        + shortVersion(generation.version())
                         + " by " + generation.author() + " at " + generation.created()));
         if (!report.driver().equals(generation.author())) {
             rows.add(List.of("driver", report.driver() + ", which has taken over from " + generation.author()));
         }
-        rows.add(List.of("client", joined(generation.subject(), generation.job())));
+        rows.add(List.of("client", joinNonEmpty(generation.subject(), generation.job())));
         rows.add(List.of("message", generation.message()));
         rows.add(List.of("hooks", String.join(", ", report.hooks().keySet())));
         report.images().forEach(image -> rows.add(List.of("image", image)));
         SavingsText.of(report.savings()).ifPresent(text -> rows.add(List.of("transfer", text)));
         rows.add(List.of("where", generation.selector()));
-        rows.add(List.of("waves", report.wave() == 0 ? "" : waves(report)));
-        counts(report).forEach((state, count) -> {
+        rows.add(List.of("waves", report.wave() == 0 ? "" : describeWaves(report)));
+        countsByState(report).forEach((state, count) -> {
             List<Member> members = report.members().stream()
                     .filter(member -> displayName(member).equals(state))
                     .toList();
-            rows.add(List.of(state, count + (members.isEmpty() ? "" : ": " + names(members))));
+            rows.add(List.of(state, count + (members.isEmpty() ? "" : ": " + formatNames(members))));
         });
         rows.removeIf(row -> row.get(1).isEmpty());
         List<String> lines = new ArrayList<>(Columns.lines(Columns.left(2), rows));
         report.members().stream()
                 .filter(member -> !member.detail().isEmpty())
-                .limit(CAUSES_MAX)
+                .limit(NOTE_LINES_MAX)
                 .forEach(member -> lines.add(member.name() + ": " + cause(member)));
         lines.addAll(otherVersionNotes(report));
         // Show only the first failure log, because members usually fail alike. After a rollback, the logs are no longer
@@ -207,7 +210,7 @@ final class DeploymentText {
         return lines;
     }
 
-    private static String joined(@Nullable String first, @Nullable String second) {
+    private static String joinNonEmpty(@Nullable String first, @Nullable String second) {
         return Stream.of(first, second)
                 .filter(text -> text != null && !text.isEmpty())
                 .collect(Collectors.joining(" "));
@@ -219,19 +222,19 @@ final class DeploymentText {
                 .toList();
     }
 
-    private static String waves(DeploymentReport report) {
-        List<Integer> last = report.waveSizes()
+    private static String describeWaves(DeploymentReport report) {
+        List<Integer> latestSizes = report.waveSizes()
                 .subList(
                         Math.max(0, report.waveSizes().size() - WAVES_MAX),
                         report.waveSizes().size());
-        return report.wave() + ", with " + (last.size() < report.wave() ? "..., " : "")
-                + last.stream().map(String::valueOf).collect(Collectors.joining(", "))
-                + (last.equals(List.of(1)) ? " member" : " members");
+        return report.wave() + ", with " + (latestSizes.size() < report.wave() ? "..., " : "")
+                + latestSizes.stream().map(String::valueOf).collect(Collectors.joining(", "))
+                + (latestSizes.equals(List.of(1)) ? " member" : " members");
     }
 
     static Table history(DeploymentHistory history) {
         Table table = new Table()
-                .figure("generation", 0)
+                .number("generation", 0)
                 .text("action", 0)
                 .text("version", 0)
                 .text("state", 0)
@@ -240,21 +243,21 @@ final class DeploymentText {
                 .text("where", 1)
                 .text("message", 1);
         history.generations()
-                .forEach(one -> table.row(List.of(
-                        String.valueOf(one.number()),
-                        one.action(),
-                        version(one.version()),
-                        displayName(one.state()),
-                        Objects.requireNonNullElse(one.subject(), one.author()),
-                        one.created(),
-                        one.selector(),
-                        joined(one.message(), one.job()))));
+                .forEach(generation -> table.row(List.of(
+                        String.valueOf(generation.number()),
+                        generation.action(),
+                        shortVersion(generation.version()),
+                        displayName(generation.state()),
+                        Objects.requireNonNullElse(generation.subject(), generation.author()),
+                        generation.created(),
+                        generation.selector(),
+                        joinNonEmpty(generation.message(), generation.job()))));
         return table;
     }
 
     static List<String> plan(DeploymentPlan plan) {
         List<String> lines = new ArrayList<>();
-        lines.add(plan.name() + ": would deploy version " + version(plan.version()) + " ("
+        lines.add(plan.name() + ": would deploy version " + shortVersion(plan.version()) + " ("
                 + Format.bytes(plan.contentBytes()) + ") to "
                 + Format.count(plan.waves().stream().mapToInt(List::size).sum(), "member", "members") + ", of which "
                 + plan.lacking().size() + " must download it");

@@ -60,12 +60,12 @@ record ProjectFile(Path file, Config config) {
                 paramLabel = "FILE",
                 description = "The file with the application's name, environments and options (default: " + FILE_NAME
                         + " in the working directory or above it in the repository).")
-        private @Nullable Path given;
+        private @Nullable Path givenFile;
 
         /** The name from the command line, or else the name in the project file. */
-        String name(@Nullable String typed) {
-            return typed != null
-                    ? typed
+        String name(@Nullable String givenName) {
+            return givenName != null
+                    ? givenName
                     : find(null)
                             .map(ProjectFile::name)
                             .orElseThrow(() ->
@@ -77,8 +77,8 @@ record ProjectFile(Path file, Config config) {
          * name} is not null and differs from the name in the file.
          */
         Optional<ProjectFile> find(@Nullable String name) {
-            return given != null
-                    ? Optional.of(read(given))
+            return givenFile != null
+                    ? Optional.of(read(givenFile))
                     : search(Path.of("").toAbsolutePath())
                             .map(ProjectFile::read)
                             .filter(project -> name == null || name.equals(project.name()));
@@ -97,11 +97,11 @@ record ProjectFile(Path file, Config config) {
         }
         List<Path> upwards =
                 Stream.iterate(directory, Objects::nonNull, Path::getParent).toList();
-        long levelsToRoot = upwards.stream()
+        long levelsToGitRoot = upwards.stream()
                 .takeWhile(one -> !Files.exists(one.resolve(".git")))
                 .count();
         return upwards.stream()
-                .limit(levelsToRoot == upwards.size() ? 1 : levelsToRoot + 1)
+                .limit(levelsToGitRoot == upwards.size() ? 1 : levelsToGitRoot + 1)
                 .map(one -> one.resolve(FILE_NAME))
                 .filter(file ->
                         Files.exists(file) && (directory.equals(file.getParent()) || haveSameOwner(file, directory)))
@@ -210,17 +210,19 @@ record ProjectFile(Path file, Config config) {
      * @return the environment: the given one, or else the only one in the file; null if there is none
      */
     @Nullable
-    String applyTo(CommandSpec command, @Nullable String given) {
+    String applyTo(CommandSpec command, @Nullable String givenEnvironment) {
         SortedMap<String, Config> all = environments();
-        String environment = given == null && all.size() == 1 ? all.firstKey() : given;
+        String environment = givenEnvironment == null && all.size() == 1 ? all.firstKey() : givenEnvironment;
         Config environmentOptions = all.isEmpty()
                 ? ConfigFactory.empty()
                 : all.get(Objects.requireNonNullElse(environment, "").strip());
         if (environmentOptions == null) {
             throw new UsageException(file + " defines the environments " + String.join(", ", all.keySet())
-                    + (given == null ? "; name one with --environment" : ", but not '" + given + "'"));
+                    + (givenEnvironment == null
+                            ? "; name one with --environment"
+                            : ", but not '" + givenEnvironment + "'"));
         }
-        Set<String> decided = new HashSet<>();
+        Set<String> seenKeys = new HashSet<>();
         for (Config level : List.of(environmentOptions, topLevelOptions())) {
             parse(level).forEach((key, value) -> {
                 OptionSpec option = command.findOption(key);
@@ -228,7 +230,7 @@ record ProjectFile(Path file, Config config) {
                     option.setValue(Stream.concat(((List<?>) value).stream(), option.<List<?>>getValue().stream())
                             .toList());
                 } else if (option != null
-                        && decided.add(key)
+                        && seenKeys.add(key)
                         && !command.commandLine().getParseResult().hasMatchedOption(key)) {
                     option.setValue(value);
                 }

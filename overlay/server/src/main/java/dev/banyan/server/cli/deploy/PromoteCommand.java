@@ -26,7 +26,7 @@ final class PromoteCommand implements Runnable {
     private final Console console;
 
     @Mixin
-    private final DeploymentCommand.NameArgument named = new DeploymentCommand.NameArgument();
+    private final DeploymentCommand.NameArgument nameArgument = new DeploymentCommand.NameArgument();
 
     @Option(
             names = "--from",
@@ -71,8 +71,8 @@ final class PromoteCommand implements Runnable {
         if (parent.environmentDiffersFrom(to)) {
             throw new UsageException("--environment differs from --to; omit it");
         }
-        String deploymentName = named.name();
-        named.project().ifPresent(project -> project.applyTo(spec, to));
+        String deploymentName = nameArgument.name();
+        nameArgument.project().ifPresent(project -> project.applyTo(spec, to));
         DeployOptions options = arguments.options(
                 spec,
                 () -> keepVersions == null

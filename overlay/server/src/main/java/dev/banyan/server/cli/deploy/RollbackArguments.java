@@ -37,11 +37,11 @@ public final class RollbackArguments {
     private boolean yes;
 
     @Mixin
-    private final ProjectFile.Locator projects = new ProjectFile.Locator();
+    private final ProjectFile.Locator projectLocator = new ProjectFile.Locator();
 
     /** The name from the command line, or else the name in the project file. */
-    public String name(@Nullable String typed) {
-        return projects.name(typed);
+    public String name(@Nullable String nameArgument) {
+        return projectLocator.name(nameArgument);
     }
 
     /** Whether to roll back a deployment, not a sent directory. A name can be one or the other on each member. */
@@ -62,8 +62,9 @@ public final class RollbackArguments {
 
     private static boolean selectsDeployedMembers(AdminClient client, String name, Selector selector) {
         List<String> deployedSelectors = client.deployments().environments(name).stream()
-                .flatMap(one -> client.deployments().inEnvironment(one).history(name).generations().stream()
-                        .takeWhile(generation -> !generation.action().equals("remove")))
+                .flatMap(environmentName ->
+                        client.deployments().inEnvironment(environmentName).history(name).generations().stream()
+                                .takeWhile(generation -> !generation.action().equals("remove")))
                 .map(GenerationLine::selector)
                 .distinct()
                 .toList();

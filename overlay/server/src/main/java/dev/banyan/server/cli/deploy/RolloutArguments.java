@@ -62,19 +62,19 @@ final class RolloutArguments {
     }
 
     private static DeployOptions apply(RolloutOption option, Object value, DeployOptions options) {
-        boolean isShare = option == RolloutOption.BATCH && value.toString().contains("%");
+        boolean isPercentage = option == RolloutOption.BATCH && value.toString().contains("%");
         long number = switch (option.type) {
             case COUNT -> (Integer) value;
-            case AMOUNT -> amount(option, value, "a number of members or a percentage, such as 5 or 25%");
-            case PERCENT -> amount(option, value, "a percentage, such as 50%");
+            case AMOUNT -> parseAmount(option, value, "a number of members or a percentage, such as 5 or 25%");
+            case PERCENT -> parseAmount(option, value, "a percentage, such as 50%");
             case TIME -> ((Duration) value).toMillis();
             case FLAG, MODE, ACTION ->
                 value.equals(true) || value == Promotion.manual || value == OnFailure.pause ? 1 : 0;
         };
-        return (isShare ? RolloutOption.BATCH_PERCENT : option).applyTo(options, number);
+        return (isPercentage ? RolloutOption.BATCH_PERCENT : option).applyTo(options, number);
     }
 
-    private static int amount(RolloutOption option, Object text, String expected) {
+    private static int parseAmount(RolloutOption option, Object text, String expected) {
         Matcher amount = AMOUNT.matcher(text.toString());
         if (!amount.matches()) {
             throw new IllegalArgumentException("--" + option.key + " must be " + expected + ", was '" + text + "'");

@@ -28,7 +28,7 @@ public final class RolloutMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     /** The minimum time between progress lines that differ only in their counts. */
-    private static final Duration TALLY_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration COUNTS_INTERVAL = Duration.ofSeconds(5);
 
     /** Consecutive failed requests after which the node counts as gone. */
     private static final int ERRORS_MAX = 3;
@@ -45,10 +45,10 @@ public final class RolloutMonitor {
     /** The node that was last reported to run the rollout. */
     private String driver = "";
 
-    private String shownState = "";
-    private String tally = "";
-    private long tallyNanos;
-    private int wave;
+    private String shownStateAndReason = "";
+    private String shownCounts = "";
+    private long countsShownNanos;
+    private int shownWaveCount;
 
     /** False during {@code deployment status --repair}, whose reports describe a rollout that has ended. */
     private boolean showsProgress;
@@ -74,9 +74,9 @@ public final class RolloutMonitor {
     /**
      * Waits for the rollout that {@code started} describes, and throws {@link CommandFailedException} unless the rollout succeeds.
      *
-     * @param limit how long to wait; zero for not at all, empty for no limit
+     * @param timeout how long to wait; zero for not at all, empty for no limit
      */
-    public void follow(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
+    public void follow(DeploymentClient client, DeploymentReport started, Optional<Duration> timeout) {
         GenerationLine generation = started.generation();
         started.notes().stream()
                 .filter(note -> !note.equals(confirmedNote))
@@ -85,14 +85,14 @@ public final class RolloutMonitor {
                 + (generation.action().equals("rollback")
                         ? "rolling back to"
                         : started.reason().startsWith("was ended") ? "withdrawing" : "deploying")
-                + " version " + DeploymentText.version(generation.version())
+                + " version " + DeploymentText.shortVersion(generation.version())
                 + (started.targets() == 0 ? "" : " on " + Format.count(started.targets(), "member", "members"))
                 + " (generation " + generation.number() + ")");
-        wave = Math.max(0, started.wave() - 1);
+        shownWaveCount = Math.max(0, started.wave() - 1);
         driver = started.driver();
         showsProgress = true;
-        boolean detaches = limit.filter(Duration::isZero).isPresent();
-        DeploymentReport report = detaches ? started : await(client, started, limit);
+        boolean detaches = timeout.filter(Duration::isZero).isPresent();
+        DeploymentReport report = detaches ? started : await(client, started, timeout);
         if (json) {
             console.printJson(report);
         }
@@ -112,13 +112,13 @@ public final class RolloutMonitor {
     }
 
     /** Polls until the rollout has finished or the time limit has passed, and returns the last report. */
-    DeploymentReport await(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
+    DeploymentReport await(DeploymentClient client, DeploymentReport started, Optional<Duration> timeout) {
         return Interruptible.await(signals, continuationMessage(started), () -> {
             long startNanos = System.nanoTime();
             DeploymentReport report = started;
             show(report);
             while (!report.finished()
-                    && limit.filter(time -> System.nanoTime() - startNanos > time.toNanos())
+                    && timeout.filter(time -> System.nanoTime() - startNanos > time.toNanos())
                             .isEmpty()) {
                 report = pollAgain(client, report);
                 show(report);
@@ -128,13 +128,13 @@ public final class RolloutMonitor {
     }
 
     private String continuationMessage(DeploymentReport started) {
-        String shows = quotedCommand("deployment status", started) + " shows it";
+        String statusHint = quotedCommand("deployment status", started) + " shows it";
         if (!showsProgress) {
-            return "the repair continues; " + shows;
+            return "the repair continues; " + statusHint;
         }
         return started.generation().action().equals("rollback")
-                ? "the rollback continues; " + shows
-                : "the rollout continues; " + shows + ", and " + quotedCommand("rollback", started) + " undoes it";
+                ? "the rollback continues; " + statusHint
+                : "the rollout continues; " + statusHint + ", and " + quotedCommand("rollback", started) + " undoes it";
     }
 
     private static DeploymentReport pollAgain(DeploymentClient client, DeploymentReport report) {
@@ -164,10 +164,12 @@ public final class RolloutMonitor {
             printProgressLine("  " + report.driver() + " has taken over from " + driver);
             driver = report.driver();
         }
-        int first = report.wave() - report.waveSizes().size();
-        for (wave = Math.max(wave, first); wave < report.wave(); wave++) {
-            printProgressLine("  wave " + (wave + 1) + ": activating "
-                    + Format.count(report.waveSizes().get(wave - first), "member", "members"));
+        int firstListedWave = report.wave() - report.waveSizes().size();
+        for (shownWaveCount = Math.max(shownWaveCount, firstListedWave);
+                shownWaveCount < report.wave();
+                shownWaveCount++) {
+            printProgressLine("  wave " + (shownWaveCount + 1) + ": activating "
+                    + Format.count(report.waveSizes().get(shownWaveCount - firstListedWave), "member", "members"));
         }
         for (DeploymentStatus.Failure failure : report.failures()) {
             if (!failure.detail().isEmpty() && reportedFailures.add(failure.member())) {
@@ -176,15 +178,15 @@ public final class RolloutMonitor {
             }
         }
         String state = report.generation().state();
-        boolean isDue = !tally.equals(DeploymentText.tally(report))
-                && System.nanoTime() - tallyNanos > TALLY_INTERVAL.toNanos();
-        if (!report.finished() && (isDue || !shownState.equals(state + report.reason()))) {
-            shownState = state + report.reason();
-            tally = DeploymentText.tally(report);
-            tallyNanos = System.nanoTime();
+        boolean isDue = !shownCounts.equals(DeploymentText.tally(report))
+                && System.nanoTime() - countsShownNanos > COUNTS_INTERVAL.toNanos();
+        if (!report.finished() && (isDue || !shownStateAndReason.equals(state + report.reason()))) {
+            shownStateAndReason = state + report.reason();
+            shownCounts = DeploymentText.tally(report);
+            countsShownNanos = System.nanoTime();
             printProgressLine("  " + DeploymentText.displayName(state)
                     + (report.reason().isEmpty() || state.equals("ROLLING_BACK") ? "" : " (" + report.reason() + ")")
-                    + (tally.isEmpty() ? "" : ": " + tally) + advice(report));
+                    + (shownCounts.isEmpty() ? "" : ": " + shownCounts) + advice(report));
         }
     }
 
@@ -222,7 +224,7 @@ public final class RolloutMonitor {
                 .stream()
                 .limit(WARNINGS_MAX)
                 .forEach(warning -> console.note(
-                        "banyan: on " + DeploymentText.names(warning.getValue()) + ", " + warning.getKey()));
+                        "banyan: on " + DeploymentText.formatNames(warning.getValue()) + ", " + warning.getKey()));
     }
 
     private void noteOfflineAndRefusing(DeploymentReport report) {
@@ -233,7 +235,7 @@ public final class RolloutMonitor {
         }
         List<Member> refusing = report.membersIn(MemberState.REFUSED);
         if (!refusing.isEmpty()) {
-            console.note("banyan: refused by " + DeploymentText.names(refusing) + ": "
+            console.note("banyan: refused by " + DeploymentText.formatNames(refusing) + ": "
                     + refusing.getFirst().detail());
         }
     }
@@ -246,7 +248,7 @@ public final class RolloutMonitor {
         List<Member> troubled = DeploymentText.troubledMembers(report);
         String unhealthy = troubled.isEmpty()
                 ? ""
-                : DeploymentText.names(troubled) + " (" + DeploymentText.cause(troubled.getFirst()) + ")";
+                : DeploymentText.formatNames(troubled) + " (" + DeploymentText.cause(troubled.getFirst()) + ")";
         if (generation.state().equals("SUPERSEDED")) {
             return "the rollout of " + DeploymentText.title(report) + " was " + report.reason();
         }
@@ -255,7 +257,7 @@ public final class RolloutMonitor {
                 .toList();
         if (generation.action().equals("rollback") && troubled.isEmpty() && !refusing.isEmpty()) {
             return "the rollback of " + DeploymentText.title(report) + " is incomplete on "
-                    + DeploymentText.names(refusing) + ": "
+                    + DeploymentText.formatNames(refusing) + ": "
                     + refusing.getFirst().detail();
         }
         if (generation.action().equals("rollback")) {
@@ -271,20 +273,20 @@ public final class RolloutMonitor {
                 .filter(member -> member.detail().isEmpty())
                 .toList();
         String outcome = generation.state().equals("ROLLED_BACK")
-                ? "rolled back to version " + DeploymentText.version(generation.stableVersion())
+                ? "rolled back to version " + DeploymentText.shortVersion(generation.stableVersion())
                         + (unhealthy.isEmpty() ? "" : ", but incomplete on " + unhealthy)
                 : report.reason().startsWith("paused")
                         ? quotedCommand("deployment resume", report) + " tries again"
                         : "there is no earlier deployment to return to"
                                 + (restored.isEmpty()
                                         ? ""
-                                        : ", but " + DeploymentText.names(restored)
+                                        : ", but " + DeploymentText.formatNames(restored)
                                                 + " kept or restored what ran before")
-                                + (troubled.isEmpty() ? "" : "; it remains on " + DeploymentText.names(troubled));
+                                + (troubled.isEmpty() ? "" : "; it remains on " + DeploymentText.formatNames(troubled));
         return "the rollout of " + DeploymentText.title(report) + " " + report.reason() + "; " + outcome;
     }
 
-    private String quotedCommand(String words, DeploymentReport report) {
-        return "'banyan " + words + " " + DeploymentText.commandArguments(report) + node.asArguments() + "'";
+    private String quotedCommand(String subcommand, DeploymentReport report) {
+        return "'banyan " + subcommand + " " + DeploymentText.commandArguments(report) + node.asArguments() + "'";
     }
 }

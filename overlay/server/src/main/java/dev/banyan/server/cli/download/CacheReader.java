@@ -24,29 +24,29 @@ import java.util.Iterator;
 final class CacheReader extends InputStream {
     private final FileChannel file;
     private final DataInputStream checksums;
-    private final long bytes;
+    private final long contentBytes;
     private long position;
 
-    private CacheReader(FileChannel file, InputStream checksums, long position, long bytes) {
+    private CacheReader(FileChannel file, InputStream checksums, long position, long contentBytes) {
         this.file = file;
         this.checksums = new DataInputStream(checksums);
         this.position = position;
-        this.bytes = bytes;
+        this.contentBytes = contentBytes;
     }
 
     /**
      * Opens a cache entry, which may still be growing.
      *
-     * @param bytes the length of the whole content
+     * @param contentBytes the length of the whole content
      * @param checksums {@link BlockChecksums} starting at {@code position}; closed with the returned stream, or on
      *     failure
      */
-    static InputStream open(Path directory, String entry, long position, long bytes, InputStream checksums)
+    static InputStream open(Path directory, String entry, long position, long contentBytes, InputStream checksums)
             throws IOException {
         try {
             // The buffer ensures that every read has room for a block. Reads of that size bypass it.
             return new BufferedInputStream(
-                    new CacheReader(openEntry(directory, entry), checksums, position, bytes),
+                    new CacheReader(openEntry(directory, entry), checksums, position, contentBytes),
                     BlockChecksums.BLOCK_BYTES);
         } catch (IOException e) {
             checksums.close();
@@ -87,11 +87,11 @@ final class CacheReader extends InputStream {
 
     @Override
     public int read(byte[] into, int offset, int room) throws IOException {
-        if (position == bytes) {
+        if (position == contentBytes) {
             return -1;
         }
         int expected = checksums.readInt();
-        int length = (int) Math.min(BlockChecksums.BLOCK_BYTES, bytes - position);
+        int length = (int) Math.min(BlockChecksums.BLOCK_BYTES, contentBytes - position);
         ByteBuffer block = ByteBuffer.wrap(into, offset, length);
         while (block.hasRemaining()) {
             if (file.read(block, position + block.position() - offset) < 0) {

@@ -27,33 +27,34 @@ final class ContentTarget implements AutoCloseable {
     private final @Nullable Path file;
     private final @Nullable Path tempFile;
     private volatile OutputStream out;
-    private final Optional<String> digest;
+    private final Optional<String> expectedDigest;
     private final MessageDigest hasher = Sha256.create();
-    private @Nullable String foundDigest;
+    private @Nullable String actualDigest;
     private long bytes;
     private volatile boolean closed;
 
     /** Closes this target when a signal ends the process, so that a resumable file is kept. */
-    private final Thread exitHook = new Thread(this::close);
+    private final Thread shutdownHook = new Thread(this::close);
 
     private @Nullable PartialFile partial;
-    private Consumer<String> notes = _ -> {};
+    private Consumer<String> userNotices = _ -> {};
 
     /** The content version to record when {@link #close} keeps an incomplete file; null if that file is to be deleted. */
     private @Nullable String resumableVersion;
 
-    private boolean hasExitHook;
+    private boolean hasShutdownHook;
 
-    private ContentTarget(@Nullable Path file, @Nullable Path tempFile, OutputStream out, Optional<String> digest) {
+    private ContentTarget(
+            @Nullable Path file, @Nullable Path tempFile, OutputStream out, Optional<String> expectedDigest) {
         this.file = file;
         this.tempFile = tempFile;
         this.out = out;
-        this.digest = digest;
+        this.expectedDigest = expectedDigest;
     }
 
-    /** @param digest the expected digest, as {@code sha256:HEX} */
-    static ContentTarget stdout(OutputStream stdout, Optional<String> digest) {
-        return new ContentTarget(null, null, stdout, digest);
+    /** @param expectedDigest the expected digest, as {@code sha256:HEX} */
+    static ContentTarget stdout(OutputStream stdout, Optional<String> expectedDigest) {
+        return new ContentTarget(null, null, stdout, expectedDigest);
     }
 
     /**
@@ -61,7 +62,7 @@ final class ContentTarget implements AutoCloseable {
      *
      * @param isPrivate whether a new file is accessible only to its owner
      */
-    static ContentTarget file(Path file, Optional<String> digest, boolean isPrivate) {
+    static ContentTarget file(Path file, Optional<String> expectedDigest, boolean isPrivate) {
         FileNames.violation(String.valueOf(file.getFileName())).ifPresent(rule -> {
             throw new CommandFailedException("cannot write " + file + " (-o): " + rule);
         });
@@ -70,7 +71,7 @@ final class ContentTarget implements AutoCloseable {
             throw new CommandFailedException(file + " is a directory (-o); give a file name");
         }
         if (Files.exists(absolute) && !Files.isRegularFile(absolute)) {
-            return device(absolute, digest);
+            return device(absolute, expectedDigest);
         }
         // Use a random name. The target's name may be too long to extend, and containers that share a volume can have
         // equal process IDs.
@@ -85,7 +86,7 @@ final class ContentTarget implements AutoCloseable {
                     new FileOutputStream((isRestricted ? Permissions.createPrivateFile(tempFile) : tempFile).toFile());
             // A signal can end the process without a call to close().
             tempFile.toFile().deleteOnExit();
-            return new ContentTarget(absolute, tempFile, out, digest);
+            return new ContentTarget(absolute, tempFile, out, expectedDigest);
         } catch (IOException e) {
             throw new CommandFailedException(
                     "cannot create a temporary file next to " + file + " (-o): " + e.getMessage(), e);
@@ -102,9 +103,9 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /** Writes to a device or a pipe directly, since it cannot be replaced. */
-    private static ContentTarget device(Path device, Optional<String> digest) {
+    private static ContentTarget device(Path device, Optional<String> expectedDigest) {
         try {
-            return new ContentTarget(device, null, new FileOutputStream(device.toFile()), digest);
+            return new ContentTarget(device, null, new FileOutputStream(device.toFile()), expectedDigest);
         } catch (IOException e) {
             throw new CommandFailedException("cannot write " + device + " (-o): " + e.getMessage(), e);
         }
@@ -126,17 +127,17 @@ final class ContentTarget implements AutoCloseable {
      * @param notices receives messages for the user
      */
     Optional<String> resume(String url, Consumer<String> notices) {
-        Optional<String> version = takePartial(url, notices);
+        Optional<String> version = claimPartialFile(url, notices);
         hashResumed();
         return version;
     }
 
-    private synchronized Optional<String> takePartial(String url, Consumer<String> notices) {
+    private synchronized Optional<String> claimPartialFile(String url, Consumer<String> notices) {
         requireOpen();
         if (tempFile == null || file == null) {
             return Optional.empty();
         }
-        notes = notices;
+        userNotices = notices;
         partial = new PartialFile(file, url);
         try {
             out.close();
@@ -156,7 +157,7 @@ final class ContentTarget implements AutoCloseable {
 
     /** Hashes the resumed part. That can take minutes, so it runs without the lock, which {@link #close} needs. */
     private void hashResumed() {
-        if (tempFile != null && bytes > 0 && digest.isPresent()) {
+        if (tempFile != null && bytes > 0 && expectedDigest.isPresent()) {
             try (InputStream in = new DigestInputStream(Files.newInputStream(tempFile), hasher)) {
                 in.transferTo(OutputStream.nullOutputStream());
             } catch (IOException e) {
@@ -170,9 +171,9 @@ final class ContentTarget implements AutoCloseable {
         requireOpen();
         if (partial != null) {
             resumableVersion = version;
-            if (!hasExitHook) {
-                Runtime.getRuntime().addShutdownHook(exitHook);
-                hasExitHook = true;
+            if (!hasShutdownHook) {
+                Runtime.getRuntime().addShutdownHook(shutdownHook);
+                hasShutdownHook = true;
             }
         }
     }
@@ -186,7 +187,7 @@ final class ContentTarget implements AutoCloseable {
             throw new CommandFailedException(
                     "cannot write " + (tempFile == null ? "to stdout" : tempFile) + ": " + e.getMessage(), e);
         }
-        if (digest.isPresent()) {
+        if (expectedDigest.isPresent()) {
             hasher.update(content, 0, length);
         }
         bytes += length;
@@ -214,20 +215,20 @@ final class ContentTarget implements AutoCloseable {
             throw new CommandFailedException("cannot write " + tempFile + ": " + e.getMessage(), e);
         }
         hasher.reset();
-        foundDigest = null;
+        actualDigest = null;
         bytes = 0;
     }
 
     /** Whether the content has the required digest, or no digest is required. Call this only after the last write. */
     boolean matchesDigest() {
-        return digest.isEmpty() || digest.get().equals(foundDigest());
+        return expectedDigest.isEmpty() || expectedDigest.get().equals(actualDigest());
     }
 
-    private String foundDigest() {
-        if (foundDigest == null) {
-            foundDigest = Sha256.text(hasher.digest());
+    private String actualDigest() {
+        if (actualDigest == null) {
+            actualDigest = Sha256.text(hasher.digest());
         }
-        return foundDigest;
+        return actualDigest;
     }
 
     /** Verifies the digest and commits the file. */
@@ -235,8 +236,8 @@ final class ContentTarget implements AutoCloseable {
         requireOpen();
         resumableVersion = null;
         if (!matchesDigest()) {
-            throw new CommandFailedException("the content has the digest " + foundDigest() + ", not "
-                    + digest.orElseThrow() + " (--digest)" + (file == null ? "" : "; nothing was written"));
+            throw new CommandFailedException("the content has the digest " + actualDigest() + ", not "
+                    + expectedDigest.orElseThrow() + " (--digest)" + (file == null ? "" : "; nothing was written"));
         }
         try {
             out.flush();
@@ -251,10 +252,10 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /** Copies permissions only from a file of the same owner: another user could plant a file to gain access. */
-    static void inheritAccess(Path replaced, Path successor) throws IOException {
+    static void inheritAccess(Path replaced, Path replacement) throws IOException {
         try {
-            if (Files.getOwner(replaced).equals(Files.getOwner(successor))) {
-                Permissions.copyAccess(replaced, successor);
+            if (Files.getOwner(replaced).equals(Files.getOwner(replacement))) {
+                Permissions.copyAccess(replaced, replacement);
             }
         } catch (FileSystemException e) {
             // No file is replaced, or this user cannot assign the replaced file's group. Either way, the new file is
@@ -286,12 +287,12 @@ final class ContentTarget implements AutoCloseable {
             out.close();
             if (partial != null && resumableVersion != null && bytes > 0) {
                 partial.keep(temporary, resumableVersion);
-                notes.accept("banyan: kept " + bytes + " bytes in " + partial.path()
+                userNotices.accept("banyan: kept " + bytes + " bytes in " + partial.path()
                         + "; repeat the command to resume, or delete that file");
             }
         } finally {
             resumableVersion = null;
-            Threads.removeShutdownHook(exitHook);
+            Threads.removeShutdownHook(shutdownHook);
             Files.deleteIfExists(temporary);
         }
     }

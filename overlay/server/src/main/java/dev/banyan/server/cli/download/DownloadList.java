@@ -97,26 +97,27 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
         }
         Entry first = entry(lines.getFirst(), HttpUrl::parse);
         NameIndex names = new NameIndex(lines.size(), index -> key(get(index)));
-        BitSet nested = new BitSet();
+        BitSet inSubdirectory = new BitSet();
         HttpUrl previous = first.url();
         for (Span span : lines) {
             Entry entry = entry(span, previous::parseLikelySameServer);
             previous = entry.url();
             requireSameServer(first, entry);
-            int known = names.putIfAbsent(key(entry), size());
-            if (known == NameIndex.NONE) {
-                nested.set(size(), entry.name().contains("/"));
+            int earlierIndex = names.putIfAbsent(key(entry), size());
+            if (earlierIndex == NameIndex.NONE) {
+                inSubdirectory.set(size(), entry.name().contains("/"));
                 spans.add(span);
-            } else if (addsDigest(get(known), entry)) {
-                spans.set(known, span);
+            } else if (checkRepeatHasDigest(get(earlierIndex), entry)) {
+                spans.set(earlierIndex, span);
             }
         }
-        nested.stream().mapToObj(this::get).forEach(entry -> {
-            int file = names.ancestorOf(key(entry));
-            if (file != NameIndex.NONE) {
+        inSubdirectory.stream().mapToObj(this::get).forEach(entry -> {
+            int conflictingIndex = names.ancestorOf(key(entry));
+            if (conflictingIndex != NameIndex.NONE) {
                 throw invalid(
                         entry.line(),
-                        "its directory is the output file of line " + get(file).line());
+                        "its directory is the output file of line "
+                                + get(conflictingIndex).line());
             }
         });
     }
@@ -143,7 +144,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
     }
 
     /** Throws if two entries with the same key conflict. Otherwise returns whether the second has a digest. */
-    private static boolean addsDigest(Entry first, Entry second) {
+    private static boolean checkRepeatHasDigest(Entry first, Entry second) {
         if (!first.url().equals(second.url()) || !first.name().equals(second.name())) {
             throw invalid(second.line(), "line " + first.line() + " has the same output name; change it with out=NAME");
         }

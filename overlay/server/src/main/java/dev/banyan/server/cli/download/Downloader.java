@@ -35,7 +35,7 @@ final class Downloader implements AutoCloseable {
 
     private final Set<String> reportedReasons = new HashSet<>();
     private @Nullable AdminClient client;
-    private Optional<Path> cache = Optional.empty();
+    private Optional<Path> cacheDirectory = Optional.empty();
     /** Why there is no client; null until the first download has looked for the node. */
     private @Nullable String noNodeReason;
     /** Created only if the command downloads from the origin itself. */
@@ -66,16 +66,17 @@ final class Downloader implements AutoCloseable {
      * @param display opens the progress display for the content's size
      */
     String download(URI uri, FetchOptions options, ContentTarget target, LongFunction<Progress> display) {
-        Function<String, ContentSource> direct = reason -> {
+        Function<String, ContentSource> fallbackToOrigin = reason -> {
             targetsServedByNode.remove(target);
-            return direct(uri, options, reason);
+            return originSource(uri, options, reason);
         };
         try {
             ContentSource first = firstSource(uri, options, target);
             if (first instanceof NodeSource) {
                 targetsServedByNode.add(target);
             }
-            String from = new ResumableDownload(console, HttpUrl.of(uri).toString(), target, direct, display, timeout)
+            String from = new ResumableDownload(
+                            console, HttpUrl.of(uri).toString(), target, fallbackToOrigin, display, timeout)
                     .run(first);
             target.commit();
             return from;
@@ -88,7 +89,7 @@ final class Downloader implements AutoCloseable {
         if (noNodeReason == null) {
             try {
                 AdminClient found = node.client();
-                cache = Optional.of(node.cacheDirectory());
+                cacheDirectory = Optional.of(node.cacheDirectory());
                 client = found.isReachable() ? found : null;
                 noNodeReason = "no node responds at " + found.address();
             } catch (ConfigException | CommandFailedException e) {
@@ -96,12 +97,17 @@ final class Downloader implements AutoCloseable {
             }
         }
         return client == null
-                ? direct(uri, options, noNodeReason)
+                ? originSource(uri, options, noNodeReason)
                 : new NodeSource(
-                        console, client, uri, options, netrc, new NodeSource.LocalFiles(cache, target.temporaryFile()));
+                        console,
+                        client,
+                        uri,
+                        options,
+                        netrc,
+                        new NodeSource.LocalFiles(cacheDirectory, target.temporaryFile()));
     }
 
-    private synchronized ContentSource direct(URI uri, FetchOptions options, String reason) {
+    private synchronized ContentSource originSource(URI uri, FetchOptions options, String reason) {
         if (options.onlyFromGroup()) {
             throw new CommandFailedException(
                     "the group cannot supply the content, and --no-origin forbids a download: " + reason);

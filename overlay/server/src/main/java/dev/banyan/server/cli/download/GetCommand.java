@@ -82,7 +82,7 @@ public final class GetCommand implements Runnable {
     private @Nullable String output;
 
     @Mixin
-    private final FetchArguments fetch = new FetchArguments();
+    private final FetchArguments fetchArguments = new FetchArguments();
 
     @Option(
             names = "--timeout",
@@ -100,7 +100,7 @@ public final class GetCommand implements Runnable {
     private @Nullable Path outputDirectory;
 
     @Mixin
-    private final ListOptions list = new ListOptions();
+    private final ListOptions listOptions = new ListOptions();
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
@@ -156,40 +156,41 @@ public final class GetCommand implements Runnable {
                             ? "--no-origin cannot be combined with hf://, because the hub lists and authorizes the files"
                             : "with hf://, use --output-dir instead of -o, and 'banyan preload' for --to or --where");
         }
-        list.validate(spec, List.of("--output", "--digest", "--to", "--where"), List.of("--output-dir", "--parallel"));
-        FetchOptions options = UsageException.validating(() -> fetch.options(noOrigin));
-        if (list.isGiven()) {
+        listOptions.validate(
+                spec, List.of("--output", "--digest", "--to", "--where"), List.of("--output-dir", "--parallel"));
+        FetchOptions options = UsageException.validating(() -> fetchArguments.options(noOrigin));
+        if (listOptions.hasInputFile()) {
             OutputDirectory directory = new OutputDirectory(outputDirectoryOr(""));
             getAll(
-                    list.read(stdin, options, true),
+                    listOptions.read(stdin, options, true),
                     downloader -> (entry, progress) -> getEntry(downloader, directory, entry, progress));
             return;
         }
         if (HubReference.hasHubScheme(url)) {
-            getSnapshot(
-                    UsageException.validating(() -> list.resolveSnapshot(url, options, console, node, environment)));
+            getHubSnapshot(UsageException.validating(
+                    () -> listOptions.resolveSnapshot(url, options, console, node, environment)));
             return;
         }
         URI uri = UsageException.validating(() -> OriginClient.requireUri(url));
-        boolean piped = STDOUT.equals(output);
-        if (piped && json) {
+        boolean toStdout = STDOUT.equals(output);
+        if (toStdout && json) {
             throw new UsageException("--json cannot be combined with -o -, because both write to stdout");
         }
-        if (piped && targets.isGiven()) {
+        if (toStdout && targets.isGiven()) {
             throw new UsageException(
                     "--to and --where cannot be combined with -o -, because they print their result to stdout");
         }
-        Path file = piped ? Path.of(STDOUT) : output == null ? defaultOutputFile(uri) : parseOutputPath(output);
+        Path file = toStdout ? Path.of(STDOUT) : output == null ? defaultOutputFile(uri) : parseOutputPath(output);
         Netrc netrc = Netrc.read(console, environment);
         boolean isPrivate = hasCredentials(uri, options, netrc);
-        if (piped && isPrivate) {
+        if (toStdout && isPrivate) {
             console.makeOutPrivate();
         }
         try (Downloader downloader = new Downloader(console, node, netrc, timeout);
-                ContentTarget target = piped
+                ContentTarget target = toStdout
                         ? ContentTarget.stdout(stdout, options.digest())
                         : ContentTarget.file(file, options.digest(), isPrivate)) {
-            withinTimeout(() -> get(downloader, uri, options, target, piped ? null : file));
+            withinTimeout(() -> get(downloader, uri, options, target, toStdout ? null : file));
         }
     }
 
@@ -203,7 +204,7 @@ public final class GetCommand implements Runnable {
         return (outputDirectory == null ? Path.of(name) : outputDirectory).normalize();
     }
 
-    private void getSnapshot(HubSnapshot snapshot) {
+    private void getHubSnapshot(HubSnapshot snapshot) {
         Path root = outputDirectoryOr(snapshot.reference().name());
         HubDirectory directory = new HubDirectory(console, root, snapshot);
         directory.update(() -> getAll(snapshot.selected(), downloader -> (entry, progress) -> {
@@ -229,7 +230,7 @@ public final class GetCommand implements Runnable {
             List<DownloadList.Entry> entries, Function<Downloader, BiConsumer<DownloadList.Entry, Progress>> work) {
         try (Downloader downloader = new Downloader(console, node, Netrc.read(console, environment), timeout);
                 Progress bar = noProgress ? _ -> {} : console.progress("downloading", 1)) {
-            new ListRunner(console, entries, bar).run(list.parallel(), work.apply(downloader));
+            new ListRunner(console, entries, bar).run(listOptions.parallel(), work.apply(downloader));
         }
     }
 
@@ -281,7 +282,9 @@ public final class GetCommand implements Runnable {
         } catch (InterruptedException e) {
             throw CommandFailedException.interrupted(e);
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
+            throw e.getCause() instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new IllegalStateException(e.getCause());
         } finally {
             task.cancel(true);
         }

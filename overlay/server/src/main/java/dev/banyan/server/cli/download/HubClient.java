@@ -123,15 +123,15 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
         Retries retries = Retries.forClient(RETRY_AFTER_MAX);
         while (true) {
             Duration wait;
-            try (OriginResponse answer = origin.sendToUri(OriginClient.requireUri(url), options, "GET")) {
-                if (answer.status() == ResponseHead.OK) {
-                    String body = new String(answer.body().readNBytes(PAGE_BYTES_MAX), StandardCharsets.UTF_8);
-                    return new Page(Json.read(body, JsonNode.class), ResponseHead.nextPage(answer.headers("Link")));
+            try (OriginResponse response = origin.sendToUri(OriginClient.requireUri(url), options, "GET")) {
+                if (response.status() == ResponseHead.OK) {
+                    String body = new String(response.body().readNBytes(PAGE_BYTES_MAX), StandardCharsets.UTF_8);
+                    return new Page(Json.read(body, JsonNode.class), ResponseHead.nextPage(response.headers("Link")));
                 }
-                wait = retries.delayAfterOutage(true, answer.retryAfter(), 0, System.nanoTime())
-                        .filter(_ -> ResponseHead.isTransient(answer.status()))
-                        .orElseThrow(() -> refusal(answer));
-                answer.retryAfter()
+                wait = retries.delayAfterOutage(true, response.retryAfter(), 0, System.nanoTime())
+                        .filter(_ -> ResponseHead.isTransient(response.status()))
+                        .orElseThrow(() -> refusal(response));
+                response.retryAfter()
                         .ifPresent(time -> console.note(
                                 "banyan: retrying after " + Durations.format(time) + ", as the hub requests"));
             } catch (JsonProcessingException e) {
@@ -153,12 +153,12 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
         return new CommandFailedException(message, failure);
     }
 
-    private CommandFailedException refusal(OriginResponse answer) {
-        if (answer.header("X-Error-Code").orElse("").equals("RevisionNotFound")) {
+    private CommandFailedException refusal(OriginResponse response) {
+        if (response.header("X-Error-Code").orElse("").equals("RevisionNotFound")) {
             return failure("it has no revision '" + reference.revision() + "'; write a slash in a revision as %2F");
         }
-        return failure("status " + answer.status()
-                + (ResponseHead.isTransient(answer.status())
+        return failure("status " + response.status()
+                + (ResponseHead.isTransient(response.status())
                         ? "; repeat the command later"
                         : "; check the name, and if the repository is private or gated, " + ACCESS_ADVICE));
     }

@@ -65,14 +65,14 @@ final class HubDirectory {
                 throw new CommandFailedException("cannot write '" + entry.name() + "' here; omit it with --exclude");
             }
         }
-        Path record = output.prepare(STATE_DIRECTORY + "/files.json");
+        Path contentsFile = output.prepare(STATE_DIRECTORY + "/files.json");
         try (FileChannel lock = FileChannel.open(
                 output.prepare(STATE_DIRECTORY + "/lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
                 console.note("banyan: waiting for another download into " + root);
                 lock.lock();
             }
-            Map<String, String> files = read(record);
+            Map<String, String> files = readRecordedDigests(contentsFile);
             stageAll.run();
             deleteOutdated(files);
             snapshot.selected()
@@ -81,7 +81,7 @@ final class HubDirectory {
             // If the download needs credentials, hide the digests: each gives access to the content in the cache.
             boolean isPrivate =
                     !snapshot.selected().getFirst().options().headers().isEmpty();
-            (isPrivate ? AtomicFile.at(record).withPermissions("rw-------") : AtomicFile.at(record))
+            (isPrivate ? AtomicFile.at(contentsFile).withPermissions("rw-------") : AtomicFile.at(contentsFile))
                     .write(Json.line(new Contents(FORMAT, snapshot.reference().toString(), snapshot.commit(), files)));
             for (Map.Entry<String, Path> file : staged.entrySet()) {
                 AtomicRenamer.system().move(file.getValue(), output.prepare(file.getKey()));
@@ -97,11 +97,11 @@ final class HubDirectory {
         }
     }
 
-    private Map<String, String> read(Path record) throws IOException {
-        if (!Files.exists(record)) {
+    private Map<String, String> readRecordedDigests(Path contentsFile) throws IOException {
+        if (!Files.exists(contentsFile)) {
             return new TreeMap<>();
         }
-        Contents known = Json.read(Files.readString(record), Contents.class);
+        Contents known = Json.read(Files.readString(contentsFile), Contents.class);
         if (known.format() != FORMAT || !snapshot.reference().toString().equals(known.repository())) {
             throw new CommandFailedException(root + " holds " + known.repository() + " in format " + known.format()
                     + "; delete it, or choose another --output-dir");
@@ -144,8 +144,8 @@ final class HubDirectory {
             }
         }
         for (String name : List.copyOf(recorded.keySet())) {
-            HubSnapshot.File now = snapshot.files().get(name);
-            if (now == null || !now.digest().equals(recorded.get(name))) {
+            HubSnapshot.File current = snapshot.files().get(name);
+            if (current == null || !current.digest().equals(recorded.get(name))) {
                 String digest = Objects.requireNonNull(recorded.remove(name));
                 if (!staged.containsKey(name)
                         && ListLine.isSafeRelativePath(name)

@@ -45,17 +45,17 @@ final class ListDigests {
 
     /** Returns the digests in a URL's fragment and {@code checksum} parameter. Other parts are not parsed. */
     static List<String> ofUrl(String url) {
-        String[] halves = url.split("#", 2);
-        if (APPENDED.matcher(halves[0]).find()) {
+        String[] urlAndFragment = url.split("#", 2);
+        if (APPENDED.matcher(urlAndFragment[0]).find()) {
             throw new IllegalArgumentException("separate the digest from the URL with a space;"
                     + " if it is part of the URL, percent-encode the character before it");
         }
         List<String> digests = new ArrayList<>();
-        if (halves[0].contains("?")) {
-            PARAMETER.matcher(halves[0]).results().forEach(found -> digests.add(parse(found.group(1))));
+        if (urlAndFragment[0].contains("?")) {
+            PARAMETER.matcher(urlAndFragment[0]).results().forEach(found -> digests.add(parse(found.group(1))));
         }
-        if (halves.length == 2) {
-            for (String part : halves[1].replaceAll("(?i)%3[AD]", "=").split("&", -1)) {
+        if (urlAndFragment.length == 2) {
+            for (String part : urlAndFragment[1].replaceAll("(?i)%3[AD]", "=").split("&", -1)) {
                 if (IN_FRAGMENT.matcher(part).find()) {
                     digests.add(parse(part));
                 }

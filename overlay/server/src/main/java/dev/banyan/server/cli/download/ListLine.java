@@ -25,7 +25,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     private static final Pattern SCHEME = Pattern.compile("(?i)([a-z0-9,;|])?https?://");
 
     /** Other words with an equals sign, such as {@code lr=0.1}, are valid in file names, and do not match. */
-    private static final Pattern ARIA2_OPTION = Pattern.compile(
+    private static final Pattern ARIA2_OPTION_OR_URL = Pattern.compile(
             "(?i)\\h(?:out|dir|header|referer|split|continue|pause|timeout|gid|[a-z]*+-[a-z-]++)=|\\hhttps?://");
 
     /** Removes surrounding tabs and spaces, including non-breaking ones. */
@@ -50,10 +50,10 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         if (line.length() > LENGTH_MAX) {
             throw new IllegalArgumentException("longer than " + LENGTH_MAX + " characters; write one URL per line");
         }
-        String[] halves = SPACE.split(trim(line), 2);
-        HttpUrl url = url(halves[0], urlParser);
-        Fields fields = halves.length == 1 ? Fields.NONE : Fields.of(" " + halves[1]);
-        Set<String> digests = new TreeSet<>(ListDigests.ofUrl(halves[0]));
+        String[] urlAndFields = SPACE.split(trim(line), 2);
+        HttpUrl url = url(urlAndFields[0], urlParser);
+        Fields fields = urlAndFields.length == 1 ? Fields.NONE : Fields.of(" " + urlAndFields[1]);
+        Set<String> digests = new TreeSet<>(ListDigests.ofUrl(urlAndFields[0]));
         if (!fields.digest().isEmpty()) {
             digests.add(ListDigests.parse(fields.digest()));
         }
@@ -118,10 +118,10 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     }
 
     private static String name(HttpUrl url, Fields fields) {
-        boolean given = fields.name().isPresent();
+        boolean hasOutField = fields.name().isPresent();
         String name = fields.name().orElseGet(url::lastSegment);
-        if (given && !fields.quoted()) {
-            if (name.startsWith("\"") || ARIA2_OPTION.matcher(name).find()) {
+        if (hasOutField && !fields.quoted()) {
+            if (name.startsWith("\"") || ARIA2_OPTION_OR_URL.matcher(name).find()) {
                 throw new IllegalArgumentException("only a comment may follow out=NAME or out=\"NAME\"");
             }
             if (continuesName(name, fields.comment())) {
@@ -135,7 +135,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         }
         if (!isSafeRelativePath(name)) {
             throw new IllegalArgumentException(
-                    given
+                    hasOutField
                             ? "out=NAME must be a relative path inside the output directory, separated by '/'"
                             : "the URL does not end with a file name; add out=NAME");
         }

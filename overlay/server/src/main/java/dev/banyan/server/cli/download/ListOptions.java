@@ -53,7 +53,7 @@ final class ListOptions {
     @Option(names = "--exclude", paramLabel = "PATTERN", description = "With hf://, omit matching files. Repeatable.")
     private List<String> exclude = List.of();
 
-    boolean isGiven() {
+    boolean hasInputFile() {
         return file != null;
     }
 
@@ -66,12 +66,12 @@ final class ListOptions {
      * {@code listOnly} options for any other argument.
      */
     void validate(CommandSpec spec, List<String> singleOnly, List<String> listOnly) {
-        ParseResult given = spec.commandLine().getParseResult();
-        if (isGiven() == given.hasMatchedPositional(0)) {
+        ParseResult parsed = spec.commandLine().getParseResult();
+        if (hasInputFile() == parsed.hasMatchedPositional(0)) {
             throw new UsageException(
                     "give either " + spec.positionalParameters().getFirst().paramLabel() + " or -i LIST");
         }
-        String argument = given.matchedPositionalValue(0, "");
+        String argument = parsed.matchedPositionalValue(0, "");
         // Reject only files whose name suggests a list: a container image may have the same name as a local file.
         if (LIST_FILE_NAME.matcher(argument).matches() && new File(argument).isFile()) {
             throw new UsageException("'" + argument + "' is a file; to read URLs from it, use -i " + argument);
@@ -81,10 +81,10 @@ final class ListOptions {
             throw new UsageException("--include and --exclude require hf://OWNER/NAME");
         }
         String form = isHub ? "hf://" : "-i";
-        for (String option : isGiven() || isHub ? singleOnly : listOnly) {
-            if (given.hasMatchedOption(option)) {
-                throw new UsageException(
-                        option + (isGiven() || isHub ? " cannot be combined with " + form : " requires -i or hf://"));
+        for (String option : hasInputFile() || isHub ? singleOnly : listOnly) {
+            if (parsed.hasMatchedOption(option)) {
+                throw new UsageException(option
+                        + (hasInputFile() || isHub ? " cannot be combined with " + form : " requires -i or hf://"));
             }
         }
         if (parallel < 1 || parallel > PARALLEL_MAX) {

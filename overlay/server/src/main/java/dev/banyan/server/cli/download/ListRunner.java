@@ -19,7 +19,7 @@ final class ListRunner {
     private final Console console;
     private final List<DownloadList.Entry> entries;
     private final Progress bar;
-    private final AtomicInteger next = new AtomicInteger();
+    private final AtomicInteger nextIndex = new AtomicInteger();
     private final AtomicInteger succeededCount = new AtomicInteger();
 
     // Guarded by this, as is the bar.
@@ -43,7 +43,7 @@ final class ListRunner {
             // The command that generates the list may have failed.
             throw CommandFailedException.usage("the list (-i) has no entries; write one URL per line");
         }
-        List<Callable<Object>> tasks = Collections.nCopies(parallel, Executors.callable(() -> drain(work)));
+        List<Callable<Object>> tasks = Collections.nCopies(parallel, Executors.callable(() -> runEntries(work)));
         ExecutorService workers = Executors.newFixedThreadPool(parallel, task -> Threads.daemon("banyan-list", task));
         try {
             for (Future<?> task : workers.invokeAll(tasks)) {
@@ -52,9 +52,11 @@ final class ListRunner {
         } catch (InterruptedException e) {
             throw CommandFailedException.interrupted(e);
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
+            throw e.getCause() instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new IllegalStateException(e.getCause());
         } finally {
-            next.set(entries.size());
+            nextIndex.set(entries.size());
             workers.shutdownNow();
         }
         int failed = entries.size() - succeededCount.get();
@@ -65,9 +67,9 @@ final class ListRunner {
     }
 
     /** Runs entries until none is left, and then throws the first unexpected failure, if there was one. */
-    private void drain(BiConsumer<DownloadList.Entry, Progress> work) {
+    private void runEntries(BiConsumer<DownloadList.Entry, Progress> work) {
         RuntimeException unexpected = null;
-        for (int index = next.getAndIncrement(); index < entries.size(); index = next.getAndIncrement()) {
+        for (int index = nextIndex.getAndIncrement(); index < entries.size(); index = nextIndex.getAndIncrement()) {
             try {
                 work.accept(entries.get(index), new EntryProgress());
                 succeededCount.incrementAndGet();
@@ -95,15 +97,15 @@ final class ListRunner {
 
     /** One entry's contribution to the bar. It does not decrease when the entry's download restarts. */
     private final class EntryProgress implements Progress {
-        private boolean known;
+        private boolean isSizeKnown;
         private long totalBytes;
         private long reachedBytes;
 
         @Override
         public void setTotal(long bytes) {
             synchronized (ListRunner.this) {
-                knownSizeCount += known ? 0 : 1;
-                known = true;
+                knownSizeCount += isSizeKnown ? 0 : 1;
+                isSizeKnown = true;
                 knownSizeBytes += bytes - totalBytes;
                 totalBytes = bytes;
             }

@@ -61,7 +61,7 @@ public final class MirrorCommand {
                             description =
                                     "For containerd: write the files into this directory, usually /etc/containerd/certs.d, instead of printing them. Existing settings stay in effect.")
                     @Nullable
-                    Path directory,
+                    Path writeDirectory,
             @Option(
                             names = "--undo",
                             paramLabel = "DIR",
@@ -70,7 +70,7 @@ public final class MirrorCommand {
                     @Nullable
                     Path undoDirectory) {
         if (undoDirectory != null) {
-            if (directory != null || client != ClientSetup.Client.CONTAINERD) {
+            if (writeDirectory != null || client != ClientSetup.Client.CONTAINERD) {
                 throw CommandFailedException.usage(
                         "--undo is supported only for containerd, and not together with --write");
             }
@@ -83,17 +83,17 @@ public final class MirrorCommand {
             throw new CommandFailedException("the HTTP mirror is not enabled in " + config
                     + "; name an origin, such as banyan.mirror.http { \"5010\" = \"https://huggingface.co\" }");
         }
-        if (client.pullsImages() && !settings.isOn()) {
+        if (client.pullsImages() && !settings.hasRegistryPort()) {
             throw new CommandFailedException("the registry mirror is not enabled in " + config
                     + "; set banyan.mirror.port and banyan.mirror.registries, or banyan.mirror.ports");
         }
         Optional<Path> caFile =
                 OriginSettings.from(banyan.section("origin"), Optional.empty()).caFile();
-        if (directory == null) {
+        if (writeDirectory == null) {
             ClientSetup.generate(client, settings, caFile, Path.of("/etc")).forEach(console::print);
         } else if (client == ClientSetup.Client.CONTAINERD) {
-            changeContainerd(directory, setup -> setup.write(settings, caFile));
-            RuntimeSurvey.warningIfUnused(directory, Path.of("/")).ifPresent(console::error);
+            changeContainerd(writeDirectory, setup -> setup.write(settings, caFile));
+            RuntimeSurvey.warningIfUnused(writeDirectory, Path.of("/")).ifPresent(console::error);
         } else {
             throw CommandFailedException.usage(
                     "--write is supported only for containerd, whose mirrors have files of their own");

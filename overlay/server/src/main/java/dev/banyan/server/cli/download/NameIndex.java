@@ -29,7 +29,7 @@ final class NameIndex {
         for (int i = 0; i < name.length(); i++) {
             hash = (hash ^ name.charAt(i)) * FNV_PRIME;
         }
-        int slot = slot(hash, name, name.length());
+        int slot = findSlot(hash, name, name.length());
         int known = entries[slot];
         if (known == NONE) {
             hashes[slot] = hash;
@@ -44,14 +44,14 @@ final class NameIndex {
         int found = NONE;
         for (int i = 0; i < path.length() && found == NONE; i++) {
             if (path.charAt(i) == '/') {
-                found = entries[slot(hash, path, i)];
+                found = entries[findSlot(hash, path, i)];
             }
             hash = (hash ^ path.charAt(i)) * FNV_PRIME;
         }
         return found;
     }
 
-    private int slot(long hash, String name, int length) {
+    private int findSlot(long hash, String name, int length) {
         int slot = Math.floorMod(Long.hashCode(hash), entries.length);
         while (entries[slot] != NONE
                 && !(hashes[slot] == hash && names.apply(entries[slot]).equals(name.substring(0, length)))) {

@@ -59,14 +59,14 @@ final class Netrc {
         while (tokens.hasNext()) {
             String keyword = tokens.next().toLowerCase(Locale.ROOT);
             if (keyword.equals("machine") || keyword.equals("default")) {
-                add(entry, logins);
+                addEntry(entry, logins);
                 entry.clear();
             }
             if (List.of("machine", "login", "password", "account").contains(keyword) && tokens.hasNext()) {
                 entry.put(keyword, tokens.next());
             }
         }
-        add(entry, logins);
+        addEntry(entry, logins);
         return new Netrc(logins);
     }
 
@@ -85,7 +85,7 @@ final class Netrc {
         return tokens;
     }
 
-    private static void add(Map<String, String> entry, Map<String, String> logins) {
+    private static void addEntry(Map<String, String> entry, Map<String, String> logins) {
         String host = entry.get("machine");
         if (host != null && (entry.containsKey("login") || entry.containsKey("password"))) {
             logins.putIfAbsent(

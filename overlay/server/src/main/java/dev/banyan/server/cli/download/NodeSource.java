@@ -42,7 +42,7 @@ final class NodeSource implements ContentSource {
     private final Netrc netrc;
     private final String requestId = UUID.randomUUID().toString();
     private final LocalFiles files;
-    private boolean isUnsharedNoted;
+    private boolean hasReportedNotShared;
 
     /** The cache file is read directly at most once, so that a retry after a failed read uses the socket. */
     private boolean hasReadCache;
@@ -71,10 +71,10 @@ final class NodeSource implements ContentSource {
         if (response.status() != HttpURLConnection.HTTP_OK) {
             throw failure(response, position);
         }
-        Optional<String> bypass = header(response, FetchHeaders.BYPASS);
-        if (bypass.isPresent() && !isUnsharedNoted) {
-            isUnsharedNoted = true;
-            console.note("banyan: this download is not shared with other members: " + bypass.get());
+        Optional<String> bypassReason = header(response, FetchHeaders.BYPASS);
+        if (bypassReason.isPresent() && !hasReportedNotShared) {
+            hasReportedNotShared = true;
+            console.note("banyan: this download is not shared with other members: " + bypassReason.get());
         }
         long bytes = Long.parseLong(header(response, FetchHeaders.BYTES).orElse("-1"));
         Optional<String> entry = header(response, FetchHeaders.CACHE_ENTRY);
@@ -109,7 +109,7 @@ final class NodeSource implements ContentSource {
 
     private IOException failure(StreamedResponse response, long position) throws IOException {
         String body = new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
-        String origin = header(response, FetchHeaders.ORIGIN_STATUS).orElse("");
+        String originStatus = header(response, FetchHeaders.ORIGIN_STATUS).orElse("");
         Optional<String> loginHost = header(response, FetchHeaders.LOGIN_HOST)
                 .filter(host -> netrc.login(host).isPresent());
         if (loginHost.isPresent()) {
@@ -121,13 +121,13 @@ final class NodeSource implements ContentSource {
         }
         // The node rejects an offset beyond the end, so the content has shrunk since the earlier bytes arrived.
         boolean isBeyondEnd = position > 0 && response.status() == HttpURLConnection.HTTP_BAD_REQUEST;
-        if (isBeyondEnd || origin.equals(FetchHeaders.CONTENT_CHANGED)) {
+        if (isBeyondEnd || originStatus.equals(FetchHeaders.CONTENT_CHANGED)) {
             return new ContentChangedException();
         }
-        if (response.status() == HttpURLConnection.HTTP_BAD_GATEWAY && !origin.equals(FetchHeaders.TIMEOUT)) {
+        if (response.status() == HttpURLConnection.HTTP_BAD_GATEWAY && !originStatus.equals(FetchHeaders.TIMEOUT)) {
             return new OriginUnavailableException(
                     Json.read(body, ErrorBody.class).error(),
-                    origin.matches("\\d+"),
+                    originStatus.matches("\\d+"),
                     header(response, "Retry-After").map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))));
         }
         throw client.downloads().rejection(response.status(), body);

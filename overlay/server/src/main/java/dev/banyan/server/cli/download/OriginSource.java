@@ -40,7 +40,7 @@ final class OriginSource implements ContentSource {
     private Opened start() throws OriginException {
         OriginClient.ContentAndBody response = origin.get(request);
         content = response.content();
-        return opened(response.content(), response.body().orElseThrow());
+        return toOpened(response.content(), response.body().orElseThrow());
     }
 
     private Opened resume(long position) throws OriginException {
@@ -50,10 +50,10 @@ final class OriginSource implements ContentSource {
             known = origin.check(request).discardBody();
             content = known;
         }
-        return opened(known, origin.open(known, position));
+        return toOpened(known, origin.open(known, position));
     }
 
-    private static Opened opened(OriginContent content, InputStream body) {
+    private static Opened toOpened(OriginContent content, InputStream body) {
         String version = content.representation().contentId().map(Sha256::hex).orElse("");
         return new Opened(body, content.bytes(), "ORIGIN", version, false);
     }

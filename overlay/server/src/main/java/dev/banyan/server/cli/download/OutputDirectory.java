@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** The directory that receives the files of a download list. Thread-safe. */
 final class OutputDirectory {
-    /** Bounds the memory of {@link #listed}. Further names are looked up one by one. */
+    /** Bounds the memory of {@link #namesByDirectory}. Further names are looked up one by one. */
     private static final int NAMES_MAX = 2 * DownloadList.ENTRIES_MAX;
 
     private final Path root;
@@ -34,7 +34,7 @@ final class OutputDirectory {
      * The names of existing files in their exact case, by directory. Without this cache, downloading a list again would read a
      * directory once for each of its files.
      */
-    private final Map<Path, Set<String>> listed = new HashMap<>();
+    private final Map<Path, Set<String>> namesByDirectory = new HashMap<>();
 
     private int nameCount;
 
@@ -67,11 +67,13 @@ final class OutputDirectory {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw new CommandFailedException(file + " is not a regular file; remove it, or write elsewhere");
         }
-        return !Files.exists(file) || isListed(file) ? file : requireExactName.apply(file);
+        return !Files.exists(file) || existsWithExactName(file) ? file : requireExactName.apply(file);
     }
 
-    private synchronized boolean isListed(Path file) {
-        return listed.computeIfAbsent(file.resolveSibling(""), this::namesIn).contains(nameOf(file));
+    private synchronized boolean existsWithExactName(Path file) {
+        return namesByDirectory
+                .computeIfAbsent(file.resolveSibling(""), this::namesIn)
+                .contains(nameOf(file));
     }
 
     private Set<String> namesIn(Path directory) {
@@ -96,13 +98,13 @@ final class OutputDirectory {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(file)) {
-            MessageDigest found = Sha256.create();
+            MessageDigest hasher = Sha256.create();
             if (!digest.startsWith(Sha256.PREFIX)) {
-                found = MessageDigest.getInstance("SHA-1");
-                found.update(("blob " + Files.size(file) + "\0").getBytes(StandardCharsets.US_ASCII));
+                hasher = MessageDigest.getInstance("SHA-1");
+                hasher.update(("blob " + Files.size(file) + "\0").getBytes(StandardCharsets.US_ASCII));
             }
-            long bytes = new DigestInputStream(in, found).transferTo(OutputStream.nullOutputStream());
-            boolean matches = digest.endsWith(":" + HexFormat.of().formatHex(found.digest()));
+            long bytes = new DigestInputStream(in, hasher).transferTo(OutputStream.nullOutputStream());
+            boolean matches = digest.endsWith(":" + HexFormat.of().formatHex(hasher.digest()));
             return matches ? Optional.of(bytes) : Optional.empty();
         } catch (IOException | NoSuchAlgorithmException e) {
             throw new CommandFailedException("cannot read " + file + ": " + e, e);

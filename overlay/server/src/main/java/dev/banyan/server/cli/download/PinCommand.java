@@ -69,9 +69,9 @@ public final class PinCommand {
         });
         Table table = new Table()
                 .name("name")
-                .figure("files", 1)
-                .figure("size", 0)
-                .figure("missing", 0)
+                .number("files", 1)
+                .number("size", 0)
+                .number("missing", 0)
                 .name("members");
         holders.forEach((pin, members) -> table.row(List.of(
                 StorageText.printable(pin.name()),

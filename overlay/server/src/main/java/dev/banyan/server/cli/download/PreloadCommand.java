@@ -156,7 +156,8 @@ public final class PreloadCommand implements Runnable {
     @Override
     public void run() {
         list.validate(spec, List.of("--digest", "--platform"), List.of("--parallel"));
-        if (waiting.detaches() && (list.isGiven() || HubReference.hasHubScheme(content) || !content.contains("://"))) {
+        if (waiting.detaches()
+                && (list.hasInputFile() || HubReference.hasHubScheme(content) || !content.contains("://"))) {
             throw new UsageException(
                     "--detach needs a single URL, because this command starts each transfer of an image, a model or a list");
         }
@@ -188,7 +189,7 @@ public final class PreloadCommand implements Runnable {
         }
         try {
             FetchOptions options = fetch.options(false);
-            if (list.isGiven()) {
+            if (list.hasInputFile()) {
                 DownloadList entries = list.read(System.in, options, false);
                 preloadAll(defaultPinName(entries), "", entries, _ -> Optional.empty());
             } else if (HubReference.hasHubScheme(content)) {
@@ -200,12 +201,13 @@ public final class PreloadCommand implements Runnable {
                         entry -> Optional.of(model.file(entry).bytes()));
             } else if (content.contains("://")) {
                 URI uri = OriginClient.requireUri(content);
-                FetchOptions login = Netrc.read(console, System.getenv()).addLogin(uri, options);
+                FetchOptions optionsWithLogin =
+                        Netrc.read(console, System.getenv()).addLogin(uri, options);
                 runPinned(
                         urlWithoutSecrets(HttpUrl.of(uri)),
                         "",
-                        List.of(PinRequest.File.of(uri, login, Optional.empty())),
-                        () -> preload(node.client(), uri, login));
+                        List.of(PinRequest.File.of(uri, optionsWithLogin, Optional.empty())),
+                        () -> preload(node.client(), uri, optionsWithLogin));
             } else {
                 preload(ImageName.parse(content), options);
             }
@@ -248,9 +250,9 @@ public final class PreloadCommand implements Runnable {
                     URI uri = entry.url().toUri();
                     SendReport begun;
                     try {
-                        begun = start(client, uri, netrc.addLogin(uri, entry.options()));
+                        begun = beginUnlessTimedOut(client, uri, netrc.addLogin(uri, entry.options()));
                     } catch (CommandFailedException e) {
-                        throw list.isGiven() ? e : HubClient.withHubAdvice(e);
+                        throw list.hasInputFile() ? e : HubClient.withHubAdvice(e);
                     }
                     monitor().follow(client, begun, progress);
                 });
@@ -275,15 +277,15 @@ public final class PreloadCommand implements Runnable {
             return;
         }
         String name = Objects.requireNonNullElse(pinName, defaultName);
-        Function<String, PinRequest> named =
+        Function<String, PinRequest> requestWithName =
                 as -> new PinRequest(as, Optional.of(version), files, RecipientFields.of(recipients));
-        if (waiting.detaches() || !pinTemporarily(name, named.apply(name + TEMPORARY_PIN_SUFFIX))) {
-            pinAndSend(named.apply(name), transfers);
+        if (waiting.detaches() || !pinTemporarily(name, requestWithName.apply(name + TEMPORARY_PIN_SUFFIX))) {
+            pinAndSend(requestWithName.apply(name), transfers);
             return;
         }
         try {
             transfers.run();
-            pinAndSend(named.apply(name), () -> {});
+            pinAndSend(requestWithName.apply(name), () -> {});
         } finally {
             node.client().storage().unpin(name + TEMPORARY_PIN_SUFFIX, recipients);
         }
@@ -317,7 +319,7 @@ public final class PreloadCommand implements Runnable {
         if (pin.isEmpty()) {
             return;
         }
-        List<String> lacking = new ArrayList<>(pin.get().unreported());
+        List<String> incompleteMembers = new ArrayList<>(pin.get().unreported());
         if (!waiting.detaches()
                 && request.files().stream()
                         .anyMatch(file -> file.download().digest().isEmpty())) {
@@ -325,13 +327,14 @@ public final class PreloadCommand implements Runnable {
             storage.pins(name).members().forEach((member, listing) -> {
                 if (pin.get().members().containsKey(member)
                         && listing.pins().stream().anyMatch(one -> one.name().equals(name) && one.missingBytes() > 0)) {
-                    lacking.add(member);
+                    incompleteMembers.add(member);
                 }
             });
         }
-        if (pin.get().skipped() > 0 || !lacking.isEmpty()) {
+        if (pin.get().skipped() > 0 || !incompleteMembers.isEmpty()) {
             throw new CommandFailedException(name + " was sent, but is not completely pinned"
-                    + (lacking.isEmpty() ? "" : " on " + Format.names(lacking)) + "; repeat the command");
+                    + (incompleteMembers.isEmpty() ? "" : " on " + Format.names(incompleteMembers))
+                    + "; repeat the command");
         }
     }
 
@@ -352,11 +355,11 @@ public final class PreloadCommand implements Runnable {
     }
 
     private void preload(AdminClient client, URI uri, FetchOptions options) {
-        SendReport begun = start(client, uri, options);
+        SendReport begun = beginUnlessTimedOut(client, uri, options);
         monitor().follow(client, begun);
     }
 
-    private SendReport start(AdminClient client, URI uri, FetchOptions options) {
+    private SendReport beginUnlessTimedOut(AdminClient client, URI uri, FetchOptions options) {
         if (hasStarted && remainingTime().filter(Duration::isNegative).isPresent()) {
             throw new CommandFailedException(
                     "--timeout has passed, so the remaining transfers were not started; repeat the command");
@@ -407,7 +410,7 @@ public final class PreloadCommand implements Runnable {
             console.note("banyan: this node does not mirror " + image.registry()
                     + ", so its clients pull from it directly; see banyan.mirror");
         }
-        List<Platform> machines = platforms.isEmpty()
+        List<Platform> wantedPlatforms = platforms.isEmpty()
                 ? List.of(Platform.ofThisMachine())
                 : platforms.stream().map(Platform::parse).toList();
         AdminClient client = node.client();
@@ -415,7 +418,7 @@ public final class PreloadCommand implements Runnable {
                 new StoredCredentials(System.getenv(), warning -> console.note("banyan: " + warning));
         try (OriginClient origin = OriginClient.of(node.originSettings())) {
             ImageRegistry registry = ImageRegistry.of(origin, image, mirror, options.headers(), logins);
-            ImageRegistry.Contents contents = registry.contents(platforms.contains(ALL) ? List.of() : machines);
+            ImageRegistry.Contents contents = registry.contents(platforms.contains(ALL) ? List.of() : wantedPlatforms);
             if (!contents.omitted().isEmpty()) {
                 console.note("banyan: left out "
                         + Format.names(contents.omitted().stream()
@@ -440,8 +443,8 @@ public final class PreloadCommand implements Runnable {
         CommandFailedException failure = null;
         for (ImageRegistry.Part part : parts) {
             try {
-                ImageRegistry.Part now = registry.withFreshToken(part);
-                preload(client, now.uri(), now.options().withLimit(options.limitBitsPerSecond()));
+                ImageRegistry.Part refreshed = registry.withFreshToken(part);
+                preload(client, refreshed.uri(), refreshed.options().withLimit(options.limitBitsPerSecond()));
             } catch (OriginException e) {
                 throw new CommandFailedException(e);
             } catch (CommandFailedException e) {

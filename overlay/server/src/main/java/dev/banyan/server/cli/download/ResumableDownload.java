@@ -32,7 +32,7 @@ final class ResumableDownload {
     private final Retries retries;
 
     private @Nullable Progress progress;
-    private String from = "UNDECIDED";
+    private String servedFrom = "UNDECIDED";
     private String version = "";
     private boolean resumed;
     private int restarts;
@@ -43,7 +43,7 @@ final class ResumableDownload {
      * @param url the URL without secrets, for messages
      * @param directSource returns a source that reads from the origin; its argument is the reason for bypassing the node
      * @param openProgress opens the progress display for the content's size
-     * @param timeout the longest {@code Retry-After} delay to honour
+     * @param retryAfterMax the longest {@code Retry-After} delay to honour
      */
     ResumableDownload(
             Console console,
@@ -51,18 +51,18 @@ final class ResumableDownload {
             ContentTarget target,
             Function<String, ContentSource> directSource,
             LongFunction<Progress> openProgress,
-            Duration timeout) {
+            Duration retryAfterMax) {
         this.console = console;
         this.url = url;
         this.target = target;
         this.directSource = directSource;
         this.openProgress = openProgress;
-        this.retries = Retries.forClient(timeout);
+        this.retries = Retries.forClient(retryAfterMax);
     }
 
     /** Downloads the whole content, and returns where it came from, as in {@link ContentSource.Opened#from}. */
-    String run(ContentSource first) {
-        ContentSource source = first;
+    String run(ContentSource initialSource) {
+        ContentSource source = initialSource;
         version = target.resume(url, console::note).orElse("");
         try {
             while (true) {
@@ -70,7 +70,7 @@ final class ResumableDownload {
                 try {
                     copy(source.open(target.bytes()));
                     if (!resumed || target.matchesDigest() || !target.canRestart()) {
-                        return from;
+                        return servedFrom;
                     }
                     // The digest does not match. The content may have changed during the interruption, so start again.
                     restart();
@@ -96,7 +96,7 @@ final class ResumableDownload {
                 throw new ContentSource.ContentChangedException();
             }
             version = opened.version();
-            from = resumed && !from.equals("UNDECIDED") ? from : opened.from();
+            servedFrom = resumed && !servedFrom.equals("UNDECIDED") ? servedFrom : opened.from();
             if (opened.isSegmented()) {
                 target.keepIfInterrupted(version);
             }
@@ -104,9 +104,9 @@ final class ResumableDownload {
             if (progress == null && hasLength) {
                 progress = openProgress.apply(opened.bytes());
             }
-            byte[] part = new byte[BUFFER_BYTES];
-            for (int length = body.read(part); length >= 0; length = body.read(part)) {
-                target.write(part, length);
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (int length = body.read(buffer); length >= 0; length = body.read(buffer)) {
+                target.write(buffer, length);
                 if (progress != null) {
                     progress.advanceTo(target.bytes());
                 }
@@ -119,12 +119,12 @@ final class ResumableDownload {
     }
 
     /** Returns the source for the next attempt, after waiting if a back-off is due. */
-    private ContentSource recoverFromInterruption(ContentSource source, IOException failure, Duration lasted) {
+    private ContentSource recoverFromInterruption(ContentSource source, IOException failure, Duration attemptDuration) {
         if (source instanceof NodeSource node) {
             if (!node.isReachable()) {
                 return directSource.apply("the node no longer responds");
             }
-            if (lasted.compareTo(NODE_IDLE_TIMEOUT_MIN) >= 0) {
+            if (attemptDuration.compareTo(NODE_IDLE_TIMEOUT_MIN) >= 0) {
                 // Probably the node's idle timeout, so retry at once. The loop ends because the node has its own
                 // timeout for the origin, which a later response reports.
                 return source;
@@ -134,18 +134,18 @@ final class ResumableDownload {
         return source;
     }
 
-    private void awaitRetry(IOException failure, boolean answered, Optional<Duration> retryAfter) {
-        String requested = retryAfter.map(Durations::format).orElse("");
-        Duration wait = retries.delayAfterOutage(answered, retryAfter, target.bytes(), System.nanoTime())
+    private void awaitRetry(IOException failure, boolean originAnswered, Optional<Duration> retryAfter) {
+        String retryAfterText = retryAfter.map(Durations::format).orElse("");
+        Duration wait = retries.delayAfterOutage(originAnswered, retryAfter, target.bytes(), System.nanoTime())
                 .orElseThrow(() -> new CommandFailedException(
                         "cannot download " + url + ": " + failure.getMessage()
-                                + (requested.isEmpty()
+                                + (retryAfterText.isEmpty()
                                         ? ""
-                                        : "; the origin requests a retry after " + requested
+                                        : "; the origin requests a retry after " + retryAfterText
                                                 + ", which exceeds --timeout"),
                         failure));
-        if (!requested.isEmpty()) {
-            console.note("banyan: retrying after " + requested + ", as the origin requests");
+        if (!retryAfterText.isEmpty()) {
+            console.note("banyan: retrying after " + retryAfterText + ", as the origin requests");
         }
         Waiting.pause(wait);
     }

@@ -34,9 +34,9 @@ final class StorageText {
     static List<String> of(SortedMap<String, StorageUsage> members, int width) {
         Table table = new Table()
                 .name("member")
-                .figure("used", 0)
-                .figure("evictable", 1)
-                .figure("free", 0)
+                .number("used", 0)
+                .number("evictable", 1)
+                .number("free", 0)
                 .text("", 0);
         members.entrySet().stream()
                 .sorted(Comparator.comparingLong(
@@ -74,9 +74,9 @@ final class StorageText {
         Table table = new Table()
                 .text("kind", 0)
                 .name("name")
-                .figure("items", 2)
-                .figure("size", 0)
-                .figure("evictable", 1);
+                .number("items", 2)
+                .number("size", 0)
+                .number("evictable", 1);
         entries.forEach(entry -> table.row(List.of(
                 printable(entry.kind()),
                 entry.name().equals(StorageUsage.OTHERS) ? "(others)" : printable(entry.name()),
@@ -87,7 +87,7 @@ final class StorageText {
     }
 
     static List<String> of(PruneReport report, int width) {
-        Table table = new Table().text("kind", 0).name("path").figure("frees", 0);
+        Table table = new Table().text("kind", 0).name("path").number("frees", 0);
         report.removed()
                 .forEach(item ->
                         table.row(List.of(item.kind(), printable(item.path()), Format.bytes(item.freedBytes()))));

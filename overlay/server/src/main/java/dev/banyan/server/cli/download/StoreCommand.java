@@ -178,9 +178,9 @@ public final class StoreCommand {
         }
         Table table = new Table()
                 .name("name")
-                .figure("size", 0)
+                .number("size", 0)
                 .text("", 0)
-                .figure("last used", 1)
+                .number("last used", 1)
                 .name("cache key");
         items.forEach(item -> table.row(List.of(
                 item.name().isEmpty() ? item.path().getFileName().toString() : item.name(),
@@ -209,17 +209,17 @@ public final class StoreCommand {
             },
             footer = {"banyan store verify"})
     void verify() {
-        ContentCache store = openCache();
+        ContentCache cache = openCache();
         int valid = 0;
         int corrupt = 0;
-        List<Item> items = listItems(store);
+        List<Item> items = listItems(cache);
         for (Item item : items) {
-            ContentCache.Integrity check = check(store, item);
-            if (check == ContentCache.Integrity.RIGHT) {
+            ContentCache.Integrity integrity = checkIntegrity(cache, item);
+            if (integrity == ContentCache.Integrity.RIGHT) {
                 valid++;
-            } else if (check == ContentCache.Integrity.WRONG) {
+            } else if (integrity == ContentCache.Integrity.WRONG) {
                 corrupt++;
-                remove(store, item);
+                remove(cache, item);
                 console.print("removed corrupt entry " + item.key());
             }
         }
@@ -230,16 +230,16 @@ public final class StoreCommand {
         }
     }
 
-    private static ContentCache.Integrity check(ContentCache store, Item item) {
+    private static ContentCache.Integrity checkIntegrity(ContentCache cache, Item item) {
         try {
-            return store.checkIntegrity(item);
+            return cache.checkIntegrity(item);
         } catch (IOException e) {
             throw new CommandFailedException("cannot read " + item.path() + ": " + e, e);
         }
     }
 
-    private static void remove(ContentCache store, Item item) {
-        if (!store.remove(item)) {
+    private static void remove(ContentCache cache, Item item) {
+        if (!cache.remove(item)) {
             throw new CommandFailedException("cannot remove " + item.path() + "; the log shows the cause");
         }
     }
@@ -254,31 +254,32 @@ public final class StoreCommand {
                             arity = "1..*",
                             description = "A name or digest from 'banyan store list', or a URL.")
                     List<String> entries) {
-        ContentCache store = openCache();
-        List<Item> items = listItems(store);
+        ContentCache cache = openCache();
+        List<Item> items = listItems(cache);
         SharingRules rules = node.originSettings().http().sharing();
-        for (String typed : entries) {
-            Optional<HttpUrl> url = urlOf(typed);
-            String text = url.map(HttpUrl::toString).orElse(typed);
-            String key =
-                    url.filter(_ -> !typed.contains("?#")).map(rules::address).orElse(typed);
+        for (String argument : entries) {
+            Optional<HttpUrl> url = urlOf(argument);
+            String displayName = url.map(HttpUrl::toString).orElse(argument);
+            String key = url.filter(_ -> !argument.contains("?#"))
+                    .map(rules::address)
+                    .orElse(argument);
             List<Item> matching = items.stream()
-                    .filter(item -> matches(item, key) || item.key().equals(rules.upgradeKey(typed)))
+                    .filter(item -> matches(item, key) || item.key().equals(rules.upgradeKey(argument)))
                     .toList();
             if (matching.isEmpty()) {
-                throw new CommandFailedException("no cache entry matches '" + text + "'; 'banyan store list"
+                throw new CommandFailedException("no cache entry matches '" + displayName + "'; 'banyan store list"
                         + node.asArguments() + "' lists the entries");
             }
             Optional<String> pin = matching.stream()
-                    .flatMap(item -> store.pins().nameOfPinContaining(item.path()).stream())
+                    .flatMap(item -> cache.pins().nameOfPinContaining(item.path()).stream())
                     .findFirst();
             if (pin.isPresent()) {
-                throw new CommandFailedException("'" + text + "' is pinned; first run 'banyan pin remove "
+                throw new CommandFailedException("'" + displayName + "' is pinned; first run 'banyan pin remove "
                         + ShellWord.of(pin.get()) + node.asArguments() + "'");
             }
             for (Item item : matching) {
-                remove(store, item);
-                console.print("removed " + text + ", " + Format.bytes(item.bytes()));
+                remove(cache, item);
+                console.print("removed " + displayName + ", " + Format.bytes(item.bytes()));
             }
         }
     }
@@ -292,9 +293,9 @@ public final class StoreCommand {
     }
 
     /** Returns the entries with their keys in the current format, because the keys of earlier releases can hold secrets. */
-    private List<Item> listItems(ContentCache store) {
+    private List<Item> listItems(ContentCache cache) {
         SharingRules rules = node.originSettings().http().sharing();
-        return store.items().stream()
+        return cache.items().stream()
                 .map(item -> new Item(
                         item.path(),
                         rules.upgradeKey(item.key()),

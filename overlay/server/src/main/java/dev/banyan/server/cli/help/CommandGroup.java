@@ -36,11 +36,11 @@ public record CommandGroup(String heading, Map<String, Class<?>> commands, Map<S
 
     /** Returns a copy with one more command at the end, which the overview presents as given. */
     public CommandGroup with(String name, Class<?> command, Prominence level) {
-        Map<String, Class<?>> extended = new LinkedHashMap<>(commands);
-        extended.put(name, command);
-        Map<String, Prominence> ranked = new LinkedHashMap<>(prominence);
-        ranked.put(name, level);
-        return new CommandGroup(heading, extended, ranked);
+        Map<String, Class<?>> extendedCommands = new LinkedHashMap<>(commands);
+        extendedCommands.put(name, command);
+        Map<String, Prominence> extendedProminence = new LinkedHashMap<>(prominence);
+        extendedProminence.put(name, level);
+        return new CommandGroup(heading, extendedCommands, extendedProminence);
     }
 
     /** Returns the names of the commands that have this prominence, in order. */

@@ -9,7 +9,8 @@ import picocli.CommandLine;
 /** Generates the completion script for bash and zsh with picocli, and corrects three defects in it. */
 public final class CompletionScript {
     /** Matches the declaration or a use of a shell array that holds the completions of one option or argument. */
-    private static final Pattern CANDIDATES = Pattern.compile("(?:local |\\$\\{)\\w*_(?:option|pos_param)_args\\b");
+    private static final Pattern CANDIDATE_ARRAY =
+            Pattern.compile("(?:local |\\$\\{)\\w*_(?:option|pos_param)_args\\b");
 
     /** Picocli passes file names to {@code compgen -W}, which in bash expands the names and so runs any command embedded in one. */
     private static final String EXPANDING_REPLY =
@@ -34,7 +35,7 @@ public final class CompletionScript {
         // Picocli names each array after the parameter label, so options that share a label overwrite each other.
         // Number the arrays. Each is used once, in declaration order, so the n-th use gets the n-th array.
         Map<String, Integer> occurrences = new HashMap<>();
-        String script = CANDIDATES
+        String script = CANDIDATE_ARRAY
                 .matcher(AutoComplete.bash(command.getCommandName(), command))
                 .replaceAll(match -> "$0_" + occurrences.merge(match.group(), 1, Integer::sum));
         return OPTION_TEST.matcher(script).replaceAll("\"$1\" == *\"'$2'\"*").replace(EXPANDING_REPLY, LITERAL_REPLY);

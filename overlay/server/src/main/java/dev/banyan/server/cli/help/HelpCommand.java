@@ -46,11 +46,11 @@ public final class HelpCommand implements Runnable {
             return;
         }
         for (String word : words) {
-            CommandLine below = command.getSubcommands().get(word);
-            if (below == null) {
+            CommandLine subcommand = command.getSubcommands().get(word);
+            if (subcommand == null) {
                 throw new ParameterException(command, "there is no command '" + word + "'");
             }
-            command = below;
+            command = subcommand;
         }
         command.usage(command.getOut());
     }

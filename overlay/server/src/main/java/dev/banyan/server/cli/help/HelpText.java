@@ -56,16 +56,17 @@ public final class HelpText implements IHelpSectionRenderer {
         int termWidth = termWidth(indexEntries(root.subcommands()));
         for (CommandGroup group : groups) {
             List<String> summarized = group.names(Prominence.SUMMARY);
-            String named = String.join(", ", group.names(Prominence.NAME));
+            String namesOnly = String.join(", ", group.names(Prominence.NAME));
             if (summarized.isEmpty()) {
-                lines.addAll(Wrapping.paragraph(group.heading() + ": " + named, width));
+                lines.addAll(Wrapping.paragraph(group.heading() + ": " + namesOnly, width));
                 continue;
             }
             lines.add(heading(group.heading()));
             lines.addAll(
                     table(indexEntries(summarized.stream().map(root::subcommand).toList()), termWidth));
-            if (!named.isEmpty()) {
-                Wrapping.paragraph("More: " + named, width - INDENT.length()).forEach(line -> lines.add(INDENT + line));
+            if (!namesOnly.isEmpty()) {
+                Wrapping.paragraph("More: " + namesOnly, width - INDENT.length())
+                        .forEach(line -> lines.add(INDENT + line));
             }
         }
         lines.addAll(exitCodes(root));

@@ -83,7 +83,7 @@ public final class ManualPage {
 
     /** Escapes a leading dot (a roff command), and hyphens and quotes so that they can be pasted into a shell. */
     private static String escaped(String text) {
-        String plain = text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
-        return plain.startsWith(".") ? "\\&" + plain : plain;
+        String roff = text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
+        return roff.startsWith(".") ? "\\&" + roff : roff;
     }
 }

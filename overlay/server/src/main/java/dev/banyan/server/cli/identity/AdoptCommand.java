@@ -49,25 +49,26 @@ public final class AdoptCommand implements Runnable {
     @Override
     public void run() {
         NodeSettings settings = NodeSettings.of(node.settings().config());
-        SecuritySettings.Files files = settings.security().credentials().orElse(null);
-        if (files == null || settings.edge().isEdge()) {
+        SecuritySettings.Files credentials = settings.security().credentials().orElse(null);
+        if (credentials == null || settings.edge().isEdge()) {
             throw new CommandFailedException("node " + settings.name()
                     + " cannot be the issuer; choose a core node that has certificates with --node");
         }
-        CaDirectory ca = new CaDirectory(directory);
-        IssuerDirectory issuer = IssuerDirectory.in(node.stateDirectory());
+        CaDirectory caDirectory = new CaDirectory(directory);
+        IssuerDirectory issuerDirectory = IssuerDirectory.in(node.stateDirectory());
         try {
-            CertificateAuthority authority = ca.read();
-            if (!Certificates.isAnchored(authority.signer().chain(), PemFile.readCertificates(files.trusted()))) {
+            CertificateAuthority authority = caDirectory.read();
+            if (!Certificates.isAnchored(authority.signer().chain(), PemFile.readCertificates(credentials.trusted()))) {
                 throw new CommandFailedException("node " + settings.name() + " does not trust the CA in " + directory
                         + "; name the cluster's CA, or add this one to banyan.security.trusted on all nodes first");
             }
-            if (issuer.exists() && !issuer.ca().read().certificate().equals(authority.certificate())) {
+            if (issuerDirectory.exists()
+                    && !issuerDirectory.ca().read().certificate().equals(authority.certificate())) {
                 throw new CommandFailedException(
                         "node " + settings.name()
                                 + " is already the issuer for another CA, whose key is never overwritten; the manual describes how to rotate it");
             }
-            if (!issuer.exists()) {
+            if (!issuerDirectory.exists()) {
                 IdentityDirectory.in(node.stateDirectory())
                         .issuer()
                         .ifPresent(former -> console.error("warning: this node takes over from the issuer at "
@@ -75,9 +76,9 @@ public final class AdoptCommand implements Runnable {
                                 + "; stop that one, and remove the directory 'issuer' in its state directory"));
             }
             SecretFiles.createDirectory(node.stateDirectory());
-            int imported = issuer.adopt(ca, Instant.now());
+            int importedCount = issuerDirectory.adopt(caDirectory, Instant.now());
             console.print("node " + settings.name() + " is the issuer; imported "
-                    + Format.count(imported, "name", "names") + " from " + directory);
+                    + Format.count(importedCount, "name", "names") + " from " + directory);
         } catch (IOException e) {
             throw new CommandFailedException(e);
         }

@@ -48,7 +48,7 @@ public final class EndorseCommand implements Runnable {
             paramLabel = "FILE",
             required = true,
             description = "The certificate of the former CA. Only records that are valid under it are signed.")
-    private Path former = Path.of("");
+    private Path formerCaFile = Path.of("");
 
     @Mixin
     private final NodeOptions node = new NodeOptions();
@@ -73,7 +73,7 @@ public final class EndorseCommand implements Runnable {
             List<DurableRecord> stored = records.load();
             List<DurableRecord> valid = Endorsements.filterVerified(
                     stored,
-                    Stream.concat(PemFile.readCertificates(former).stream(), Stream.of(authority.certificate()))
+                    Stream.concat(PemFile.readCertificates(formerCaFile).stream(), Stream.of(authority.certificate()))
                             .toList());
             List<DurableRecord> signed = Endorsements.signMissing(valid, authority);
             for (DurableRecord record : signed) {
@@ -82,11 +82,11 @@ public final class EndorseCommand implements Runnable {
             client.reload();
             console.print(
                     "signed " + Format.count(signed.size(), "record", "records") + " with the CA in " + directory);
-            List<DurableRecord> left = Endorsements.signMissing(records.load(), authority);
-            if (!left.isEmpty()) {
+            List<DurableRecord> stillUnsigned = Endorsements.signMissing(records.load(), authority);
+            if (!stillUnsigned.isEmpty()) {
                 throw new CommandFailedException(
-                        "some records are not valid under " + former + ", and were not carried over: "
-                                + Format.names(left.stream()
+                        "some records are not valid under " + formerCaFile + ", and were not carried over: "
+                                + Format.names(stillUnsigned.stream()
                                         .map(record -> record.id().key())
                                         .toList()) + "; check that it is the former CA's certificate");
             }

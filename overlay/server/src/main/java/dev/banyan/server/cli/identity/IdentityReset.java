@@ -53,19 +53,19 @@ public final class IdentityReset {
 
     private final Path configFile;
     private final Section banyan;
-    private final Path state;
+    private final Path stateDirectory;
     private final IdentityDirectory identity;
 
     /** @param configFile the node's configuration */
     public IdentityReset(Path configFile) {
         this.configFile = configFile.toAbsolutePath().normalize();
         this.banyan = Section.at(NodeConfig.readWithoutJoinState(configFile), "banyan");
-        this.state = banyan.optionalPath("state-directory")
+        this.stateDirectory = banyan.optionalPath("state-directory")
                 .orElseThrow(() -> new CommandFailedException(
                         configFile + " sets no banyan.state-directory, so the node has no identity to reset"))
                 .toAbsolutePath()
                 .normalize();
-        this.identity = IdentityDirectory.in(state);
+        this.identity = IdentityDirectory.in(stateDirectory);
     }
 
     /** Resets the node, and prints the next step. */
@@ -75,7 +75,7 @@ public final class IdentityReset {
             requireResettable(certificate);
             try (StateDirectory ignored = lock()) {
                 for (String name : STATE_TO_DELETE) {
-                    delete(state.resolve(name));
+                    delete(stateDirectory.resolve(name));
                 }
                 AtomicFile.at(identity.path()).syncParent();
                 if (certificate.isPresent()) {
@@ -85,11 +85,11 @@ public final class IdentityReset {
             }
         } catch (IOException e) {
             throw new CommandFailedException(
-                    "cannot reset the node in " + state + ": "
+                    "cannot reset the node in " + stateDirectory + ": "
                             + (e instanceof AccessDeniedException ? "permission denied for " : "") + e.getMessage(),
                     e);
         }
-        console.print("reset the identity in " + state + "; received files are kept");
+        console.print("reset the identity in " + stateDirectory + "; received files are kept");
         if (certificate.isEmpty() && !banyan.optionalText("name").isEmpty()) {
             console.error("warning: " + configFile + " sets the name " + banyan.optionalText("name")
                     + "; change it if another machine has that name");
@@ -113,13 +113,14 @@ public final class IdentityReset {
                     "it has no identity from a join token that this user can read; on a clone without one, change banyan.name and any certificate in "
                             + configFile);
         }
-        Path beside = configFile.resolveSibling("state");
-        if (IdentityDirectory.in(beside).hasCertificate() && !Files.isSameFile(beside, state)) {
+        Path siblingStateDirectory = configFile.resolveSibling("state");
+        if (IdentityDirectory.in(siblingStateDirectory).hasCertificate()
+                && !Files.isSameFile(siblingStateDirectory, stateDirectory)) {
             throw new IOException(configFile
                     + " appears to be a copy that still names the original's state directory; change its paths to "
-                    + beside);
+                    + siblingStateDirectory);
         }
-        IssuerDirectory issuer = IssuerDirectory.in(state);
+        IssuerDirectory issuer = IssuerDirectory.in(stateDirectory);
         if (issuer.ca().exists()) {
             throw new IOException("it is the issuer; if this machine is a clone and the original has the CA, delete "
                     + issuer.path() + " here, and repeat the command");
@@ -132,7 +133,7 @@ public final class IdentityReset {
 
     private StateDirectory lock() throws IOException {
         try {
-            return StateDirectory.lockForCommand(state);
+            return StateDirectory.lockForCommand(stateDirectory);
         } catch (OverlayException e) {
             throw new IOException(e.getCause() == null ? "it is running; stop it first" : e.getMessage(), e);
         }
@@ -162,10 +163,11 @@ public final class IdentityReset {
 
     /** Deletes a path recursively without following symbolic links, unless the path is or contains the receive directory. */
     private void delete(Path path) throws IOException {
-        Optional<Path> received =
+        Optional<Path> receiveDirectory =
                 banyan.section("bulk").optionalPath("receive-directory").filter(Files::exists);
         if (Files.exists(path)
-                && !(received.isPresent() && received.get().toRealPath().startsWith(path.toRealPath()))) {
+                && !(receiveDirectory.isPresent()
+                        && receiveDirectory.get().toRealPath().startsWith(path.toRealPath()))) {
             RecursiveDelete.delete(path);
         }
     }

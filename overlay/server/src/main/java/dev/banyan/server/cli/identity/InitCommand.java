@@ -70,7 +70,7 @@ public final class InitCommand implements Runnable {
             throw CommandFailedException.usage(
                     "--certificate-lifetime must be 10s to 3650d, was " + Durations.format(lifetime));
         }
-        SetupOptions.requireDeployers(deployers);
+        SetupOptions.requireDeployerNames(deployers);
         NodeSetup setup = NodeSetup.of(options);
         setup.checkLabelsAndHooks();
         ListenSettings link = setup.linkSettings();
@@ -97,24 +97,25 @@ public final class InitCommand implements Runnable {
         console.note("  " + NodeSetup.launcherCommand() + " ca backup FILE" + setup.nodeOption());
     }
 
-    private void requireOptionsApplied(Config banyan) {
-        Section settings = Section.at(banyan, "");
-        List<String> ignored = new ArrayList<>();
+    private void requireOptionsApplied(Config banyanConfig) {
+        Section settings = Section.at(banyanConfig, "");
+        List<String> unappliedOptions = new ArrayList<>();
         if (!deployers.isEmpty()
                 && !(settings.has("deploy.from")
                         && settings.texts("deploy.from").containsAll(deployers))) {
-            ignored.add("--deploy-from was not applied to the existing configuration; set banyan.deploy.from there");
+            unappliedOptions.add(
+                    "--deploy-from was not applied to the existing configuration; set banyan.deploy.from there");
         }
         if (lifetime != null
                 && lifetime.toSeconds()
                         != IssuerSettings.from(settings.section("issuer"))
                                 .certificateLifetime()
                                 .toSeconds()) {
-            ignored.add(
+            unappliedOptions.add(
                     "--certificate-lifetime was not applied to the existing configuration; set banyan.issuer.certificate-lifetime there");
         }
-        if (!ignored.isEmpty()) {
-            throw new CommandFailedException(String.join("; ", ignored));
+        if (!unappliedOptions.isEmpty()) {
+            throw new CommandFailedException(String.join("; ", unappliedOptions));
         }
     }
 
@@ -143,7 +144,7 @@ public final class InitCommand implements Runnable {
         List<X509Certificate> chain =
                 issuer.issueToSelf(name, setup.identity().loadOrCreateKeys().getPublic(), declaration, validity, now);
         ListenSettings control = setup.controlSettings(link);
-        List<String> links = List.of(declaration.linkAddress());
+        List<String> linkAddresses = List.of(declaration.linkAddress());
         setup.identity()
                 .store(
                         name,
@@ -152,19 +153,20 @@ public final class InitCommand implements Runnable {
                                 List.of(issuer.ca().read().certificate()),
                                 clusterName,
                                 List.of(control.advertisedAddress(control.port())),
-                                links,
+                                linkAddresses,
                                 now,
                                 deployers.isEmpty() ? List.of(name) : deployers),
-                        issuer.locationAt(links),
+                        issuer.locationAt(linkAddresses),
                         declaration);
     }
 
     private void requireSameCluster(NodeSetup setup, IssuerDirectory issuer) throws IOException {
         Config enrolment = setup.identity().enrolmentSettings();
-        String existing = enrolment.getString("cluster");
-        if (!issuer.exists() || (cluster != null && !cluster.equals(existing))) {
+        String existingCluster = enrolment.getString("cluster");
+        if (!issuer.exists() || (cluster != null && !cluster.equals(existingCluster))) {
             throw new CommandFailedException("this machine is already " + enrolment.getString("name") + " in cluster "
-                    + existing + ", and its identity in " + setup.identity().path()
+                    + existingCluster + ", and its identity in "
+                    + setup.identity().path()
                     + " is never replaced; for a new cluster, pass --directory");
         }
         setup.requireUnchanged();

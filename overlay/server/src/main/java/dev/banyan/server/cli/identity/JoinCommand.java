@@ -48,7 +48,7 @@ public final class JoinCommand implements Runnable {
             arity = "0..*",
             description =
                     "The output of 'banyan token create', or '-' to read it from stdin (default: $$BANYAN_JOIN_TOKEN).")
-    private List<String> words = List.of();
+    private List<String> tokenParts = List.of();
 
     @Option(names = "--token-file", paramLabel = "FILE", description = "Read the token from a file.")
     private @Nullable Path tokenFile;
@@ -124,19 +124,19 @@ public final class JoinCommand implements Runnable {
             }
             long startNanos = System.nanoTime();
             ProxySettings route = routes.choose(identity, token.issuer(), timeout);
-            Duration left = timeout.minusSeconds(
+            Duration remainingTimeout = timeout.minusSeconds(
                     Math.min(timeout.toSeconds(), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)));
             ListenSettings link = setup.linkSettings(token.issuer().addresses(), route);
             boolean needsCertificate =
                     isNew || identity.certificate().getNotAfter().toInstant().isBefore(Instant.now());
             if (isNew) {
                 // Record the route first: once the certificate exists, a repeated command uses only the recorded route.
-                routes.record(identity, route);
+                routes.store(identity, route);
                 try {
-                    enrol(setup, token, link, route, left);
+                    enrol(setup, token, link, route, remainingTimeout);
                 } finally {
                     if (!identity.hasCertificate()) {
-                        routes.record(identity, ProxySettings.DIRECT);
+                        routes.store(identity, ProxySettings.DIRECT);
                     }
                 }
             } else {
@@ -148,11 +148,11 @@ public final class JoinCommand implements Runnable {
                             route,
                             identity.enrolmentSettings().getString("name"),
                             setup.declaration(link),
-                            left,
+                            remainingTimeout,
                             console::error);
                 }
             }
-            routes.record(identity, route);
+            routes.store(identity, route);
             setup.writeConfig(link, isNew, List.of());
             if (route.proxy().isPresent()
                     && !identity.enrolmentSettings().getString("role").equals("edge")) {
@@ -176,12 +176,13 @@ public final class JoinCommand implements Runnable {
         setup.requireUnchanged();
     }
 
-    private void enrol(NodeSetup setup, JoinToken token, ListenSettings link, ProxySettings route, Duration limit)
+    private void enrol(
+            NodeSetup setup, JoinToken token, ListenSettings link, ProxySettings route, Duration remainingTimeout)
             throws IOException {
         String name = setup.givenName().orElseGet(() -> LocalMachine.defaultNodeName(link.advertisedHost()));
         Declaration declaration = setup.declaration(link);
         try {
-            setup.identity().join(token, route, name, declaration, limit, console::error);
+            setup.identity().join(token, route, name, declaration, remainingTimeout, console::error);
         } catch (EnrolException e) {
             if (e.kind() != EnrolResponse.Cause.NAME_TAKEN
                     || setup.givenName().isPresent()
@@ -189,32 +190,32 @@ public final class JoinCommand implements Runnable {
                 throw e;
             }
             // Probably a second node on this machine.
-            String other = LocalMachine.sanitizedName(
+            String fallbackName = LocalMachine.sanitizedName(
                     name + "-" + declaration.linkAddress().replaceFirst(":7360$", ""));
-            console.error("the name " + name + " is taken; using " + other);
-            setup.identity().join(token, route, other, declaration, limit, console::error);
+            console.error("the name " + name + " is taken; using " + fallbackName);
+            setup.identity().join(token, route, fallbackName, declaration, remainingTimeout, console::error);
         }
     }
 
     private JoinToken readToken() {
-        if (tokenFile != null && !words.isEmpty()) {
+        if (tokenFile != null && !tokenParts.isEmpty()) {
             throw CommandFailedException.usage("pass either TOKEN or --token-file");
         }
-        String variable = Objects.requireNonNullElse(System.getenv(JoinToken.ENVIRONMENT_VARIABLE), "");
+        String environmentToken = Objects.requireNonNullElse(System.getenv(JoinToken.ENVIRONMENT_VARIABLE), "");
         try {
             if (tokenFile != null && JoinToken.looksLikeToken(tokenFile.toString())) {
                 throw new IllegalArgumentException(
                         "--token-file needs the path of a file; pass the token itself without this option");
             } else if (tokenFile != null) {
                 return JoinToken.read(tokenFile);
-            } else if (words.equals(List.of("-"))) {
+            } else if (tokenParts.equals(List.of("-"))) {
                 return JoinToken.read(System.in);
-            } else if (words.isEmpty() && variable.isBlank()) {
+            } else if (tokenParts.isEmpty() && environmentToken.isBlank()) {
                 throw new IllegalArgumentException(
                         "no token given; run 'banyan token create' on the issuer, and then the command that it prints");
             }
             // A terminal or a mail program may have wrapped the token.
-            return JoinToken.parse(words.isEmpty() ? variable : String.join("", words));
+            return JoinToken.parse(tokenParts.isEmpty() ? environmentToken : String.join("", tokenParts));
         } catch (IllegalArgumentException e) {
             throw CommandFailedException.usage(String.valueOf(e.getMessage()));
         } catch (IOException e) {

@@ -23,18 +23,18 @@ final class JoinRoute {
     /** The description of the route without a proxy. */
     static final String DIRECT = "direct";
 
-    private final Section link;
+    private final Section linkConfig;
     private final Optional<ProxySettings> proxyOption;
     private final Map<String, String> environment;
     private final Consumer<String> notes;
 
     /**
-     * @param link the section {@code banyan.link} of the existing configuration
+     * @param linkConfig the section {@code banyan.link} of the existing configuration
      * @param url the value of {@code --proxy}
      * @throws CommandFailedException if the URL is malformed, or contradicts the configuration
      */
-    JoinRoute(Section link, Optional<String> url, Map<String, String> environment, Consumer<String> notes) {
-        this.link = link;
+    JoinRoute(Section linkConfig, Optional<String> url, Map<String, String> environment, Consumer<String> notes) {
+        this.linkConfig = linkConfig;
         this.environment = environment;
         this.notes = notes;
         try {
@@ -42,9 +42,9 @@ final class JoinRoute {
         } catch (IllegalArgumentException e) {
             throw CommandFailedException.usage("--proxy " + e.getMessage());
         }
-        if (ProxySettings.isConfigured(link)
+        if (ProxySettings.isConfigured(linkConfig)
                 && proxyOption
-                        .filter(asked -> !asked.equals(ProxySettings.from(link)))
+                        .filter(requested -> !requested.equals(ProxySettings.from(linkConfig)))
                         .isPresent()) {
             throw CommandFailedException.usage(
                     "--proxy differs from banyan.link.proxy in the node's configuration; omit the option, or remove that setting");
@@ -52,7 +52,7 @@ final class JoinRoute {
     }
 
     private List<String> noProxy() {
-        return link.texts("no-proxy", List.of());
+        return linkConfig.texts("no-proxy", List.of());
     }
 
     /**
@@ -61,15 +61,15 @@ final class JoinRoute {
      * @throws IOException if no route reaches the issuer within the timeout
      */
     ProxySettings choose(IdentityDirectory identity, IssuerLocation issuer, Duration timeout) throws IOException {
-        if (ProxySettings.isConfigured(link)) {
-            return ProxySettings.from(link);
+        if (ProxySettings.isConfigured(linkConfig)) {
+            return ProxySettings.from(linkConfig);
         }
         if (identity.hasCertificate()) {
             // Scripts repeat the command, and a brief outage must not move the node to a proxy.
-            ProxySettings recorded = identity.proxy(noProxy());
-            return proxyOption.isEmpty() || proxyOption.get().proxy().equals(recorded.proxy())
-                    ? recorded
-                    : findWorkingRoute(issuer, List.of(replaceProxy(recorded, proxyOption.get())), timeout);
+            ProxySettings stored = identity.proxy(noProxy());
+            return proxyOption.isEmpty() || proxyOption.get().proxy().equals(stored.proxy())
+                    ? stored
+                    : findWorkingRoute(issuer, List.of(replaceProxy(stored, proxyOption.get())), timeout);
         }
         if (proxyOption.isPresent()) {
             return proxyOption.get();
@@ -80,8 +80,8 @@ final class JoinRoute {
     }
 
     /** Returns the requested proxy. If it replaces a stored proxy, the stored no-proxy list is kept. */
-    private static ProxySettings replaceProxy(ProxySettings recorded, ProxySettings asked) {
-        return recorded.proxy().isEmpty() ? asked : new ProxySettings(asked.proxy(), recorded.noProxy());
+    private static ProxySettings replaceProxy(ProxySettings stored, ProxySettings requested) {
+        return stored.proxy().isEmpty() ? requested : new ProxySettings(requested.proxy(), stored.noProxy());
     }
 
     private ProxySettings findWorkingRoute(IssuerLocation issuer, List<ProxySettings> routes, Duration timeout)
@@ -91,8 +91,8 @@ final class JoinRoute {
     }
 
     /** Stores the route for the node, unless the configuration sets the proxy. */
-    void record(IdentityDirectory identity, ProxySettings route) throws IOException {
-        if (!ProxySettings.isConfigured(link) && !route.equals(identity.proxy(noProxy()))) {
+    void store(IdentityDirectory identity, ProxySettings route) throws IOException {
+        if (!ProxySettings.isConfigured(linkConfig) && !route.equals(identity.proxy(noProxy()))) {
             identity.storeProxy(route, noProxy());
         }
     }

@@ -55,26 +55,26 @@ final class NodeSetup {
     private static final int PORT_OFFSET = 10;
 
     private final SetupOptions options;
-    private final Path file;
+    private final Path configFile;
     private final Path dataDirectory;
     private final Config existing;
 
     /**
-     * @param file the configuration file
+     * @param configFile the configuration file
      * @param dataDirectory the directory for the node's state and received files, unless the file names others
      */
-    NodeSetup(SetupOptions options, Path file, Path dataDirectory) {
+    NodeSetup(SetupOptions options, Path configFile, Path dataDirectory) {
         this.options = options;
-        this.file = file.toAbsolutePath().normalize();
+        this.configFile = configFile.toAbsolutePath().normalize();
         this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
-        this.existing = (Files.exists(file)
-                        ? NodeConfig.readWithoutJoinState(file)
+        this.existing = (Files.exists(configFile)
+                        ? NodeConfig.readWithoutJoinState(configFile)
                         : OverlaySettings.load().config())
                 .getConfig("banyan");
         SetupOptions.requireNodeName("--name", options.name);
         if (!existing.getString("security.certificate").isEmpty() && !configHasIdentity()) {
             throw new CommandFailedException(
-                    this.file
+                    this.configFile
                             + " already names a certificate, which is never replaced; choose another directory with --directory, or remove banyan.security from that file");
         }
     }
@@ -114,9 +114,10 @@ final class NodeSetup {
     Closeable lock() throws IOException {
         Path lock = identity().path().resolve("lock");
         try {
-            ServiceFiles.createParents(file);
-            if (!Files.isWritable(Files.exists(file) ? file : file.getParent()) && !configHasIdentity()) {
-                throw new AccessDeniedException(file.toString());
+            ServiceFiles.createParents(configFile);
+            if (!Files.isWritable(Files.exists(configFile) ? configFile : configFile.getParent())
+                    && !configHasIdentity()) {
+                throw new AccessDeniedException(configFile.toString());
             }
             SecretFiles.createDirectory(stateDirectory());
             SecretFiles.createDirectory(identity().path());
@@ -158,18 +159,19 @@ final class NodeSetup {
      */
     ListenSettings linkSettings(List<String> peers, ProxySettings route) {
         int port = existing.getInt("link.port") == 0 ? LINK_PORT : existing.getInt("link.port");
-        String text = options.address != null ? options.address : configuredHost();
-        if (options.address == null && (text.isEmpty() || (hasLostAddress() && isAddressDetected()))) {
-            text = LocalMachine.addressToward(peers, route);
+        String address = options.address != null ? options.address : configuredHost();
+        if (options.address == null && (address.isEmpty() || (hasLostAddress() && isAddressDetected()))) {
+            address = LocalMachine.addressToward(peers, route);
         } else if (options.address == null && hasLostAddress()) {
-            throw new CommandFailedException(Hosts.unassignedAddressAdvice(text).orElse(text));
+            throw new CommandFailedException(
+                    Hosts.unassignedAddressAdvice(address).orElse(address));
         }
         try {
-            boolean hasPort = text.startsWith("[")
-                    ? text.contains("]:")
-                    : text.indexOf(':') >= 0 && text.indexOf(':') == text.lastIndexOf(':');
-            String host = Hosts.parse(hasPort ? text.substring(0, text.lastIndexOf(':')) : text);
-            port = hasPort ? DataAddress.parse(text).getPort() : port;
+            boolean hasPort = address.startsWith("[")
+                    ? address.contains("]:")
+                    : address.indexOf(':') >= 0 && address.indexOf(':') == address.lastIndexOf(':');
+            String host = Hosts.parse(hasPort ? address.substring(0, address.lastIndexOf(':')) : address);
+            port = hasPort ? DataAddress.parse(address).getPort() : port;
             if (LocalMachine.isUnavailableLoopback(host)) {
                 throw CommandFailedException.usage("this machine does not have the loopback address " + host
                         + "; use 127.0.0.1 with a port of its own, such as --address 127.0.0.1:7380");
@@ -183,7 +185,7 @@ final class NodeSetup {
         }
         throw CommandFailedException.usage(
                 "--address must be an IP address or host name at which other machines reach this one, optionally with a port, such as 10.0.0.7 or [fd00::7]:7360, was '"
-                        + text + "'");
+                        + address + "'");
     }
 
     /** The host that the configuration file advertises; empty if it names none. */
@@ -205,10 +207,10 @@ final class NodeSetup {
      */
     private boolean isAddressDetected() {
         return options.address == null
-                && (configuredHost().isEmpty() || wasAddressDetected().orElseGet(this::hasLostAddress));
+                && (configuredHost().isEmpty() || recordedAsDetected().orElseGet(this::hasLostAddress));
     }
 
-    private Optional<Boolean> wasAddressDetected() {
+    private Optional<Boolean> recordedAsDetected() {
         try {
             return identity()
                     .address()
@@ -261,7 +263,7 @@ final class NodeSetup {
         if (!sameAddress
                 || !Section.at(existing, "").textsByName("labels").entrySet().containsAll(options.labels.entrySet())) {
             throw new CommandFailedException(
-                    "node " + name + " is already set up with another address or other labels; edit " + file
+                    "node " + name + " is already set up with another address or other labels; edit " + configFile
                             + " to change them"
                             + (sameAddress ? "" : " (each advertised-host, and a core node's own entry in seed-nodes)")
                             + ", or pass --directory for a second node; if the machine is a clone, run 'banyan node reset' first");
@@ -270,7 +272,7 @@ final class NodeSetup {
                 .texts("application-hooks", List.of())
                 .containsAll(options.applicationHooks)) {
             throw new CommandFailedException("node " + name
-                    + " is already set up; set banyan.deploy.application-hooks in " + file + ", and restart it");
+                    + " is already set up; set banyan.deploy.application-hooks in " + configFile + ", and restart it");
         }
     }
 
@@ -278,9 +280,9 @@ final class NodeSetup {
      * Appends the node's settings to the configuration file. If the file already has them, only replaces an address that the machine has lost.
      *
      * @param isNew whether the identity has just been created; the file may then describe an earlier identity
-     * @param more further lines for the section {@code banyan}
+     * @param extraLines further lines for the section {@code banyan}
      */
-    void writeConfig(ListenSettings link, boolean isNew, List<String> more) throws IOException {
+    void writeConfig(ListenSettings link, boolean isNew, List<String> extraLines) throws IOException {
         Config enrolment = identity().enrolmentSettings();
         boolean isWritten = configHasIdentity()
                 && !isNew
@@ -323,7 +325,7 @@ final class NodeSetup {
         if (!options.applicationHooks.isEmpty()) {
             lines.add(listLine("deploy.application-hooks", options.applicationHooks));
         }
-        lines.addAll(more);
+        lines.addAll(extraLines);
         append(lines);
     }
 
@@ -374,23 +376,23 @@ final class NodeSetup {
     private void append(List<String> lines) throws IOException {
         if (!hasValues(ConfigFactory.parseString(String.join("\n", lines)))) {
             append(
-                    file,
+                    configFile,
                     "Written by 'banyan init' or 'banyan join'. The manual's settings reference lists all settings.",
                     lines);
         }
     }
 
     /** Appends lines for the section {@code banyan}. The file is modified in place, so that it keeps its owner, mode and links. */
-    static void append(Path file, String comment, List<String> lines) throws IOException {
-        boolean isNew = Files.notExists(file);
+    static void append(Path configFile, String comment, List<String> lines) throws IOException {
+        boolean isNew = Files.notExists(configFile);
         String text = (isNew ? "# " : "\n# ")
                 + comment
                 + lines.stream().collect(Collectors.joining("\n  ", "\nbanyan {\n  ", "\n}\n"));
-        RootAccess.append(file, text);
+        RootAccess.append(configFile, text);
         if (isNew) {
-            ServiceFiles.makeUsableByNode(file, "rw-r--r--");
+            ServiceFiles.makeUsableByNode(configFile, "rw-r--r--");
         }
-        AtomicFile.at(file).syncParent();
+        AtomicFile.at(configFile).syncParent();
     }
 
     /** Whether the configuration file already has all these values. */
@@ -416,7 +418,7 @@ final class NodeSetup {
 
     /** Prints a summary of the configuration, and the command that starts the node. */
     void printSummary(Console console, String outcome, Optional<String> route) {
-        Config config = NodeConfig.readWithoutJoinState(file);
+        Config config = NodeConfig.readWithoutJoinState(configFile);
         ListenSettings link = ListenSettings.from(Section.at(config, "banyan.link"));
         console.print(outcome + " cluster " + config.getString("banyan.cluster"));
         console.print("  name:     " + config.getString("banyan.name"));
@@ -424,22 +426,22 @@ final class NodeSetup {
                 + (IssuerDirectory.in(stateDirectory()).exists() ? ", issuer" : ""));
         console.print("  address:  " + link.advertisedAddress(link.port()));
         route.ifPresent(text -> console.print("  route:    " + text));
-        console.print("  config:   " + file);
+        console.print("  config:   " + configFile);
         console.print("  received: " + config.getString("banyan.bulk.receive-directory"));
-        printStartCommand(console, file);
+        printStartCommand(console, configFile);
     }
 
-    static void printStartCommand(Console console, Path file) {
+    static void printStartCommand(Console console, Path configFile) {
         console.print("start the node with:");
         console.print(
-                ServiceUnit.of(file).isPresent()
+                ServiceUnit.of(configFile).isPresent()
                         ? "  systemctl enable banyan && systemctl restart banyan"
-                        : "  " + launcherCommand() + " node --config " + ShellWord.of(file));
+                        : "  " + launcherCommand() + " node --config " + ShellWord.of(configFile));
     }
 
     /** The {@code --node} option that later commands need, after a space; empty if this is the installation's node. */
     String nodeOption() {
-        return options.directory == null ? "" : " --node " + ShellWord.of(file);
+        return options.directory == null ? "" : " --node " + ShellWord.of(configFile);
     }
 
     /** Returns the command with which a shell in the current directory runs this installation. */

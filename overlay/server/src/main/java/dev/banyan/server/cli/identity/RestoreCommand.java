@@ -72,19 +72,19 @@ public final class RestoreCommand implements Runnable {
                 ? node.stateDirectory()
                 : directory != null ? config.resolveSibling("state") : backup.stateDirectory();
         try {
-            Optional<Path> written = backup.restore(config, state, withTokens);
-            boolean wroteConfig = written.equals(Optional.of(config));
+            Optional<Path> writtenConfig = backup.restore(config, state, withTokens);
+            boolean wroteConfig = writtenConfig.equals(Optional.of(config));
             console.print("restored the issuer as of " + backup.created().truncatedTo(ChronoUnit.SECONDS));
             console.print("  state:  " + state);
             console.print("  config: " + config + (wroteConfig ? " (from the backup)" : " (unchanged)"));
             if (!wroteConfig) {
-                written.ifPresent(
+                writtenConfig.ifPresent(
                         copy -> console.error("warning: the backup has other settings; compare them in " + copy));
             } else if (backup.hasIncludes()) {
                 console.error("warning: the backup lacks the files that " + config + " includes; restore them too");
             }
             warnOfTokens(backup, IssuerDirectory.in(state));
-            warnIfAddressAbsent(config);
+            warnIfAddressNotLocal(config);
         } catch (IOException e) {
             throw new CommandFailedException("cannot restore the issuer: " + BackupCommand.describe(e), e);
         }
@@ -102,7 +102,7 @@ public final class RestoreCommand implements Runnable {
         }
     }
 
-    private void warnIfAddressAbsent(Path config) {
+    private void warnIfAddressNotLocal(Path config) {
         String host = NodeConfig.readWithoutJoinState(config).getString("banyan.link.host");
         if (Hosts.isUnassignedAddress(host)) {
             console.error("warning: this machine does not have the issuer's address " + host

@@ -75,10 +75,10 @@ public final class RevokeCommand implements Runnable {
             names = "--export",
             paramLabel = "FILE",
             description = "Only write the signed revocation to a file. Needs --ca, but no node.")
-    private @Nullable Path exported;
+    private @Nullable Path exportFile;
 
     @Option(names = "--import", paramLabel = "FILE", description = "Submit a revocation that --export has written.")
-    private @Nullable Path imported;
+    private @Nullable Path importFile;
 
     @Option(names = "--force", description = "Revoke a name that is neither a member nor known to the CA.")
     private boolean force;
@@ -109,7 +109,7 @@ public final class RevokeCommand implements Runnable {
 
     @Override
     public void run() {
-        if ((name == null) == (imported == null) || (exported != null && (caDirectory == null || name == null))) {
+        if ((name == null) == (importFile == null) || (exportFile != null && (caDirectory == null || name == null))) {
             throw CommandFailedException.usage(
                     "pass either NAME or --import; --export needs NAME and --ca; 'banyan revocation list' lists the revocations");
         }
@@ -117,27 +117,27 @@ public final class RevokeCommand implements Runnable {
             throw CommandFailedException.usage("NAME must be one node name without wildcards, was '" + name + "'");
         }
         if (keepToken
-                && (exported != null
+                && (exportFile != null
                         || !IssuerDirectory.in(node.stateDirectory()).exists())) {
             throw CommandFailedException.usage(
                     "--keep-token works only on the issuer, and not with --export; pass it with --import there");
         }
         try {
-            if (imported != null) {
-                DurableRecord record = applyOnIssuer(read(imported));
+            if (importFile != null) {
+                DurableRecord record = applyOnIssuer(read(importFile));
                 submitAndAwait(node.client(), record);
                 requireCovered(record);
-            } else if (name != null && exported != null && caDirectory != null) {
-                if (Files.isRegularFile(exported) && Files.size(exported) > 0) {
+            } else if (name != null && exportFile != null && caDirectory != null) {
+                if (Files.isRegularFile(exportFile) && Files.size(exportFile) > 0) {
                     // Only an earlier export may be replaced, because a mistyped name could overwrite a file of the CA.
-                    read(exported);
+                    read(exportFile);
                 }
                 DurableRecord record =
                         sign(name, new CaDirectory(caDirectory), new IssuerDirectory(caDirectory), false, List.of());
-                Files.writeString(exported, RecordCodec.toText(record));
+                Files.writeString(exportFile, RecordCodec.toText(record));
                 console.print(
-                        "wrote " + exported + "; " + name + " is not revoked until you run 'banyan revoke --import "
-                                + ShellWord.of(exported) + "' on a node");
+                        "wrote " + exportFile + "; " + name + " is not revoked until you run 'banyan revoke --import "
+                                + ShellWord.of(exportFile) + "' on a node");
             } else if (name != null) {
                 revoke(name);
             }
@@ -168,17 +168,19 @@ public final class RevokeCommand implements Runnable {
         if (revocation == null || !issuer.exists() || !NodeConfig.isNodeName(revocation.name())) {
             return record;
         }
-        Optional<EnrolledNode> holder =
+        Optional<EnrolledNode> revokedNode =
                 enrolmentIfIntact(issuer, revocation.name()).filter(enrolled -> enrolled.isCoveredBy(revocation));
-        if (keepToken && holder.isPresent()) {
-            issuer.keepTokenOf(holder.get());
+        if (keepToken && revokedNode.isPresent()) {
+            issuer.keepTokenOf(revokedNode.get());
         }
-        boolean hadToken = holder.filter(issuer::hasTokenOf).isPresent();
+        boolean hadToken = revokedNode.filter(issuer::hasTokenOf).isPresent();
         // Submit the revocation before deleting the token, so that the local node has verified the signature.
         node.client().revoke(RecordCodec.toText(record));
         // The running issuer may have deleted the token already.
-        if (!keepToken && hadToken && (issuer.deleteTokenOf(holder.get()) || !issuer.hasTokenOf(holder.get()))) {
-            console.note("deleted token " + holder.get().token() + ", with which " + revocation.name()
+        if (!keepToken
+                && hadToken
+                && (issuer.deleteTokenOf(revokedNode.get()) || !issuer.hasTokenOf(revokedNode.get()))) {
+            console.note("deleted token " + revokedNode.get().token() + ", with which " + revocation.name()
                     + " had joined; new machines need another from 'banyan token create" + node.asArguments() + "'");
         }
         Optional<Revocation> extended =
@@ -244,19 +246,23 @@ public final class RevokeCommand implements Runnable {
         }
         boolean isMember =
                 client.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(target));
-        List<String> keptRecords = RecordSignatures.digestsKeptOnRevocation(
+        List<String> stillValidRecordDigests = RecordSignatures.digestsKeptOnRevocation(
                 target, RecordFiles.in(node.stateDirectory()).load());
         DurableRecord record = sign(
                 target,
                 caDirectory == null ? issuer.ca() : new CaDirectory(caDirectory),
                 issuer,
                 isMember,
-                keptRecords);
+                stillValidRecordDigests);
         submitAndAwait(client, applyOnIssuer(record));
     }
 
     private DurableRecord sign(
-            String target, CaDirectory ca, IssuerDirectory issuer, boolean isMember, List<String> keptRecords)
+            String target,
+            CaDirectory ca,
+            IssuerDirectory issuer,
+            boolean isMember,
+            List<String> stillValidRecordDigests)
             throws IOException {
         ca.read();
         List<X509Certificate> issued = ca.issuedCertificates().stream()
@@ -285,7 +291,8 @@ public final class RevokeCommand implements Runnable {
                 .distinct()
                 .toList();
         try {
-            return ca.revoke(new Revocation(target, now, Instant.ofEpochMilli(cutoffMillis), keys, keptRecords, false));
+            return ca.revoke(new Revocation(
+                    target, now, Instant.ofEpochMilli(cutoffMillis), keys, stillValidRecordDigests, false));
         } catch (IOException e) {
             String advice = "; check the CA's disk, and repeat the command";
             throw new IOException("no revocation of " + target + " was issued: " + e.getMessage() + advice, e);
@@ -295,16 +302,17 @@ public final class RevokeCommand implements Runnable {
     private void submitAndAwait(AdminClient client, DurableRecord record) {
         long startNanos = System.nanoTime();
         String text = RecordCodec.toText(record);
-        RecordFiles own = RecordFiles.in(node.stateDirectory());
+        RecordFiles localRecords = RecordFiles.in(node.stateDirectory());
         RevocationReport report = client.revoke(text);
-        while (!(report.attempted() && report.unconfirmed().isEmpty() && own.holds(record))
+        while (!(report.attempted() && report.unconfirmed().isEmpty() && localRecords.holds(record))
                 && System.nanoTime() - startNanos < timeout.toNanos()) {
             Waiting.pause(POLL_INTERVAL);
             report = client.revoke(text);
         }
-        List<String> others = new ArrayList<>(report.unconfirmed());
-        boolean listsItself = !others.isEmpty() && others.remove(client.status().name());
-        boolean stored = !listsItself && own.holds(record);
+        List<String> unconfirmedOthers = new ArrayList<>(report.unconfirmed());
+        boolean isSelfUnconfirmed = !unconfirmedOthers.isEmpty()
+                && unconfirmedOthers.remove(client.status().name());
+        boolean stored = !isSelfUnconfirmed && localRecords.holds(record);
         if (json) {
             console.printJson(report);
         } else {
@@ -317,13 +325,13 @@ public final class RevokeCommand implements Runnable {
                         + " (they learn of it when they start)");
             }
         }
-        if (!others.isEmpty() || !report.attempted()) {
+        if (!unconfirmedOthers.isEmpty() || !report.attempted()) {
             throw new CommandFailedException("not confirmed within " + Durations.format(timeout) + " by "
-                    + formatNames(others.isEmpty() ? report.unreachable() : others)
+                    + formatNames(unconfirmedOthers.isEmpty() ? report.unreachable() : unconfirmedOthers)
                     + "; check that they are reachable and can write to their disks, and repeat the command");
         }
         if (!stored) {
-            throw new CommandFailedException("this node has not stored the revocation in " + own.directory()
+            throw new CommandFailedException("this node has not stored the revocation in " + localRecords.directory()
                     + ", so a restart would lose it; check its disk, and repeat the command");
         }
     }

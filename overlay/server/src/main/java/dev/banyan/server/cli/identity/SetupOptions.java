@@ -49,7 +49,7 @@ public final class SetupOptions {
     Path directory;
 
     /** Checks that the values of {@code --deploy-from} are valid node names. */
-    static void requireDeployers(List<String> names) {
+    static void requireDeployerNames(List<String> names) {
         for (String name : names) {
             if (!NodeConfig.isNodeName(name)) {
                 throw CommandFailedException.usage(

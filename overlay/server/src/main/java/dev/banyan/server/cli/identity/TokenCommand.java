@@ -48,7 +48,7 @@ public final class TokenCommand {
     private final Console console;
 
     @Mixin
-    private final NodeOptions node = new NodeOptions();
+    private final NodeOptions nodeOptions = new NodeOptions();
 
     /**
      * The description of a token, for JSON output and for a table row.
@@ -157,7 +157,7 @@ public final class TokenCommand {
                 "banyan token create --name build-1"
             })
     void create(@Mixin CreateOptions options) {
-        node.checkMissingConfig();
+        nodeOptions.refuseTokenOnlyUserIfNoConfig();
         TokenEntry.Terms terms = terms(options);
         Duration lifetime = Ttl.parse(options.ttl, "30m or 7d");
         IssuerDirectory issuer = issuer();
@@ -203,9 +203,9 @@ public final class TokenCommand {
             throw CommandFailedException.usage(
                     "--uses must be at least 1, was " + options.uses + "; omit it for no limit");
         }
-        int byNames = options.names.stream().anyMatch(name -> name.contains("*")) ? 0 : options.names.size();
+        int defaultUses = options.names.stream().anyMatch(name -> name.contains("*")) ? 0 : options.names.size();
         return new TokenEntry.Terms(
-                options.uses == null ? byNames : options.uses,
+                options.uses == null ? defaultUses : options.uses,
                 options.core,
                 options.names,
                 options.replace,
@@ -214,19 +214,20 @@ public final class TokenCommand {
 
     private List<String> deployers(@Nullable List<String> given) {
         if (given == null) {
-            return NodeSettings.of(node.settings().config()).deployers();
+            return NodeSettings.of(nodeOptions.settings().config()).deployers();
         }
         List<String> names = given.stream().filter(name -> !name.isEmpty()).toList();
-        SetupOptions.requireDeployers(names);
+        SetupOptions.requireDeployerNames(names);
         return names;
     }
 
     private List<String> addresses(List<String> given) {
         if (given.isEmpty()) {
-            ListenSettings link = ListenSettings.from(Section.at(node.settings().config(), "banyan.link"));
+            ListenSettings link =
+                    ListenSettings.from(Section.at(nodeOptions.settings().config(), "banyan.link"));
             return List.of(
                     link.port() + link.advertisedPort() == 0
-                            ? node.client().status().dataAddress()
+                            ? nodeOptions.client().status().dataAddress()
                             : link.advertisedAddress(link.port()));
         }
         try {
@@ -251,7 +252,7 @@ public final class TokenCommand {
                 .text("ID", 0)
                 .text("STATE", 0)
                 .text("EXPIRES", 1)
-                .figure("USED", 0)
+                .number("USED", 0)
                 .text("ROLE", 0)
                 .name("NAMES");
         try {
@@ -275,7 +276,7 @@ public final class TokenCommand {
         if (json) {
             console.printJson(Map.of("tokens", lines));
         } else if (lines.isEmpty()) {
-            console.note("no tokens; create one with 'banyan token create" + node.asArguments() + "'");
+            console.note("no tokens; create one with 'banyan token create" + nodeOptions.asArguments() + "'");
         } else {
             console.print(table);
         }
@@ -290,14 +291,14 @@ public final class TokenCommand {
             footer = {"banyan token remove 3f2a91c07b5e"})
     void remove(
             @Parameters(paramLabel = "ID", description = "The ID that 'banyan token list' shows, or the token itself.")
-                    String given) {
+                    String idOrToken) {
         try {
-            String id = JoinToken.looksLikeToken(given)
-                    ? JoinToken.parse(given).id()
-                    : given.strip().toLowerCase(Locale.ROOT);
+            String id = JoinToken.looksLikeToken(idOrToken)
+                    ? JoinToken.parse(idOrToken).id()
+                    : idOrToken.strip().toLowerCase(Locale.ROOT);
             if (!issuer().deleteToken(id)) {
                 throw new CommandFailedException("there is no token with the ID '" + id + "'; 'banyan token list"
-                        + node.asArguments() + "' shows the IDs");
+                        + nodeOptions.asArguments() + "' shows the IDs");
             }
             console.print("deleted token " + id);
         } catch (IOException | IllegalArgumentException e) {
@@ -306,7 +307,7 @@ public final class TokenCommand {
     }
 
     private IssuerDirectory issuer() {
-        Path state = node.stateDirectory();
+        Path state = nodeOptions.stateDirectory();
         IssuerDirectory issuer = IssuerDirectory.in(state);
         if (!issuer.exists()) {
             throw new CommandFailedException(

@@ -52,11 +52,13 @@ public final class ImageCommand {
                     String repository,
             @Option(names = "--json", description = "Print a JSON array.") boolean json,
             @Mixin NodeOptions node) {
-        Optional<PushedName> typed = Optional.ofNullable(repository).map(this::parse);
+        Optional<PushedName> typedName = Optional.ofNullable(repository).map(this::parse);
         ImageClient client = node.localOrRemoteClient(console).images();
-        String only = typed.map(name -> client.name(name).repository()).orElse("");
+        String repositoryFilter =
+                typedName.map(name -> client.nameOnNode(name).repository()).orElse("");
         List<ImageLine> images = client.list().stream()
-                .filter(image -> only.isEmpty() || image.repository().equals(only))
+                .filter(image ->
+                        repositoryFilter.isEmpty() || image.repository().equals(repositoryFilter))
                 .toList();
         if (json) {
             console.printJson(images);
@@ -78,16 +80,16 @@ public final class ImageCommand {
             @Parameters(paramLabel = "IMAGE", description = "NAME:TAG or NAME@DIGEST.") String image,
             @Option(names = "--json", description = "Print a JSON object.") boolean json,
             @Mixin NodeOptions node) {
-        PushedName typed = parse(image);
+        PushedName typedName = parse(image);
         ImageClient client = node.localOrRemoteClient(console).images();
-        PushedName name = client.name(typed);
+        PushedName nameOnNode = client.nameOnNode(typedName);
         ImageLine found = client.list().stream()
-                .filter(one -> one.repository().equals(name.repository())
-                        && List.of(one.tag(), one.digest()).contains(name.reference()))
+                .filter(one -> one.repository().equals(nameOnNode.repository())
+                        && List.of(one.tag(), one.digest()).contains(nameOnNode.reference()))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailedException(
-                        name + " has not been pushed; 'banyan image list' shows the images"));
-        PushReport report = client.status(found.push(), found.digest().equals(name.reference()));
+                        nameOnNode + " has not been pushed; 'banyan image list' shows the images"));
+        PushReport report = client.status(found.push(), found.digest().equals(nameOnNode.reference()));
         report.notes().forEach(note -> console.note("banyan: " + note));
         if (json) {
             console.printJson(report);
@@ -97,13 +99,15 @@ public final class ImageCommand {
                             console.note("banyan: status of " + ImageText.name(one) + ImageText.selectorClause(one)));
             ImageText.members(report.members()).forEach(console::print);
         }
-        Set<String> states = report.members().stream()
+        Set<String> onlineStates = report.members().stream()
                 .map(PushReport.Member::state)
                 .filter(state -> !state.equals("OFFLINE"))
                 .collect(Collectors.toSet());
-        if (!states.equals(Set.of("READY"))) {
+        if (!onlineStates.equals(Set.of("READY"))) {
             throw new CommandFailedException(
-                    states.isEmpty() ? "no target of " + name + " is online" : "not all targets serve " + name);
+                    onlineStates.isEmpty()
+                            ? "no target of " + nameOnNode + " is online"
+                            : "not all targets serve " + nameOnNode);
         }
     }
 
@@ -119,10 +123,10 @@ public final class ImageCommand {
             @Option(names = "--all-tags", description = "Remove the whole repository NAME.") boolean allTags,
             @Option(names = "--json", description = "Print the removed images as a JSON array.") boolean json,
             @Mixin NodeOptions node) {
-        PushedName typed = parse(image);
+        PushedName typedName = parse(image);
         ImageClient client = node.localOrRemoteClient(console).images();
-        PushedName name = client.name(typed);
-        List<ImageLine> removed = client.remove(name.equals(typed) ? image : name.toString(), allTags);
+        PushedName nameOnNode = client.nameOnNode(typedName);
+        List<ImageLine> removed = client.remove(nameOnNode.equals(typedName) ? image : nameOnNode.toString(), allTags);
         if (json) {
             console.printJson(removed);
         } else {

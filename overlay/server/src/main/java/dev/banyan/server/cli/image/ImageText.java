@@ -35,7 +35,7 @@ final class ImageText {
                 .name("REPOSITORY")
                 .name("TAG")
                 .text("DIGEST", 1)
-                .figure("SIZE", 3)
+                .number("SIZE", 3)
                 .text("WHERE", 2)
                 .text("PUSHED", 4)
                 .text("BY", 5);
@@ -61,14 +61,14 @@ final class ImageText {
 
     /** Groups the members by state and detail, and returns one line for each group. */
     static List<String> members(List<PushReport.Member> members) {
-        Map<List<String>, List<String>> names = new LinkedHashMap<>();
-        members.forEach(
-                member -> names.computeIfAbsent(List.of(member.state(), member.detail()), _ -> new ArrayList<>())
-                        .add(member.name()));
+        Map<List<String>, List<String>> namesByStateAndDetail = new LinkedHashMap<>();
+        members.forEach(member -> namesByStateAndDetail
+                .computeIfAbsent(List.of(member.state(), member.detail()), _ -> new ArrayList<>())
+                .add(member.name()));
         List<String> lines = new ArrayList<>();
-        names.forEach((state, memberNames) -> lines.add(memberNames.size() + " "
-                + state.get(0).toLowerCase(Locale.ROOT) + ": " + Format.names(memberNames, NAMES_MAX)
-                + (state.get(1).isEmpty() ? "" : " (" + state.get(1) + ")")));
+        namesByStateAndDetail.forEach((stateAndDetail, memberNames) -> lines.add(memberNames.size() + " "
+                + stateAndDetail.get(0).toLowerCase(Locale.ROOT) + ": " + Format.names(memberNames, NAMES_MAX)
+                + (stateAndDetail.get(1).isEmpty() ? "" : " (" + stateAndDetail.get(1) + ")")));
         return lines;
     }
 }

@@ -126,20 +126,20 @@ final class PushCommand implements Runnable {
         }
         boolean detach = waiting.detaches();
         PushProgress progress = new PushProgress();
-        PushReport last = detach
+        PushReport lastReport = detach
                 ? pushed
                 : awaitPush(client, pushed.images().getFirst().push(), progress, admin.remainingWait(waiting.limit()));
         List<String> notes = new ArrayList<>(pushed.notes());
         if (!detach) {
-            last.notes().forEach(note -> console.note("banyan: " + note));
-            notes.addAll(last.notes());
+            lastReport.notes().forEach(note -> console.note("banyan: " + note));
+            notes.addAll(lastReport.notes());
         }
         if (json) {
             console.printJson(
-                    new PushReport(pushed.images(), pushed.expired(), notes, progress.members(), last.savings()));
+                    new PushReport(pushed.images(), pushed.expired(), notes, progress.members(), lastReport.savings()));
         } else {
             ImageText.members(progress.members()).forEach(console::print);
-            SavingsText.of(last.savings()).ifPresent(text -> console.note("banyan: " + text));
+            SavingsText.of(lastReport.savings()).ifPresent(text -> console.note("banyan: " + text));
         }
         String author = pushed.images().getFirst().author();
         if (progress.isOnlyOn(author)) {
@@ -180,10 +180,10 @@ final class PushCommand implements Runnable {
     }
 
     /** Polls the push until it ends or the timeout passes, and returns the last report. */
-    private PushReport awaitPush(ImageClient client, String push, PushProgress progress, Optional<Duration> timeout) {
+    private PushReport awaitPush(ImageClient client, String pushId, PushProgress progress, Optional<Duration> timeout) {
         long startNanos = System.nanoTime();
         for (long pauseMillis = POLL_MILLIS_MIN; ; pauseMillis = Math.min(POLL_MILLIS_MAX, pauseMillis * 3 / 2)) {
-            PushReport report = client.status(push, false);
+            PushReport report = client.status(pushId, false);
             List<PushReport.Member> members = report.members();
             long nowNanos = System.nanoTime();
             progress.update(nowNanos, members);

@@ -39,9 +39,9 @@ final class Browser {
      * @param page the file to create or replace
      * @return whether the opener was started
      */
-    static boolean open(List<String> opener, Path page, String address) {
+    static boolean open(List<String> opener, Path page, String url) {
         try {
-            writePrivate(page, "<!doctype html><meta http-equiv=\"refresh\" content=\"0; url=" + address + "\">\n");
+            writePrivate(page, "<!doctype html><meta http-equiv=\"refresh\" content=\"0; url=" + url + "\">\n");
             Programs.builder(List.of(opener.getFirst(), page.toAbsolutePath().toString()))
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -45,12 +45,12 @@ public final class ConsoleCommand implements Runnable {
         AdminClient client = node.localOrRemoteClient(console);
         console.makeOutPrivate();
         ConsoleCode code = client.consoleCode(readOnly);
-        String address = (client.isRemote() ? "https://" : "http://") + client.address() + code.path();
-        console.print(address);
-        List<String> opener = noBrowser || !console.outIsTerminal()
+        String url = (client.isRemote() ? "https://" : "http://") + client.address() + code.path();
+        console.print(url);
+        List<String> browserCommand = noBrowser || !console.outIsTerminal()
                 ? List.of()
                 : Browser.openCommand(OperatingSystem.current(), System.getenv());
-        if (opener.isEmpty() || !Browser.open(opener, client.stateFile("console.html"), address)) {
+        if (browserCommand.isEmpty() || !Browser.open(browserCommand, client.stateFile("console.html"), url)) {
             console.note("open this single-use URL in a browser within "
                     + Durations.format(Duration.ofSeconds(code.validSeconds())));
         }

@@ -95,19 +95,20 @@ public final class DoctorCommand implements Callable<Integer>, CustomLogLevels {
         } catch (ConfigException e) {
             return new Report(false, List.of(new Finding("configuration", true, String.valueOf(e.getMessage()))));
         }
-        Optional<NodeStatus> running;
+        Optional<NodeStatus> nodeStatus;
         try {
-            running = client().filter(AdminClient::isReachable).map(AdminClient::status);
+            nodeStatus = client().filter(AdminClient::isReachable).map(AdminClient::status);
         } catch (CommandFailedException e) {
             // Something at the admin address responds, but not with a status. Further checks would only mislead.
             return new Report(false, List.of(new Finding("node", true, String.valueOf(e.getMessage()))));
         }
         return new Report(
-                running.isPresent(),
+                nodeStatus.isPresent(),
                 Stream.of(
                                 ServiceCheck.examine(node.file(), settings),
-                                Doctor.examine(settings, running),
-                                running.filter(status -> status.place().attached())
+                                Doctor.examine(settings, nodeStatus),
+                                nodeStatus
+                                        .filter(status -> status.place().attached())
                                         .map(this::examineMembers)
                                         .orElse(List.of()))
                         .flatMap(List::stream)

@@ -23,7 +23,7 @@ final class EventText {
     /**
      * Matches incarnations and reason codes, as in {@code node-4#1700000000000 closed the link: CLOSED_HERE: timeout}.
      */
-    private static final Pattern CODES = Pattern.compile("#[0-9]{10,}|\\b[A-Z]+(_[A-Z]+)+: ");
+    private static final Pattern INTERNAL_CODES = Pattern.compile("#[0-9]{10,}|\\b[A-Z]+(_[A-Z]+)+: ");
 
     private final ZoneId zone;
     private final LocalDate today;
@@ -106,27 +106,27 @@ final class EventText {
     static String reason(JournalEntry entry) {
         String cause = cause(entry);
         String detail = withoutCodes(entry.detail());
-        String between = cause.isEmpty() || detail.isEmpty() ? "" : ": ";
-        return cause + between + detail;
+        String separator = cause.isEmpty() || detail.isEmpty() ? "" : ": ";
+        return cause + separator + detail;
     }
 
     private static String withoutCodes(String detail) {
-        return CODES.matcher(detail).replaceAll("");
+        return INTERNAL_CODES.matcher(detail).replaceAll("");
     }
 
     /** Describes the event's cause. An unknown cause, from a newer node, is shown by its name. */
     private static String cause(JournalEntry entry) {
         String cause = entry.cause() == null ? "" : entry.cause();
-        String old = nameOf(entry.from());
+        String oldParent = nameOf(entry.from());
         return switch (cause) {
             case "JOINED" -> "";
-            case "PARENT_LOST" -> old.equals(entry.to()) ? "" : old + " was lost";
-            case "BEACON_LOST" -> "no root heartbeat through " + old;
-            case "CYCLE" -> "cycle: " + old + " was a descendant of this node";
+            case "PARENT_LOST" -> oldParent.equals(entry.to()) ? "" : oldParent + " was lost";
+            case "BEACON_LOST" -> "no root heartbeat through " + oldParent;
+            case "CYCLE" -> "cycle: " + oldParent + " was a descendant of this node";
             case "CLOSER" -> "closer to the root";
-            case "DISPLACED" -> "displaced from " + old + " by another node";
+            case "DISPLACED" -> "displaced from " + oldParent + " by another node";
             case "EXCHANGED" -> "swapped positions with another node";
-            case "PARENT_LEFT" -> old + " left the group";
+            case "PARENT_LEFT" -> oldParent + " left the group";
             case "BETTER_ROOT" -> "the root changed";
             default -> cause;
         };
@@ -134,10 +134,11 @@ final class EventText {
 
     /** Formats the event's durations. A root has neither a round trip to a parent nor a delay from the root. */
     private static String measurements(JournalEntry entry) {
-        boolean root = entry.kind().equals("PARENT_CHANGED") && entry.to() == null;
-        String without = entry.kind().equals("CONTROL_RESTORED") ? " outside the cluster" : " without a parent";
-        return formatIfPresent(entry.detachedMillis(), (millis, text) -> millis == 0 ? "" : ", " + text + without)
-                + (root
+        boolean becameRoot = entry.kind().equals("PARENT_CHANGED") && entry.to() == null;
+        String detachedSuffix = entry.kind().equals("CONTROL_RESTORED") ? " outside the cluster" : " without a parent";
+        return formatIfPresent(
+                        entry.detachedMillis(), (millis, text) -> millis == 0 ? "" : ", " + text + detachedSuffix)
+                + (becameRoot
                         ? ""
                         : formatIfPresent(entry.rttMillis(), (_, text) -> ", round trip " + text)
                                 + formatIfPresent(

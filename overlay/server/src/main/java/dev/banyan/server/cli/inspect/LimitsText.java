@@ -11,17 +11,17 @@ public final class LimitsText {
 
     /** Formats the limits, as in {@code limited to 40 Mbit/s up, 10 Mbit/s as a source}. */
     public static String of(LimitsReport limits) {
-        List<String> words = new ArrayList<>();
-        addLimit(words, limits.upBitsPerSecond(), "up");
-        addLimit(words, limits.downBitsPerSecond(), "down");
-        addLimit(words, limits.sourceBitsPerSecond(), "as a source");
-        addLimit(words, limits.crossSiteBitsPerSecond(), "between sites");
-        return words.isEmpty() ? "no limit" : "limited to " + String.join(", ", words);
+        List<String> phrases = new ArrayList<>();
+        addLimit(phrases, limits.upBitsPerSecond(), "up");
+        addLimit(phrases, limits.downBitsPerSecond(), "down");
+        addLimit(phrases, limits.sourceBitsPerSecond(), "as a source");
+        addLimit(phrases, limits.crossSiteBitsPerSecond(), "between sites");
+        return phrases.isEmpty() ? "no limit" : "limited to " + String.join(", ", phrases);
     }
 
-    private static void addLimit(List<String> words, long bitsPerSecond, String direction) {
+    private static void addLimit(List<String> phrases, long bitsPerSecond, String direction) {
         if (bitsPerSecond > 0) {
-            words.add(Format.bitRate(bitsPerSecond) + " " + direction);
+            phrases.add(Format.bitRate(bitsPerSecond) + " " + direction);
         }
     }
 }

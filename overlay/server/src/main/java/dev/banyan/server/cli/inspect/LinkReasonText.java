@@ -15,11 +15,11 @@ final class LinkReasonText {
 
     /** Formats counts by reason, the highest first, as in {@code 5 closed by the peer, 1 rejected (no free slot)}. */
     static String of(SortedMap<String, Long> counts) {
-        Map<String, Long> words = new LinkedHashMap<>();
-        counts.forEach((reason, count) -> words.merge(describe(reason), count, Long::sum));
-        return words.entrySet().stream()
+        Map<String, Long> countsByDescription = new LinkedHashMap<>();
+        counts.forEach((reason, count) -> countsByDescription.merge(describe(reason), count, Long::sum));
+        return countsByDescription.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder()))
-                .map(end -> end.getValue() + " " + end.getKey())
+                .map(entry -> entry.getValue() + " " + entry.getKey())
                 .collect(Collectors.joining(", "));
     }
 

@@ -86,7 +86,7 @@ public final class MemberListCommand implements Runnable {
     private boolean json;
 
     @Mixin
-    private final NodeOptions node = new NodeOptions();
+    private final NodeOptions nodeOptions = new NodeOptions();
 
     MemberListCommand(Console console) {
         this.console = console;
@@ -95,27 +95,27 @@ public final class MemberListCommand implements Runnable {
     @Override
     public void run() {
         Optional<Selector> selector = TargetOptions.selector(where);
-        AdminClient client = node.localOrRemoteClient(console);
+        AdminClient client = nodeOptions.localOrRemoteClient(console);
         List<MemberLine> members = client.withRelays(client.members());
         selector.ifPresent(conditions -> LabelCheck.refuseInferredSites(conditions, members));
-        List<MemberLine> selected = members.stream()
+        List<MemberLine> matchingAnyVersion = members.stream()
                 .filter(member ->
                         names.isEmpty() || names.stream().anyMatch(name -> Wildcards.matches(name, member.name())))
                 .filter(member -> role == null || role.text().equals(roleOf(member)))
                 .filter(member -> selector.map(it -> member.labelsKnown() && it.matches(member.labels()))
                         .orElse(true))
                 .toList();
-        List<MemberLine> matching = selected.stream()
+        List<MemberLine> matching = matchingAnyVersion.stream()
                 .filter(member -> exceptVersion == null || !exceptVersion.equals(member.version()))
                 .toList();
         if (json) {
             console.printJson(matching);
         } else if (!matching.isEmpty()) {
             print(members, matching);
-        } else if (!selected.isEmpty()) {
+        } else if (!matchingAnyVersion.isEmpty()) {
             console.note("all matching members run version " + exceptVersion);
         }
-        if (selected.isEmpty() && !members.isEmpty()) {
+        if (matchingAnyVersion.isEmpty() && !members.isEmpty()) {
             throw new CommandFailedException("no member matches; 'banyan member list' without filters lists "
                     + Format.count(members.size(), "member", "members"));
         }
@@ -147,8 +147,8 @@ public final class MemberListCommand implements Runnable {
                 .text("site", 1)
                 .text("reachability", 1)
                 .text("address", 2)
-                .figure("uptime", 2)
-                .figure("round trip", 2)
+                .number("uptime", 2)
+                .number("round trip", 2)
                 .name("labels")
                 .text("version", 0);
         for (MemberLine member : listing.shownRows(ordered)) {

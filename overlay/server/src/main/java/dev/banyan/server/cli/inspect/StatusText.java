@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats a node's status as labelled lines. */
 public final class StatusText {
-    private static final String MEMBER = "MEMBER";
+    private static final String MEMBER_STATE = "MEMBER";
     private static final int SLOW_RECEIVERS_MAX = 5;
     /** The length of the date in an instant such as 2027-01-01T12:00:00Z. */
     private static final int DATE_LENGTH = 10;
@@ -56,7 +56,7 @@ public final class StatusText {
         if (isEdge) {
             text.addEdgeMembership(status.membership());
         } else {
-            text.addMembership(status.membership());
+            text.addCoreMembership(status.membership());
         }
         text.addPosition(status.place());
         text.addTraffic(status.traffic(), status.site());
@@ -100,10 +100,10 @@ public final class StatusText {
     }
 
     private void addLine(String name, String value) {
-        String heading = name;
+        String label = name;
         for (String part : Wrapping.lines(value, width, 2)) {
-            lines.add(List.of(heading, part));
-            heading = "";
+            lines.add(List.of(label, part));
+            label = "";
         }
     }
 
@@ -166,7 +166,7 @@ public final class StatusText {
         addLine("", "edge seeds: " + String.join(", ", membership.seeds()));
     }
 
-    private void addMembership(NodeStatus.Membership membership) {
+    private void addCoreMembership(NodeStatus.Membership membership) {
         addLine(
                 "membership",
                 membership.state()
@@ -174,7 +174,7 @@ public final class StatusText {
                         + (membership.members().isEmpty()
                                 ? ""
                                 : "; " + Format.count(membership.members().size(), "member", "members")));
-        if (!membership.state().equals(MEMBER)) {
+        if (!membership.state().equals(MEMBER_STATE)) {
             addLine("", "seeds: " + (membership.seeds().isEmpty() ? "none" : String.join(", ", membership.seeds())));
         }
         Table members = new Table().name("").text("", 2).text("", 1).text("", 0);
@@ -202,15 +202,15 @@ public final class StatusText {
 
     private static String describePosition(NodeStatus.Place place) {
         String root = place.root();
-        String attached = place.attached() ? "" : "; NOT ATTACHED: no recent root heartbeat";
+        String detachedWarning = place.attached() ? "" : "; NOT ATTACHED: no recent root heartbeat";
         if (root == null) {
             return "none: no root is known yet";
         }
         if (place.parent() == null) {
-            return (place.attached() ? "root" : "no parent, root " + root) + attached;
+            return (place.attached() ? "root" : "no parent, root " + root) + detachedWarning;
         }
         return "parent " + place.parent() + " (round trip " + Format.millis(place.parentRttMillis()) + "), "
-                + Format.millis(place.delayToRootMillis()) + " from the root " + root + attached;
+                + Format.millis(place.delayToRootMillis()) + " from the root " + root + detachedWarning;
     }
 
     private void addTopics(TopicStats topics) {

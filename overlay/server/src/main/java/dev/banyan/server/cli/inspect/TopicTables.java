@@ -18,21 +18,21 @@ final class TopicTables {
     }
 
     void printAll(List<TopicReport> topics, DurableReport durable) {
-        print(
-                new Table().name("topic").figure("publishers", 1).figure("subscribers", 1),
+        printIfNotEmpty(
+                new Table().name("topic").number("publishers", 1).number("subscribers", 1),
                 topics,
                 topic -> List.of(
                         topic.topic(), String.valueOf(topic.publishers()), String.valueOf(topic.subscribers())));
-        print(
+        printIfNotEmpty(
                 new Table().name("store").name("patterns").name("state"),
                 durable.stores(),
                 store -> List.of(store.node(), String.join(" ", store.patterns()), state(store)));
-        print(
+        printIfNotEmpty(
                 new Table()
                         .name("stored topic")
                         .name("store")
-                        .figure("messages", 1)
-                        .figure("size", 2),
+                        .number("messages", 1)
+                        .number("size", 2),
                 durable.topics(),
                 copy -> List.of(
                         copy.topic(), copy.node(), String.valueOf(copy.messages()), Format.bytes(copy.bytes())));
@@ -44,13 +44,13 @@ final class TopicTables {
     }
 
     void printSubscribers(DurableReport durable) {
-        print(
+        printIfNotEmpty(
                 new Table()
                         .name("durable name")
                         .name("node")
                         .name("topic")
                         .text("state", 2)
-                        .figure("lag", 1),
+                        .number("lag", 1),
                 durable.subscribers(),
                 subscriber -> List.of(
                         subscriber.name(),
@@ -73,7 +73,7 @@ final class TopicTables {
         return store.failure().isEmpty() ? "online" : "failing: " + store.failure();
     }
 
-    private <T> void print(Table table, List<T> rows, Function<T, List<String>> cells) {
+    private <T> void printIfNotEmpty(Table table, List<T> rows, Function<T, List<String>> cells) {
         if (!rows.isEmpty()) {
             rows.forEach(row -> table.row(cells.apply(row)));
             if (hasPrinted) {

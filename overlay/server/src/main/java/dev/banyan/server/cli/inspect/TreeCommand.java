@@ -43,7 +43,7 @@ public final class TreeCommand implements Runnable {
     private boolean json;
 
     @Mixin
-    private final NodeOptions node = new NodeOptions();
+    private final NodeOptions nodeOptions = new NodeOptions();
 
     TreeCommand(Console console) {
         this.console = console;
@@ -54,7 +54,7 @@ public final class TreeCommand implements Runnable {
         if (depth != null && depth < 0) {
             throw new UsageException("--depth must be 0 or more, was " + depth);
         }
-        TreeReport report = node.client().tree();
+        TreeReport report = nodeOptions.client().tree();
         if (member != null && new TreeShape(report).node(member).isEmpty()) {
             throw new CommandFailedException(
                     report.silent().contains(member)

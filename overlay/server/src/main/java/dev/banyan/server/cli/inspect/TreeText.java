@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** Draws a group's tree, followed by the members that are not part of it. */
 final class TreeText {
-    private static final String CHILD = "CHILD";
+    private static final String CHILD_ROLE = "CHILD";
 
     /**
      * The part of the tree to draw.
@@ -27,8 +27,8 @@ final class TreeText {
     private final TreeReport report;
     private final View view;
     private final TreeShape shape;
-    private final List<String> tops;
-    private final boolean hasEdges;
+    private final List<String> topMembers;
+    private final boolean hasEdgeNodes;
     private final int depth;
     private final Set<String> shown;
 
@@ -36,11 +36,11 @@ final class TreeText {
         this.report = report;
         this.view = view;
         this.shape = new TreeShape(report);
-        this.tops = view.top().map(List::of).orElseGet(shape::roots);
-        this.hasEdges =
+        this.topMembers = view.top().map(List::of).orElseGet(shape::roots);
+        this.hasEdgeNodes =
                 report.nodes().stream().anyMatch(node -> NodeRole.EDGE.text().equals(node.role()));
-        this.depth = view.depth().orElseGet(() -> fittingDepth(shape.levels(tops), view.listing()));
-        this.shown = shape.subtree(tops, depth);
+        this.depth = view.depth().orElseGet(() -> fittingDepth(shape.levels(topMembers), view.listing()));
+        this.shown = shape.subtree(topMembers, depth);
     }
 
     /** Returns the greatest depth that fits the listing's row limit, but at least 1, so that more than the root is drawn. */
@@ -80,9 +80,9 @@ final class TreeText {
     /** @param width the maximum line length */
     List<String> lines(boolean unicode, int width) {
         TreeDrawing drawing = new TreeDrawing(unicode, this::shownChildren, this::row);
-        tops.forEach(drawing::add);
+        topMembers.forEach(drawing::add);
         List<String> lines = new ArrayList<>(drawing.text(width));
-        Set<String> connected = shape.subtree(tops, Integer.MAX_VALUE);
+        Set<String> connected = shape.subtree(topMembers, Integer.MAX_VALUE);
         if (shown.size() < connected.size() && view.depth().isEmpty()) {
             lines.addAll(Wrapping.lines(
                     "and " + (connected.size() - shown.size()) + " more below depth " + depth
@@ -102,12 +102,12 @@ final class TreeText {
     private List<String> linesOutsideTree(Set<String> connected) {
         Listing listing = view.listing();
         List<String> lines = new ArrayList<>();
-        List<String> apart = report.nodes().stream()
+        List<String> disconnected = report.nodes().stream()
                 .map(TreeReport.Node::name)
                 .filter(name -> !connected.contains(name))
                 .toList();
-        if (!apart.isEmpty()) {
-            lines.add("not connected to a root: " + listing.names(apart));
+        if (!disconnected.isEmpty()) {
+            lines.add("not connected to a root: " + listing.names(disconnected));
         }
         if (!report.silent().isEmpty()) {
             lines.add("no response from: " + listing.names(report.silent()));
@@ -126,12 +126,13 @@ final class TreeText {
         TreeReport.Node node = shape.node(name).orElseThrow();
         int children = shape.childrenOf(name).size();
         List<String> remarks = new ArrayList<>();
-        if (hasEdges && NodeRole.CORE.text().equals(node.role())) {
+        if (hasEdgeNodes && NodeRole.CORE.text().equals(node.role())) {
             remarks.add(NodeRole.CORE.text());
         }
         Optional<String> parentSite =
                 Optional.ofNullable(node.parent()).flatMap(shape::node).map(TreeReport.Node::site);
-        if (!parentSite.equals(Optional.ofNullable(node.site())) || (node.site() != null && tops.contains(name))) {
+        if (!parentSite.equals(Optional.ofNullable(node.site()))
+                || (node.site() != null && topMembers.contains(name))) {
             remarks.add(node.site() == null ? "no site" : "site " + node.site());
         }
         if (children > 0) {
@@ -154,7 +155,7 @@ final class TreeText {
                 .flatMap(shape::node)
                 .flatMap(parent -> parent.links().stream()
                         .filter(link ->
-                                link.peer().equals(node.name()) && link.role().equals(CHILD))
+                                link.peer().equals(node.name()) && link.role().equals(CHILD_ROLE))
                         .findFirst())
                 .map(link -> Format.bytes(link.bytesSent()) + " received")
                 .orElse("");

@@ -15,13 +15,13 @@ final class WhyText {
     private WhyText() {}
 
     /** @param width the maximum line length */
-    static List<String> of(WhyReport report, EventText events, int width) {
+    static List<String> of(WhyReport report, EventText eventText, int width) {
         JournalEntry change = report.change();
         if (change == null) {
             return List.of(report.member() + " is not attached to the tree yet");
         }
         List<String> lines = new ArrayList<>(Wrapping.lines(
-                report.member() + siteSuffix(report) + " " + position(change) + " since " + events.time(change.at()),
+                report.member() + siteSuffix(report) + " " + position(change) + " since " + eventText.time(change.at()),
                 width,
                 2));
         String reason = EventText.reason(change);
@@ -52,9 +52,9 @@ final class WhyText {
         Table table = new Table()
                 .name("")
                 .text("site", 0)
-                .figure("round trip", 0)
-                .figure("from the root", 1)
-                .figure("cost", 1)
+                .number("round trip", 0)
+                .number("from the root", 1)
+                .number("cost", 1)
                 .text("", 0);
         table.row(List.of(
                 parent,
@@ -64,13 +64,13 @@ final class WhyText {
                 millis(reason.costMillis()),
                 "chosen"));
         reason.turnedDown()
-                .forEach(o -> table.row(List.of(
-                        o.member(),
-                        sites.getOrDefault(o.member(), ""),
-                        millis(o.rttMillis()),
-                        millis(o.delayToRootMillis()),
-                        millis(o.costMillis()),
-                        o.detail())));
+                .forEach(rejected -> table.row(List.of(
+                        rejected.member(),
+                        sites.getOrDefault(rejected.member(), ""),
+                        millis(rejected.rttMillis()),
+                        millis(rejected.delayToRootMillis()),
+                        millis(rejected.costMillis()),
+                        rejected.detail())));
         return table;
     }
 

@@ -82,7 +82,7 @@ final class IssuerPod {
             issuer.deleteToken(id);
             token = Optional.empty();
         } else if (token.isEmpty()
-                || !secret.isBound()
+                || !secret.requiresServiceAccount()
                 || !issuer.hasToken(token.get())
                 || !token.get().issuer().addresses().contains(linkAddress())) {
             TokenEntry.Terms terms = new TokenEntry.Terms(

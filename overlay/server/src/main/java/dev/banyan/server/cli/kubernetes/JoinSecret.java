@@ -42,15 +42,15 @@ record JoinSecret(String path, ObjectNode object) {
     }
 
     /** Whether the issuer accepts the token only together with the pod's service account token. */
-    boolean isBound() {
+    boolean requiresServiceAccount() {
         return value("bound").isPresent();
     }
 
     /** Writes the CA's key ID and the token to the Secret, unless the Secret already has this content. */
-    void publish(KubernetesApi api, String ca, Optional<JoinToken> token) throws IOException {
+    void publish(KubernetesApi api, String caKeyId, Optional<JoinToken> token) throws IOException {
         ObjectNode changed = object.deepCopy();
         ObjectNode data =
-                changed.putObject("data").put("format", encode(FORMAT)).put("ca", encode(ca));
+                changed.putObject("data").put("format", encode(FORMAT)).put("ca", encode(caKeyId));
         token.ifPresent(present -> data.put("token", encode(present.text())).put("bound", encode("true")));
         if (!changed.equals(object)) {
             api.replace(path, changed);

@@ -44,17 +44,17 @@ final class JoiningPod {
         if (pod.hasOperatorToken()) {
             return Optional.empty();
         }
-        String name = (pod.isCore() ? pod.core() : pod.edge()).secretName();
-        JoinSecret secret = JoinSecret.read(api, pod.namespace(), name);
+        String secretName = (pod.isCore() ? pod.core() : pod.edge()).secretName();
+        JoinSecret secret = JoinSecret.read(api, pod.namespace(), secretName);
         boolean hasJoined = pod.identity().hasCertificate();
         if (secret.caKeyId().isEmpty()) {
             // An upgrade restarts the issuer last, so the Secret may stay empty until then. To avoid blocking the
             // upgrade, a pod that has already joined proceeds if the issuer is running.
             if (!hasJoined || !isIssuerRunning()) {
-                return Optional.of("waiting for the pod " + pod.issuerPodName() + " to write the Secret " + name
+                return Optional.of("waiting for the pod " + pod.issuerPodName() + " to write the Secret " + secretName
                         + "; if that pod is ready, restart it");
             }
-            secret = JoinSecret.read(api, pod.namespace(), name);
+            secret = JoinSecret.read(api, pod.namespace(), secretName);
         }
         Optional<JoinToken> token = secret.token();
         if (token.isEmpty()) {
@@ -71,7 +71,7 @@ final class JoiningPod {
             new IdentityReset(pod.config()).run(Console.silent());
             console.print("deleted the identity of another cluster in " + pod.state() + "; the node joins again");
         }
-        if (secret.isBound()) {
+        if (secret.requiresServiceAccount()) {
             return joiner.join(token.get());
         }
         // The token is not bound to a service account: the issuer, which an upgrade restarts last, still runs 0.3.0.
@@ -81,15 +81,15 @@ final class JoiningPod {
     }
 
     /** Whether the identity is from another cluster: both the CA and the issuer's key differ. Within a cluster, only one changes at a time. */
-    private boolean isFromOtherCluster(JoinToken token, Optional<String> ca) throws IOException {
+    private boolean isFromOtherCluster(JoinToken token, Optional<String> caKeyId) throws IOException {
         IdentityDirectory identity = pod.identity();
-        return ca.isPresent()
+        return caKeyId.isPresent()
                 && identity.issuer()
                         .filter(known -> !known.keyId().equals(token.issuer().keyId()))
                         .isPresent()
                 && PemFile.readCertificates(identity.files().trusted()).stream()
                         .noneMatch(trusted ->
-                                Certificates.keyId(trusted.getPublicKey()).equals(ca.get()));
+                                Certificates.keyId(trusted.getPublicKey()).equals(caKeyId.get()));
     }
 
     private boolean isIssuerRunning() throws IOException {

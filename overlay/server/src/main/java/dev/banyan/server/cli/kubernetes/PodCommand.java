@@ -34,13 +34,13 @@ public final class PodCommand {
     private static final int POLL_DIVISOR = 15;
 
     /** After this time, the container fails, and the kubelet starts it again. */
-    private static final Duration WAIT_MAX = Duration.ofDays(1);
+    private static final Duration PREPARE_TIMEOUT = Duration.ofDays(1);
 
     /** If errors persist for this long, the container fails, so that the pod's status shows the problem. */
     private static final Duration ERROR_DURATION_MAX = Duration.ofMinutes(1);
 
     /** Limits the wait for the clean-up pods, so that a machine that is down does not block the uninstallation. */
-    private static final Duration CLEANUP_MAX = Duration.ofMinutes(1);
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
 
     private final Console console;
 
@@ -57,7 +57,7 @@ public final class PodCommand {
     void prepare(@Parameters(paramLabel = "DIR") Path directory) throws InterruptedException {
         KubernetesApi api = ApiServerClient.forThisPod();
         Pod pod = Pod.read(directory.resolve("node.conf"), directory.resolve("chart.conf"));
-        retryUntilDone(() -> prepare(pod, api, console, token -> join(pod, token)), WAIT_MAX)
+        retryUntilDone(() -> prepare(pod, api, console, token -> join(pod, token)), PREPARE_TIMEOUT)
                 .ifPresent(reason -> {
                     throw new CommandFailedException(reason);
                 });
@@ -80,10 +80,10 @@ public final class PodCommand {
     /** Tries once to prepare the pod and write {@code pod.conf}, which the node's configuration includes. Returns any reason to wait. */
     static Optional<String> prepare(Pod pod, KubernetesApi api, Console console, JoiningPod.Joiner joiner)
             throws IOException {
-        Optional<String> pending = pod.isIssuer()
+        Optional<String> waitReason = pod.isIssuer()
                 ? new IssuerPod(pod, api, console).prepare()
                 : new JoiningPod(pod, api, console).prepare(joiner);
-        if (pending.isEmpty()) {
+        if (waitReason.isEmpty()) {
             Path token = pod.output().resolve(JoiningPod.TOKEN_FILE);
             String settings = "banyan.join.token-file = "
                     + ConfigUtil.quoteString(
@@ -94,7 +94,7 @@ public final class PodCommand {
                             .orElse("");
             SecretFiles.write(SecretFiles.Content.worldReadable(pod.output().resolve("pod.conf"), settings));
         }
-        return pending;
+        return waitReason;
     }
 
     private static Optional<String> readSite(Pod pod, KubernetesApi api, Console console) throws IOException {
@@ -116,7 +116,7 @@ public final class PodCommand {
             throws InterruptedException {
         KubernetesApi api = ApiServerClient.forThisPod();
         String path = "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + name;
-        retryUntilDone(() -> reasonIfUnready(api.get(path).path("status")), CLEANUP_MAX)
+        retryUntilDone(() -> reasonIfUnready(api.get(path).path("status")), CLEANUP_TIMEOUT)
                 .ifPresent(reason -> console.error("warning: gave up " + reason));
     }
 
@@ -135,25 +135,25 @@ public final class PodCommand {
     private Optional<String> retryUntilDone(Step step, Duration limit) throws InterruptedException {
         long began = System.nanoTime();
         long lastWithoutError = began;
-        Optional<String> logged = Optional.empty();
+        Optional<String> loggedReason = Optional.empty();
         while (true) {
-            Optional<String> pending;
+            Optional<String> waitReason;
             try {
-                pending = step.attempt();
+                waitReason = step.attempt();
                 lastWithoutError = System.nanoTime();
             } catch (IOException e) {
-                pending = Optional.of(String.valueOf(e.getMessage()));
+                waitReason = Optional.of(String.valueOf(e.getMessage()));
                 if (System.nanoTime() - lastWithoutError > ERROR_DURATION_MAX.toNanos()) {
-                    throw new CommandFailedException(pending.get(), e);
+                    throw new CommandFailedException(waitReason.get(), e);
                 }
             }
             long waited = System.nanoTime() - began;
-            if (pending.isEmpty() || waited > limit.toNanos()) {
-                return pending;
+            if (waitReason.isEmpty() || waited > limit.toNanos()) {
+                return waitReason;
             }
-            if (!pending.equals(logged)) {
-                console.print(pending.get());
-                logged = pending;
+            if (!waitReason.equals(loggedReason)) {
+                console.print(waitReason.get());
+                loggedReason = waitReason;
             }
             TimeUnit.NANOSECONDS.sleep(Math.clamp(waited / POLL_DIVISOR, POLL_MIN.toNanos(), POLL_MAX.toNanos()));
         }

@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "banyan answer free --within 2s -- sh -c 'df -h /var | tail -1'"
         })
 public final class AnswerCommand implements Runnable {
-    private static final int ANSWER_BYTES_MAX = 32 * 1024;
+    private static final int RESPONSE_BYTES_MAX = 32 * 1024;
 
     private final Console console;
 
@@ -62,7 +62,7 @@ public final class AnswerCommand implements Runnable {
             defaultValue = "10s",
             converter = DurationConverter.class,
             description = "Kill the program if it runs longer than this (default: ${DEFAULT-VALUE}).")
-    private Duration within = Duration.ZERO;
+    private Duration timeout = Duration.ZERO;
 
     // The node splits the value at commas: picocli would split "," into an empty list, which selects the default.
     @Option(
@@ -71,7 +71,7 @@ public final class AnswerCommand implements Runnable {
             description = "Run the program only for queries that these nodes have signed: names or patterns such as"
                     + " 'ops-*', separated by commas; '*' for all members. Default: this node and its deployers, or all"
                     + " members if it has no certificates, or has your own and no banyan.deploy.from.")
-    private List<String> from = List.of();
+    private List<String> permittedAskers = List.of();
 
     @Mixin
     private final NodeOptions node = new NodeOptions();
@@ -84,7 +84,7 @@ public final class AnswerCommand implements Runnable {
     public void run() {
         requireProgram();
         QueryClient client = node.client().queries();
-        LineStream queries = client.listen(topic, from);
+        LineStream queries = client.listen(topic, permittedAskers);
         console.note("banyan: responding to queries on " + topic);
         queries.forEach(line -> {
             respond(client, Json.read(line, QuestionLine.class));
@@ -101,13 +101,13 @@ public final class AnswerCommand implements Runnable {
         }
     }
 
-    private void respond(QueryClient client, QuestionLine question) {
+    private void respond(QueryClient client, QuestionLine query) {
         try {
-            client.respond(question.id(), runProgram(question.question()));
+            client.respond(query.id(), runProgram(query.question()));
         } catch (CommandFailedException failure) {
             console.note("banyan: cannot respond: " + failure.getMessage());
             try {
-                client.fail(question.id(), String.valueOf(failure.getMessage()));
+                client.fail(query.id(), String.valueOf(failure.getMessage()));
             } catch (CommandFailedException e) {
                 console.note("banyan: cannot report the failure to the querying member: " + e.getMessage());
             }
@@ -115,8 +115,8 @@ public final class AnswerCommand implements Runnable {
     }
 
     /** @throws CommandFailedException if the program produces no usable response */
-    private String runProgram(String question) {
-        long endNanos = System.nanoTime() + within.toNanos();
+    private String runProgram(String query) {
+        long endNanos = System.nanoTime() + timeout.toNanos();
         String name = command.getFirst();
         Process program;
         try {
@@ -129,11 +129,11 @@ public final class AnswerCommand implements Runnable {
         try {
             CompletableFuture<byte[]> output = new CompletableFuture<>();
             Threads.daemon("answer", () -> readStdout(program, output)).start();
-            Threads.daemon("answer", () -> writeStdin(program, question)).start();
-            byte[] answer = output.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-            if (answer.length > ANSWER_BYTES_MAX) {
+            Threads.daemon("answer", () -> writeStdin(program, query)).start();
+            byte[] response = output.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (response.length > RESPONSE_BYTES_MAX) {
                 throw new CommandFailedException("the response is too long: " + name + " printed more than "
-                        + ANSWER_BYTES_MAX + " bytes; shorten it to banyan.state.value-limit (16 KiB by default)");
+                        + RESPONSE_BYTES_MAX + " bytes; shorten it to banyan.state.value-limit (16 KiB by default)");
             }
             if (!program.waitFor(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 throw new TimeoutException();
@@ -141,11 +141,11 @@ public final class AnswerCommand implements Runnable {
             if (program.exitValue() != 0) {
                 throw new CommandFailedException(name + " exited with code " + program.exitValue());
             }
-            String text = new String(answer, StandardCharsets.UTF_8);
+            String text = new String(response, StandardCharsets.UTF_8);
             return text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
         } catch (TimeoutException e) {
             throw new CommandFailedException(
-                    name + " took longer than " + Durations.format(within) + " (answer --within)", e);
+                    name + " took longer than " + Durations.format(timeout) + " (answer --within)", e);
         } catch (ExecutionException e) {
             throw new CommandFailedException("cannot read the output of " + name + ": " + e.getCause(), e);
         } catch (InterruptedException e) {
@@ -160,15 +160,15 @@ public final class AnswerCommand implements Runnable {
 
     private static void readStdout(Process program, CompletableFuture<byte[]> output) {
         try (InputStream stdout = program.getInputStream()) {
-            output.complete(stdout.readNBytes(ANSWER_BYTES_MAX + 1));
+            output.complete(stdout.readNBytes(RESPONSE_BYTES_MAX + 1));
         } catch (IOException e) {
             output.completeExceptionally(e);
         }
     }
 
-    private static void writeStdin(Process program, String question) {
+    private static void writeStdin(Process program, String query) {
         try (OutputStream stdin = program.getOutputStream()) {
-            stdin.write(question.getBytes(StandardCharsets.UTF_8));
+            stdin.write(query.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             // The program has exited or closed its stdin. It is not required to read the query.
         }

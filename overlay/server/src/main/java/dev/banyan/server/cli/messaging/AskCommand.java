@@ -70,7 +70,7 @@ public final class AskCommand implements Runnable {
     private @Nullable Integer minMembers;
 
     @Option(names = "--all", description = "Print a line for each member, also on a terminal.")
-    private boolean all;
+    private boolean listsEachMember;
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
@@ -87,18 +87,18 @@ public final class AskCommand implements Runnable {
         AdminClient client = node.client();
         List<String> selection = targets.criteria(console, client, true);
         AnswersReport report = client.queries().ask(topic, text, timeout, selection);
-        Listing listing = new Listing(console.outIsTerminal() && !all);
+        Listing listing = new Listing(console.outIsTerminal() && !listsEachMember);
         List<String> withoutResponder = report.without().stream()
                 .filter(member -> !report.failures().containsKey(member))
                 .toList();
-        int asked = report.answers().size()
+        int askedCount = report.answers().size()
                 + report.without().size()
                 + report.silent().size();
         if (json) {
             console.printJson(report);
         } else {
-            if (asked > Listing.ROWS_MAX) {
-                console.note("banyan: " + report.answers().size() + " of " + asked + " members responded");
+            if (askedCount > Listing.ROWS_MAX) {
+                console.note("banyan: " + report.answers().size() + " of " + askedCount + " members responded");
             }
             lines(report.answers(), "", listing).forEach(console::print);
         }
@@ -113,16 +113,16 @@ public final class AskCommand implements Runnable {
         if (report.answers().isEmpty()) {
             throw new CommandFailedException(explainNoResponses(report));
         }
-        int responded = report.answers().size();
+        int respondedCount = report.answers().size();
         // Without --to or --where, the query is meant only for the members that have a responder.
-        int expected = targets.isGiven() ? asked : asked - withoutResponder.size();
-        if (minMembers == null && responded < expected) {
-            throw new CommandFailedException("only " + responded + " of " + expected
-                    + " members responded; to accept that, pass --min-members " + responded);
+        int expectedCount = targets.isGiven() ? askedCount : askedCount - withoutResponder.size();
+        if (minMembers == null && respondedCount < expectedCount) {
+            throw new CommandFailedException("only " + respondedCount + " of " + expectedCount
+                    + " members responded; to accept that, pass --min-members " + respondedCount);
         }
-        if (minMembers != null && responded < minMembers) {
-            throw new CommandFailedException(
-                    "only " + responded + " of the " + minMembers + " members that --min-members requires responded");
+        if (minMembers != null && respondedCount < minMembers) {
+            throw new CommandFailedException("only " + respondedCount + " of the " + minMembers
+                    + " members that --min-members requires responded");
         }
     }
 

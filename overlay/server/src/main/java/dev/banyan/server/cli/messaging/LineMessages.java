@@ -12,24 +12,24 @@ final class LineMessages {
     private LineMessages() {}
 
     static WebSocketUpload.MessageSource of(InputStream stream) {
-        return to -> {
+        return sink -> {
             InputStream in = new BufferedInputStream(stream);
             ByteArrayOutputStream line = new ByteArrayOutputStream();
-            long number = 1;
+            long lineNumber = 1;
             for (int next = in.read(); next >= 0; next = in.read()) {
                 if (next == '\n') {
-                    to.accept(withoutCarriageReturn(line.toByteArray()));
+                    sink.accept(withoutCarriageReturn(line.toByteArray()));
                     line.reset();
-                    number++;
+                    lineNumber++;
                 } else if (line.size() == WebSocketUpload.MESSAGE_BYTES_MAX) {
-                    throw new IOException("line " + number + " is longer than " + WebSocketUpload.MESSAGE_BYTES_MAX
+                    throw new IOException("line " + lineNumber + " is longer than " + WebSocketUpload.MESSAGE_BYTES_MAX
                             + " bytes, the maximum size of a message");
                 } else {
                     line.write(next);
                 }
             }
             if (line.size() > 0) {
-                to.accept(line.toByteArray());
+                sink.accept(line.toByteArray());
             }
         };
     }

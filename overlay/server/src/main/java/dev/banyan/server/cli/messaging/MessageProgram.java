@@ -17,8 +17,8 @@ import java.util.Set;
 
 /** The shell command of {@code subscribe --exec}, which runs once for each message. Not thread-safe. */
 final class MessageProgram {
-    private static final long PAUSE_MILLIS_MIN = 100;
-    private static final long PAUSE_MILLIS_MAX = 30_000;
+    private static final long BACKOFF_MILLIS_MIN = 100;
+    private static final long BACKOFF_MILLIS_MAX = 30_000;
 
     private static final Set<Integer> SIGNAL_EXIT_CODES =
             Set.of(ExitCode.ofSignal("SIGHUP"), ExitCode.ofSignal("SIGINT"), ExitCode.ofSignal("SIGTERM"));
@@ -36,23 +36,23 @@ final class MessageProgram {
     static final class Failure extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        private final int status;
+        private final int exitCode;
 
-        Failure(String message, int status) {
+        Failure(String message, int exitCode) {
             super(message);
-            this.status = status;
+            this.exitCode = exitCode;
         }
 
         /** Whether a termination signal has ended the command. */
         boolean wasSignalled() {
-            return SIGNAL_EXIT_CODES.contains(status);
+            return SIGNAL_EXIT_CODES.contains(exitCode);
         }
     }
 
     private final String command;
     private final CommandShell shell;
     private String lastMessageName = "";
-    private long pauseMillis;
+    private long backoffMillis;
 
     MessageProgram(String command) {
         this(command, CommandShell.current());
@@ -66,10 +66,11 @@ final class MessageProgram {
     /** Sleeps, with exponential back-off, if this message is a redelivery of the previous message. */
     void backOffIfRedelivered(TopicLine message) {
         String name = nameOf(message);
-        pauseMillis =
-                name.equals(lastMessageName) ? Math.clamp(2 * pauseMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX) : 0;
+        backoffMillis = name.equals(lastMessageName)
+                ? Math.clamp(2 * backoffMillis, BACKOFF_MILLIS_MIN, BACKOFF_MILLIS_MAX)
+                : 0;
         lastMessageName = name;
-        Waiting.pause(Duration.ofMillis(pauseMillis));
+        Waiting.pause(Duration.ofMillis(backoffMillis));
     }
 
     private static String nameOf(TopicLine message) {
@@ -100,14 +101,14 @@ final class MessageProgram {
             builder.environment().putAll(variables);
             Process program = builder.start();
             writeStdin(program, message);
-            int status = program.waitFor();
-            if (shell.isStartFailure(status)) {
+            int exitCode = program.waitFor();
+            if (shell.isStartFailure(exitCode)) {
                 throw new NotStarted(
-                        "the shell exited with code " + status + "; check the program's path and permissions");
+                        "the shell exited with code " + exitCode + "; check the program's path and permissions");
             }
-            if (status != 0) {
+            if (exitCode != 0) {
                 throw new Failure(
-                        "the command of --exec exited with code " + status + " on " + nameOf(message), status);
+                        "the command of --exec exited with code " + exitCode + " on " + nameOf(message), exitCode);
             }
         } catch (IOException e) {
             throw new NotStarted(String.valueOf(e.getMessage()));

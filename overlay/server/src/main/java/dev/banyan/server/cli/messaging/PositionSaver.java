@@ -26,7 +26,7 @@ final class PositionSaver implements AutoCloseable {
     private final Acknowledger acknowledger;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon("banyan-acknowledger", task));
-    private boolean isFailing;
+    private boolean suppressesWarning;
     private boolean isClosed;
 
     PositionSaver(Console console, PrintedEvents printed, Acknowledger acknowledger) {
@@ -47,12 +47,12 @@ final class PositionSaver implements AutoCloseable {
         }
         try {
             printed.acknowledge(ack -> acknowledger.acknowledge(ack, false));
-            isFailing = false;
+            suppressesWarning = false;
         } catch (CommandFailedException e) {
-            if (!isFailing) {
+            if (!suppressesWarning) {
                 console.note("banyan: warning: the position was not saved: " + e.getMessage());
             }
-            isFailing = true;
+            suppressesWarning = true;
         }
     }
 
@@ -63,7 +63,7 @@ final class PositionSaver implements AutoCloseable {
     }
 
     /** Like {@link #end}, but even if no event was read, so that the node does not count a failed delivery attempt. */
-    synchronized void endWithoutDelivery() {
+    synchronized void endWithoutFailedDelivery() {
         isClosed = true;
         acknowledger.acknowledge(printed.lastReadAck().orElse(null), true);
     }
@@ -74,7 +74,7 @@ final class PositionSaver implements AutoCloseable {
             return;
         }
         if (hasDeliveryLimit) {
-            endWithoutDelivery();
+            endWithoutFailedDelivery();
         } else {
             end();
         }
@@ -84,7 +84,7 @@ final class PositionSaver implements AutoCloseable {
     @Override
     public synchronized void close() {
         timer.shutdown();
-        isFailing = true;
+        suppressesWarning = true;
         save();
         isClosed = true;
         printed.forgetEvents();

@@ -18,7 +18,7 @@ final class PrintedEvents {
 
     private record Event(long endBytes, String ack) {}
 
-    private final LongSupplier unreadBytes;
+    private final LongSupplier bytesInPipe;
 
     /** Bounded, because the node limits the number of unacknowledged events. */
     private final Queue<Event> unread = new ArrayDeque<>();
@@ -29,8 +29,8 @@ final class PrintedEvents {
     private @Nullable String lastReadAck;
     private @Nullable String lastAcknowledged;
 
-    PrintedEvents(LongSupplier unreadBytes) {
-        this.unreadBytes = unreadBytes;
+    PrintedEvents(LongSupplier bytesInPipe) {
+        this.bytesInPipe = bytesInPipe;
     }
 
     synchronized void recordLine(String line) {
@@ -44,10 +44,10 @@ final class PrintedEvents {
 
     /** Waits until all events have been read, or the reader makes no progress for {@code stallTimeout}. Returns whether all have been read. */
     boolean awaitReader(Duration stallTimeout) {
-        long progressNanos = System.nanoTime();
-        while (!areAllRead() && System.nanoTime() - progressNanos < stallTimeout.toNanos()) {
+        long lastProgressNanos = System.nanoTime();
+        while (!areAllRead() && System.nanoTime() - lastProgressNanos < stallTimeout.toNanos()) {
             if (removeReadEvents()) {
-                progressNanos = System.nanoTime();
+                lastProgressNanos = System.nanoTime();
             } else {
                 LockSupport.parkNanos(POLL_NANOS);
             }
@@ -60,7 +60,7 @@ final class PrintedEvents {
     }
 
     private synchronized boolean removeReadEvents() {
-        long readBytes = printedBytes - unreadBytes.getAsLong();
+        long readBytes = printedBytes - bytesInPipe.getAsLong();
         int before = unread.size();
         while (!unread.isEmpty() && unread.element().endBytes() <= readBytes) {
             lastReadAck = unread.remove().ack();
@@ -75,9 +75,9 @@ final class PrintedEvents {
     }
 
     /** Sends {@link #lastReadAck} to the node, unless that value has already been acknowledged. */
-    void acknowledge(Consumer<String> node) {
+    void acknowledge(Consumer<String> sendToNode) {
         lastReadAck().filter(ack -> !ack.equals(lastAcknowledged)).ifPresent(ack -> {
-            node.accept(ack);
+            sendToNode.accept(ack);
             lastAcknowledged = ack;
         });
     }

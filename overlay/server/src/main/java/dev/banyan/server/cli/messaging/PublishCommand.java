@@ -180,7 +180,7 @@ public final class PublishCommand implements Runnable {
         String text = message;
         return text == null || text.equals("-")
                 ? LineMessages.of(stdin)
-                : to -> to.accept(text.getBytes(StandardCharsets.UTF_8));
+                : sink -> sink.accept(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Reads the whole file first, because it may be a pipe, whose size is unknown. */
@@ -193,7 +193,7 @@ public final class PublishCommand implements Runnable {
             if (content.length == 0) {
                 requireEmptyAllowed();
             }
-            return to -> to.accept(content);
+            return sink -> sink.accept(content);
         } catch (IOException e) {
             throw new CommandFailedException("cannot read " + path + " (--file): " + e.getMessage(), e);
         }
@@ -211,9 +211,9 @@ public final class PublishCommand implements Runnable {
     }
 
     private static String describe(PublishReport.OfMessage acknowledgement) {
-        Integer stored = acknowledgement.copies();
-        if (stored != null) {
-            return acknowledgement.number() + ": stored on " + Format.count(stored, "node", "nodes");
+        Integer storedCopies = acknowledgement.copies();
+        if (storedCopies != null) {
+            return acknowledgement.number() + ": stored on " + Format.count(storedCopies, "node", "nodes");
         }
         StringBuilder text = new StringBuilder()
                 .append(acknowledgement.number())
@@ -221,10 +221,10 @@ public final class PublishCommand implements Runnable {
                 .append(Format.count(acknowledgement.members(), "member", "members"));
         acknowledgement
                 .departed()
-                .forEach(gone -> text.append(", not by ")
-                        .append(gone.member())
+                .forEach(departure -> text.append(", not by ")
+                        .append(departure.member())
                         .append(" (")
-                        .append(causeText(gone.cause()))
+                        .append(causeText(departure.cause()))
                         .append(')'));
         if (acknowledgement.rootChanged()) {
             text.append("; the root may have changed during delivery");

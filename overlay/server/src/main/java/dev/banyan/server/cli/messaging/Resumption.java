@@ -19,13 +19,13 @@ final class Resumption {
     private final Map<String, Long> lastNumbers = new LinkedHashMap<>(16, 0.75f, true);
 
     private @Nullable String lastId;
-    private @Nullable String nextId;
+    private @Nullable String partialEventId;
     private @Nullable String data;
 
     /** Discards any partial event, and returns the request headers with which a non-durable subscription resumes after its last event. */
     Map<String, String> beginConnection() {
         data = null;
-        nextId = null;
+        partialEventId = null;
         Map<String, String> headers = new HashMap<>(Map.of("Accept", "text/event-stream"));
         if (lastId != null) {
             headers.put("Last-Event-ID", lastId);
@@ -33,7 +33,7 @@ final class Resumption {
         return headers;
     }
 
-    boolean hasPosition() {
+    boolean hasLastEventId() {
         return lastId != null;
     }
 
@@ -42,11 +42,11 @@ final class Resumption {
         if (line.startsWith(DATA_PREFIX)) {
             data = line.substring(DATA_PREFIX.length());
         } else if (line.startsWith(ID_PREFIX)) {
-            nextId = line.substring(ID_PREFIX.length());
+            partialEventId = line.substring(ID_PREFIX.length());
         } else if (line.isEmpty()) {
             Optional<String> event = Optional.ofNullable(data);
             data = null;
-            lastId = nextId == null ? lastId : nextId;
+            lastId = partialEventId == null ? lastId : partialEventId;
             return event;
         }
         return Optional.empty();

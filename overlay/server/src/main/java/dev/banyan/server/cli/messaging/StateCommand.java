@@ -97,17 +97,17 @@ public final class StateCommand {
             console.note("banyan: no member has a value in table " + table);
         } else {
             Instant now = Instant.now();
-            Table lines = new Table()
+            Table valueTable = new Table()
                     .name("member")
                     .name("value")
-                    .figure("written", 0)
+                    .number("written", 0)
                     .text("", 0);
-            values.forEach(value -> lines.row(List.of(
+            values.forEach(value -> valueTable.row(List.of(
                     String.valueOf(value.member()),
                     value.displayText(),
                     age(value, now) + " ago",
                     Boolean.TRUE.equals(value.alive()) ? "" : "left the group")));
-            console.print(lines);
+            console.print(valueTable);
         }
     }
 
@@ -195,13 +195,13 @@ public final class StateCommand {
         }
     }
 
-    private void printChange(String json, boolean raw) throws IOException {
-        ValueLine line = Json.read(json, ValueLine.class);
+    private void printChange(String jsonLine, boolean asJson) throws IOException {
+        ValueLine line = Json.read(jsonLine, ValueLine.class);
         if (line.error() != null) {
             throw new CommandFailedException("the change stream ended: " + line.error());
         }
-        if (raw) {
-            console.print(json);
+        if (asJson) {
+            console.print(jsonLine);
         } else if (line.hasValue()) {
             console.print(line.member() + ": " + line.displayText()
                     + (Boolean.TRUE.equals(line.alive()) ? "" : " (left the group)"));

@@ -55,12 +55,12 @@ import picocli.CommandLine.Parameters;
         })
 public final class SubscribeCommand implements Runnable {
     private static final String NODE_LEAVING = "the subscription ended because the node is leaving its group";
-    private static final long ENDLESS = Long.MAX_VALUE;
+    private static final long UNLIMITED_COUNT = Long.MAX_VALUE;
 
     /** A busy durable subscription acknowledges after this many events. */
     private static final int ACK_EVERY_EVENTS = 512;
 
-    private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(3);
+    private static final Duration EXPLAIN_DELAY_AFTER = Duration.ofSeconds(3);
 
     /** How long to wait for a stalled reader of stdout before saving the position, while no event arrives. */
     private static final Duration IDLE_STALL_TIMEOUT = Duration.ofMillis(3);
@@ -128,7 +128,7 @@ public final class SubscribeCommand implements Runnable {
     private boolean allowGaps;
 
     @Option(names = "--count", paramLabel = "N", description = "Exit after N messages.")
-    private long count = ENDLESS;
+    private long count = UNLIMITED_COUNT;
 
     @Option(names = "--json", description = "Print one JSON object per line, including gaps and ended publishers.")
     private boolean json;
@@ -159,22 +159,22 @@ public final class SubscribeCommand implements Runnable {
     private long remaining;
 
     private final PrintedEvents printed;
-    private final SubscriptionStop stop;
+    private final SubscriptionStop stopSignal;
     private final Resumption resumption = new Resumption();
 
     /** Whether reconnecting is pointless: the command is done, or has failed with an error that would recur. */
     private boolean isFinished;
 
     private boolean wasConnected;
-    /** Whether any connection has received the "ready" event; {@link #ready} covers only the current connection. */
+    /** Whether any connection has received the "ready" event; {@link #isConnectionReady} covers only the current connection. */
     private boolean wasReady;
 
     /** The cause of a gap that fails the command. */
-    private @Nullable String lossCause;
+    private @Nullable String fatalGapCause;
 
     private long eventCount;
     private long lastEventNanos;
-    private boolean ready;
+    private boolean isConnectionReady;
 
     /** Whether the node may still be replaying stored messages. */
     private boolean isReplaying;
@@ -189,7 +189,7 @@ public final class SubscribeCommand implements Runnable {
     }
 
     public SubscribeCommand(Console console, Signals signals) {
-        this.stop = new SubscriptionStop(console, signals);
+        this.stopSignal = new SubscriptionStop(console, signals);
         this.console = console;
         this.printed = new PrintedEvents(() -> exec == null ? console.unreadBytes() : 0);
     }
@@ -206,7 +206,7 @@ public final class SubscribeCommand implements Runnable {
         validateProcessingOptions();
         program = exec == null ? null : new MessageProgram(exec);
         if (durable != null || exec != null) {
-            stop.installHandler();
+            stopSignal.installHandler();
         }
         remaining = count;
         isReplaying = durable != null || !start.equals("latest");
@@ -255,21 +255,23 @@ public final class SubscribeCommand implements Runnable {
 
     private void keepSubscribed(Map<String, String> parameters) {
         Duration delay = RETRY_MIN;
-        String reported = "";
-        for (Optional<String> why = subscribeOnce(parameters); why.isPresent(); why = subscribeOnce(parameters)) {
+        String reportedReason = "";
+        for (Optional<String> reason = subscribeOnce(parameters);
+                reason.isPresent();
+                reason = subscribeOnce(parameters)) {
             if (!shouldReconnect()) {
-                throw new CommandFailedException(why.get()
-                        + (count == ENDLESS
+                throw new CommandFailedException(reason.get()
+                        + (count == UNLIMITED_COUNT
                                 ? ""
                                 : "; received " + (count - remaining) + " of " + count + " messages (--count)")
                         + (wasReady ? "; --durable NAME or --reconnect resumes after a restart" : ""));
             }
-            if (ready || !why.get().equals(reported)) {
-                reported = why.get();
-                console.note("banyan: " + reported + "; reconnecting");
+            if (isConnectionReady || !reason.get().equals(reportedReason)) {
+                reportedReason = reason.get();
+                console.note("banyan: " + reportedReason + "; reconnecting");
             }
-            delay = ready ? RETRY_MIN : Collections.min(List.of(delay.multipliedBy(2), RETRY_MAX));
-            ready = false;
+            delay = isConnectionReady ? RETRY_MIN : Collections.min(List.of(delay.multipliedBy(2), RETRY_MAX));
+            isConnectionReady = false;
             Waiting.pause(delay);
         }
     }
@@ -281,14 +283,14 @@ public final class SubscribeCommand implements Runnable {
             // The address and the token can change with a restart.
             TopicClient client = node.client().topics();
             stream = client.subscribe(topic, parameters, usesEventIds() ? resumption.beginConnection() : Map.of());
-            if (wasConnected && usesEventIds() && !resumption.hasPosition()) {
+            if (wasConnected && usesEventIds() && !resumption.hasLastEventId()) {
                 show(TopicLine.interrupted(), Json.line(TopicLine.interrupted()));
             }
             wasConnected = true;
             return consume(client, stream) ? Optional.of(NODE_LEAVING) : Optional.empty();
         } catch (CommandFailedException e) {
             if (isFinished
-                    || stop.isRequested()
+                    || stopSignal.isRequested()
                     || (stream == null && !(shouldReconnect() && e.getCause() instanceof IOException))) {
                 throw e;
             }
@@ -307,7 +309,7 @@ public final class SubscribeCommand implements Runnable {
                 console, printed, (ack, end) -> client.acknowledge(topic, Objects.requireNonNull(durable), ack, end))) {
             if (durable != null) {
                 saver.start();
-                stop.setEndAction(() -> saver.endEarly(maxDeliveries != null));
+                stopSignal.setEndAction(() -> saver.endEarly(maxDeliveries != null));
             }
             Runnable onIdle = () -> {
                 explainDelay();
@@ -326,7 +328,7 @@ public final class SubscribeCommand implements Runnable {
                     onIdle);
         } finally {
             // After a signal, the end of the stream must not be reported as a failure of the node.
-            stop.throwIfRequested();
+            stopSignal.throwIfRequested();
         }
     }
 
@@ -354,24 +356,24 @@ public final class SubscribeCommand implements Runnable {
     private boolean handleEvent(PositionSaver saver, String line) throws IOException {
         TopicLine event = Json.read(line, TopicLine.class);
         lastEventNanos = System.nanoTime();
-        ready |= TopicLine.READY.equals(event.type());
-        wasReady |= ready;
+        isConnectionReady |= TopicLine.READY.equals(event.type());
+        wasReady |= isConnectionReady;
         isReplaying &= !TopicLine.REPLAYED.equals(event.type());
-        stop.throwIfRequested();
-        if (lossCause != null && TopicLine.MESSAGE.equals(event.type())) {
+        stopSignal.throwIfRequested();
+        if (fatalGapCause != null && TopicLine.MESSAGE.equals(event.type())) {
             finish(saver);
         }
         if (resumption.isDuplicate(event)) {
             markProcessed(event);
         } else if (program != null && TopicLine.MESSAGE.equals(event.type())) {
-            execute(program, saver, event);
+            runProgram(program, saver, event);
             remaining--;
         } else {
             remaining -= show(event, line);
             markProcessed(event);
         }
         if (TopicLine.GAP.equals(event.type()) && !toleratesGap(event)) {
-            lossCause = String.valueOf(event.cause());
+            fatalGapCause = String.valueOf(event.cause());
         }
         if (console.outFailed() || remaining == 0 || mustStopAtGap()) {
             finish(saver);
@@ -385,7 +387,7 @@ public final class SubscribeCommand implements Runnable {
 
     /** Whether a gap ends the command now. A durable replay first reads adjacent gaps, or they would fail a rerun. */
     private boolean mustStopAtGap() {
-        return lossCause != null && (durable == null || !isReplaying);
+        return fatalGapCause != null && (durable == null || !isReplaying);
     }
 
     /** Saves the position and ends the subscription. Throws if there was a gap that is not tolerated. */
@@ -395,14 +397,16 @@ public final class SubscribeCommand implements Runnable {
             console.note(
                     "banyan: warning: the last messages have not been read from stdout, and will be delivered again");
         }
-        if (lossCause == null) {
+        if (fatalGapCause == null) {
             saver.end();
             return;
         }
         saver.endEarly(maxDeliveries != null);
         throw new CommandFailedException("the subscription to " + topic
                 + " is incomplete; use --allow-gaps to continue after a gap"
-                + (lossCause.equals(Delivery.Gap.Reason.SLOW.name()) ? ", or --slow block to make publishers wait" : "")
+                + (fatalGapCause.equals(Delivery.Gap.Reason.SLOW.name())
+                        ? ", or --slow block to make publishers wait"
+                        : "")
                 + (durable == null ? "" : "; the next run continues after this one"));
     }
 
@@ -413,17 +417,17 @@ public final class SubscribeCommand implements Runnable {
                 || (usesEventIds() && TopicLine.INTERRUPTED.equals(gap.cause()));
     }
 
-    private void execute(MessageProgram command, PositionSaver saver, TopicLine message) {
+    private void runProgram(MessageProgram command, PositionSaver saver, TopicLine message) {
         command.backOffIfRedelivered(message);
         try {
-            stop.runGuarded(() -> {
+            stopSignal.runGuarded(() -> {
                 command.run(message, topic);
                 markProcessed(message);
             });
         } catch (MessageProgram.NotStarted e) {
             isFinished = true;
             if (maxDeliveries != null) {
-                saver.endWithoutDelivery();
+                saver.endWithoutFailedDelivery();
             }
             throw new CommandFailedException(e);
         }
@@ -440,7 +444,9 @@ public final class SubscribeCommand implements Runnable {
 
     /** Prints, at most once, why the subscription is not ready or why its replay has not ended. */
     private void explainDelay() {
-        if (delayExplained || (ready && !isReplaying) || System.nanoTime() - lastEventNanos < EXPLAIN_AFTER.toNanos()) {
+        if (delayExplained
+                || (isConnectionReady && !isReplaying)
+                || System.nanoTime() - lastEventNanos < EXPLAIN_DELAY_AFTER.toNanos()) {
             return;
         }
         delayExplained = true;
@@ -458,7 +464,7 @@ public final class SubscribeCommand implements Runnable {
                             + "; the replay waits for those of this topic for up to banyan.topic.store-wait");
                 }
             }
-        } catch (CommandFailedException unknown) {
+        } catch (CommandFailedException ignored) {
             // If the node has failed, the subscription will report that.
         }
     }
@@ -476,12 +482,12 @@ public final class SubscribeCommand implements Runnable {
             isFinished = event.cause() != null;
             throw new CommandFailedException("the subscription to " + topic + " ended: " + event.error());
         }
-        boolean message = TopicLine.MESSAGE.equals(event.type());
-        if (json && !message && count == 1) {
+        boolean isMessage = TopicLine.MESSAGE.equals(event.type());
+        if (json && !isMessage && count == 1) {
             console.note(line);
         } else if (json) {
             print(console.printableJson(line));
-        } else if (message) {
+        } else if (isMessage) {
             print(event.value() != null ? event.value() : Objects.requireNonNullElse(event.base64(), ""));
         } else if (TopicLine.READY.equals(event.type())) {
             console.note("banyan: subscribed to " + topic);
@@ -498,6 +504,6 @@ public final class SubscribeCommand implements Runnable {
         } else if (TopicLine.ENDED.equals(event.type())) {
             console.note("banyan: publisher " + event.publisher() + " ended (" + event.cause() + ")");
         }
-        return message ? 1 : 0;
+        return isMessage ? 1 : 0;
     }
 }

@@ -23,7 +23,7 @@ final class SubscriptionStop {
     private final ReentrantLock commandLock = new ReentrantLock();
     private final CountDownLatch signalled = new CountDownLatch(1);
     private volatile int exitCode;
-    private volatile Runnable endSubscription = () -> {};
+    private volatile Runnable endAction = () -> {};
 
     SubscriptionStop(Console console, Signals signals) {
         this.console = console;
@@ -36,7 +36,7 @@ final class SubscriptionStop {
 
     /** Sets the action that ends the current connection. The action must be idempotent. */
     void setEndAction(Runnable action) {
-        endSubscription = action;
+        endAction = action;
     }
 
     /** Ends the subscription and halts the process on the signal's thread, because the main thread may be blocked on I/O. */
@@ -46,14 +46,14 @@ final class SubscriptionStop {
         if (commandLock.isLocked()) {
             console.note("banyan: " + name + ": waiting for the command of --exec; a second signal stops immediately");
         }
-        end();
+        endAfterRunningCommand();
         signals.halt(exitCode);
     }
 
-    private void end() {
+    private void endAfterRunningCommand() {
         commandLock.lock();
         try {
-            endSubscription.run();
+            endAction.run();
         } catch (CommandFailedException e) {
             console.note("banyan: warning: the position was not saved: " + e.getMessage());
         } finally {
@@ -68,7 +68,7 @@ final class SubscriptionStop {
     /** After a signal, ends the subscription and throws {@link CommandFailedException}. */
     void throwIfRequested() {
         if (isRequested()) {
-            end();
+            endAfterRunningCommand();
             throw new CommandFailedException("interrupted", exitCode);
         }
     }

@@ -70,13 +70,13 @@ public final class CaCommand {
                             description = "Validity of the CA in days (default: ${DEFAULT-VALUE}).")
                     int days) {
         SetupOptions.requireClusterName(cluster);
-        Instant end;
+        Instant validUntil;
         try {
-            end = new CaDirectory(directory).create(cluster, lifetime(days), Instant.now());
+            validUntil = new CaDirectory(directory).create(cluster, lifetime(days), Instant.now());
         } catch (IOException e) {
             throw new CommandFailedException(e);
         }
-        console.print("created a CA for cluster " + cluster + " in " + directory + ", valid until " + day(end));
+        console.print("created a CA for cluster " + cluster + " in " + directory + ", valid until " + day(validUntil));
         console.note("next, for each node: banyan ca issue NODE"
                 + (directory.equals(Path.of(DEFAULT_DIRECTORY)) ? "" : " --directory " + ShellWord.of(directory)));
     }
@@ -116,7 +116,7 @@ public final class CaCommand {
                                     "An additional CA certificate to trust while the cluster migrates to a new CA."
                                             + " Repeatable.")
                     @Nullable
-                    List<Path> others,
+                    List<Path> additionalTrusted,
             @Option(names = "--edge", description = "Restrict the certificate to the edge role.") boolean edge,
             @Option(names = "--replace", description = "Overwrite existing files.") boolean replace) {
         SetupOptions.requireNodeName("NODE", node);
@@ -126,7 +126,12 @@ public final class CaCommand {
             issued = new CaDirectory(directory)
                     .issue(
                             new CaDirectory.Request(
-                                    node, lifetime(days), target, others == null ? List.of() : others, replace, edge),
+                                    node,
+                                    lifetime(days),
+                                    target,
+                                    additionalTrusted == null ? List.of() : additionalTrusted,
+                                    replace,
+                                    edge),
                             Instant.now());
         } catch (IOException e) {
             throw new CommandFailedException(e);

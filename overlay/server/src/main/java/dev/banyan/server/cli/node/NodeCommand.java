@@ -64,8 +64,8 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
     private final NodeRunner runner;
     private final Signals signals;
     private final Executor afterStartGrace;
-    private final CompletableFuture<String> signal = new CompletableFuture<>();
-    private final ReadinessNotifier report =
+    private final CompletableFuture<String> receivedSignal = new CompletableFuture<>();
+    private final ReadinessNotifier readiness =
             new ReadinessNotifier(System.getenv(), Systemd::notifyState, System::nanoTime);
     private volatile boolean starting;
     private boolean usesConfiguredLogLevel;
@@ -173,7 +173,7 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
         try (Watchdog watchdog = new Watchdog(System.getenv())) {
             runNode(watchdog);
         } catch (RuntimeException e) {
-            report.reportFailure(e);
+            readiness.reportFailure(e);
             throw e;
         }
     }
@@ -206,7 +206,7 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
     }
 
     private void onSignal(String signalName) {
-        signal.complete(signalName);
+        receivedSignal.complete(signalName);
         afterStartGrace.execute(() -> {
             if (starting) {
                 signals.halt(ExitCode.ofSignal(signalName));
@@ -225,9 +225,9 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
 
     private void awaitEnd(NodeRunner.Running node) {
         CompletableFuture<Done> ended = node.ended().toCompletableFuture();
-        var _ = signal.thenRun(() -> closeOnSignal(node, ended)); // close() reports failures through ended
+        var _ = receivedSignal.thenRun(() -> closeOnSignal(node, ended)); // close() reports failures through ended
         try {
-            report.awaitReady(node, ended);
+            readiness.awaitReady(node, ended);
         } catch (CommandFailedException e) {
             node.close();
             throw e;

@@ -28,14 +28,14 @@ import picocli.CommandLine.TypeConversionException;
 final class ReadinessNotifier {
     private static final String TIMEOUT_VARIABLE = "BANYAN_READY_TIMEOUT";
     private static final String READY = "READY=1";
-    private static final Duration POLL = Duration.ofMillis(100);
-    private static final Duration POLL_AFTER_FAILURE = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL_AFTER_FAILURE = Duration.ofSeconds(1);
 
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration RETRY_EXTENSION = Duration.ofMinutes(10);
+    private static final Duration EXTRA_WAIT_AFTER_FAILURE = Duration.ofMinutes(10);
 
     /** Added to systemd's start timeout, so that the node has time to report why it is not ready, and to stop. */
-    private static final Duration EXIT_TIME = Duration.ofMinutes(2);
+    private static final Duration EXIT_ALLOWANCE = Duration.ofMinutes(2);
 
     /** Keeps a notification within systemd's receive buffer. */
     private static final int STATUS_CHARS_MAX = 1000;
@@ -59,31 +59,32 @@ final class ReadinessNotifier {
         if (!hasNotifySocket()) {
             return;
         }
-        Optional<Duration> timeout = timeout();
+        Optional<Duration> timeout = configuredTimeout();
         boolean hasFailedBefore =
                 timeout.isPresent() && failureMarker().toFile().delete();
-        Optional<Duration> limit = timeout.map(time -> hasFailedBefore ? time.plus(RETRY_EXTENSION) : time);
+        Optional<Duration> effectiveTimeout =
+                timeout.map(time -> hasFailedBefore ? time.plus(EXTRA_WAIT_AFTER_FAILURE) : time);
         long startNanos = nanoClock.getAsLong();
-        Duration nextStatus = Duration.ZERO;
+        Duration nextStatusAfter = Duration.ZERO;
         while (!ended.isDone()) {
-            Optional<String> obstacle = node.healthProblem();
-            if (obstacle.isEmpty()) {
+            Optional<String> problem = node.healthProblem();
+            if (problem.isEmpty()) {
                 systemd.accept(List.of(READY, statusLine(node.summary())));
                 return;
             }
             Duration waited = Duration.ofNanos(nanoClock.getAsLong() - startNanos);
-            if (limit.isPresent() && waited.compareTo(limit.get()) >= 0) {
-                throw recordFailure(
-                        "the node is not ready after " + Durations.format(limit.get()) + ": " + obstacle.get());
+            if (effectiveTimeout.isPresent() && waited.compareTo(effectiveTimeout.get()) >= 0) {
+                throw recordFailure("the node is not ready after " + Durations.format(effectiveTimeout.get()) + ": "
+                        + problem.get());
             }
-            if (hasFailedBefore && waited.compareTo(nextStatus) >= 0) {
-                nextStatus = waited.plus(STATUS_INTERVAL);
-                Duration left = limit.orElseThrow().minus(waited).plus(EXIT_TIME);
+            if (hasFailedBefore && waited.compareTo(nextStatusAfter) >= 0) {
+                nextStatusAfter = waited.plus(STATUS_INTERVAL);
+                Duration left = effectiveTimeout.orElseThrow().minus(waited).plus(EXIT_ALLOWANCE);
                 systemd.accept(List.of(
                         "EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(left),
-                        statusLine("the node is not ready: " + obstacle.get())));
+                        statusLine("the node is not ready: " + problem.get())));
             }
-            Waiting.pause(hasFailedBefore ? POLL_AFTER_FAILURE : POLL);
+            Waiting.pause(hasFailedBefore ? POLL_INTERVAL_AFTER_FAILURE : POLL_INTERVAL);
         }
     }
 
@@ -94,7 +95,7 @@ final class ReadinessNotifier {
         }
     }
 
-    private Optional<Duration> timeout() {
+    private Optional<Duration> configuredTimeout() {
         String text = environment.getOrDefault(TIMEOUT_VARIABLE, "");
         if (text.isEmpty()) {
             return Optional.empty();

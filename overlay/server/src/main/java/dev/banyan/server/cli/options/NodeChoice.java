@@ -30,8 +30,8 @@ public record NodeChoice(Path config, Map<String, String> environment) {
             return false;
         }
         try {
-            Path state = Path.of(NodeConfig.readQuickly(config).getString("banyan.state-directory"));
-            String[] files = state.toFile().list();
+            Path stateDirectory = Path.of(NodeConfig.readQuickly(config).getString("banyan.state-directory"));
+            String[] files = stateDirectory.toFile().list();
             return files != null && files.length > 0;
         } catch (ConfigException e) {
             return true;
@@ -40,17 +40,17 @@ public record NodeChoice(Path config, Map<String, String> environment) {
 
     /** Returns the remote node; empty for the local one. */
     Optional<RemoteNode> chooseRemote(Console console) {
-        String text = environment.get(AccessToken.VARIABLE);
-        if (text == null && !StoredLogin.existsIn(environment)) {
+        String tokenText = environment.get(AccessToken.VARIABLE);
+        if (tokenText == null && !StoredLogin.existsIn(environment)) {
             return Optional.empty();
         }
-        boolean isGiven = text != null && !text.isBlank();
-        if ((text != null && AccessToken.resembles(text)) || !hasLocalNode()) {
+        boolean isNonBlank = tokenText != null && !tokenText.isBlank();
+        if ((tokenText != null && AccessToken.resembles(tokenText)) || !hasLocalNode()) {
             return Optional.of(nodeOfToken(console));
         }
-        if (text != null) {
+        if (tokenText != null) {
             console.note("banyan: using the node on this machine, because " + AccessToken.VARIABLE
-                    + (isGiven ? " is not an access token" : " is empty"));
+                    + (isNonBlank ? " is not an access token" : " is empty"));
         } else if (console.errIsTerminal()) {
             console.note("banyan: using the node on this machine, not the stored login; to use that, run 'export "
                     + AccessToken.VARIABLE + "=$(banyan login --print)'");
@@ -60,26 +60,26 @@ public record NodeChoice(Path config, Map<String, String> environment) {
 
     /** Returns the node that {@code BANYAN_TOKEN} or else the stored login names, whether or not there is a local node. */
     public RemoteNode nodeOfToken(Console console) {
-        String text = environment.get(AccessToken.VARIABLE);
-        if (text == null && StoredLogin.existsIn(environment)) {
+        String tokenText = environment.get(AccessToken.VARIABLE);
+        if (tokenText == null && StoredLogin.existsIn(environment)) {
             return new RemoteNode(
                     StoredLogin.locate(environment).read(), "the token that 'banyan login' has stored", console);
         }
-        if (text == null) {
+        if (tokenText == null) {
             throw CommandFailedException.usage(
                     "there is no token; set " + AccessToken.VARIABLE + ", or run 'banyan login'");
         }
-        if (text.isBlank()) {
+        if (tokenText.isBlank()) {
             throw CommandFailedException.usage(
                     AccessToken.VARIABLE + " is empty; check that the secret is available to this job, or unset it");
         }
-        return new RemoteNode(RemoteNode.parseToken(text, TOKEN_SOURCE), TOKEN_SOURCE, console);
+        return new RemoteNode(RemoteNode.parseToken(tokenText, TOKEN_SOURCE), TOKEN_SOURCE, console);
     }
 
     /** Throws a usage error if the user has an access token but no local node, which {@code command} needs. */
     void refuseTokenOnlyUser(String command) {
-        String text = environment.get(AccessToken.VARIABLE);
-        boolean hasToken = (text != null && AccessToken.resembles(text)) || StoredLogin.existsIn(environment);
+        String tokenText = environment.get(AccessToken.VARIABLE);
+        boolean hasToken = (tokenText != null && AccessToken.resembles(tokenText)) || StoredLogin.existsIn(environment);
         if (hasToken && !hasLocalNode()) {
             throw CommandFailedException.usage("'" + command
                     + "' does not work with an access token; run it on a node's machine, as its user. The remote"

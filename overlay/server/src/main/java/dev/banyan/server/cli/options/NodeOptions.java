@@ -54,7 +54,7 @@ public final class NodeOptions {
     private boolean overridesToken;
 
     /** Cached, so that a command uses only one connection and one session. */
-    private @Nullable AdminClient chosen;
+    private @Nullable AdminClient cachedClient;
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
@@ -120,7 +120,7 @@ public final class NodeOptions {
 
     /** Returns the node's state directory, without validating other settings. */
     public Path stateDirectory() {
-        checkMissingConfig();
+        refuseTokenOnlyUserIfNoConfig();
         String directory = unvalidatedConfig().getString("banyan.state-directory");
         if (directory.isEmpty()) {
             throw new ConfigException.Generic(config + ": banyan.state-directory is not set; set it");
@@ -135,12 +135,12 @@ public final class NodeOptions {
 
     /** Returns these options, each preceded by a space, for use in a suggested command. */
     public String asArguments() {
-        StringBuilder typed = new StringBuilder();
+        StringBuilder arguments = new StringBuilder();
         if (!isDefault() || (overridesToken && overrides.isEmpty())) {
-            typed.append(" --node ").append(ShellWord.of(config));
+            arguments.append(" --node ").append(ShellWord.of(config));
         }
-        overrides.forEach(override -> typed.append(" --set ").append(ShellWord.of(override)));
-        return typed.toString();
+        overrides.forEach(override -> arguments.append(" --set ").append(ShellWord.of(override)));
+        return arguments.toString();
     }
 
     /**
@@ -183,19 +183,19 @@ public final class NodeOptions {
 
     /** As {@link #client}, for a command that also works through a remote port. {@link NodeChoice} has the rules. */
     public AdminClient localOrRemoteClient(Console console) {
-        if (chosen == null) {
+        if (cachedClient == null) {
             boolean isExplicit = isExplicit();
             overridesToken = isExplicit && console.environment().containsKey(AccessToken.VARIABLE);
             Optional<RemoteNode> remote =
                     isExplicit ? Optional.empty() : new NodeChoice(config, console.environment()).chooseRemote(console);
-            chosen = remote.isPresent() ? remote.get().client() : localClient();
+            cachedClient = remote.isPresent() ? remote.get().client() : localClient();
         }
-        return chosen;
+        return cachedClient;
     }
 
     /** Whether {@link #localOrRemoteClient} has chosen a remote node, on which only some commands work. */
     public boolean isRemote() {
-        return chosen != null && chosen.isRemote();
+        return cachedClient != null && cachedClient.isRemote();
     }
 
     /** Returns a client for the local node. Throws a {@link com.typesafe.config.ConfigException} if the configuration cannot be read. */
@@ -205,7 +205,7 @@ public final class NodeOptions {
     }
 
     /** If the configuration file is missing and the user has only an access token, throws a usage error: the command needs a local node. */
-    public void checkMissingConfig() {
+    public void refuseTokenOnlyUserIfNoConfig() {
         if (Files.notExists(config)) {
             refuseTokenOnlyUser();
         }

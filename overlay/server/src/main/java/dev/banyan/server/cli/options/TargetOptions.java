@@ -76,7 +76,7 @@ public final class TargetOptions {
 
     /** As {@link #otherMembers(Console, AdminClient)}, but the recipients may include the node itself. */
     public List<String> members(Console console, AdminClient client) {
-        return choose(to(), console, client, true);
+        return resolveAndPrint(to(), console, client, true);
     }
 
     /**
@@ -96,38 +96,41 @@ public final class TargetOptions {
      * @param withSelf whether the request includes the node itself
      */
     public List<String> criteria(Console console, AdminClient client, boolean withSelf) {
-        var _ = choose(to(), console, client, withSelf);
+        var _ = resolveAndPrint(to(), console, client, withSelf);
         return where().map(selector -> selector.restrict(to())).orElse(to());
     }
 
     /** As {@link #otherMembers(Console, AdminClient)}, with the given entries in place of {@code --to}. */
-    public List<String> otherMembers(List<String> listed, Console console, AdminClient client) {
-        return choose(listed, console, client, false);
+    public List<String> otherMembers(List<String> toEntries, Console console, AdminClient client) {
+        return resolveAndPrint(toEntries, console, client, false);
     }
 
-    private List<String> choose(List<String> listed, Console console, AdminClient client, boolean withSelf) {
+    private List<String> resolveAndPrint(
+            List<String> toEntries, Console console, AdminClient client, boolean withSelf) {
         Optional<Selector> selector = where();
         List<String> labels =
-                listed.stream().filter(entry -> entry.contains("=")).toList();
-        boolean mixesLabelNames =
+                toEntries.stream().filter(entry -> entry.contains("=")).toList();
+        boolean mixesLabelKeys =
                 labels.stream().map(label -> label.split("=", 2)[0]).distinct().count() > 1;
-        if (selector.isEmpty() && !mixesLabelNames) {
-            return listed;
+        if (selector.isEmpty() && !mixesLabelKeys) {
+            return toEntries;
         }
         List<MemberLine> members = client.members();
         selector.ifPresent(conditions -> LabelCheck.refuseInferredSites(conditions, members));
-        SortedMap<String, Map<String, String>> known = new TreeMap<>();
-        members.stream().filter(MemberLine::labelsKnown).forEach(member -> known.put(member.name(), member.labels()));
-        if (mixesLabelNames) {
+        SortedMap<String, Map<String, String>> labelsByMember = new TreeMap<>();
+        members.stream()
+                .filter(MemberLine::labelsKnown)
+                .forEach(member -> labelsByMember.put(member.name(), member.labels()));
+        if (mixesLabelKeys) {
             console.note("banyan: --to selects members with any of these labels; to require all of them, use --where "
                     + ShellWord.of(String.join(",", labels)));
         }
-        selector.ifPresent(
-                conditions -> checkNamesAndLabels(conditions, listed, members, known, console, client.isRemote()));
+        selector.ifPresent(conditions ->
+                checkNamesAndLabels(conditions, toEntries, members, labelsByMember, console, client.isRemote()));
         List<String> chosen;
         try {
-            chosen = new ArrayList<>(
-                    Recipients.resolve(selector.map(it -> it.restrict(listed)).orElse(listed), known));
+            chosen = new ArrayList<>(Recipients.resolve(
+                    selector.map(it -> it.restrict(toEntries)).orElse(toEntries), labelsByMember));
         } catch (OverlayException e) {
             throw new CommandFailedException(e);
         }
@@ -146,13 +149,13 @@ public final class TargetOptions {
 
     private static void checkNamesAndLabels(
             Selector selector,
-            List<String> listed,
+            List<String> toEntries,
             List<MemberLine> members,
-            Map<String, Map<String, String>> known,
+            Map<String, Map<String, String>> labelsByMember,
             Console console,
             boolean isRemote) {
         List<String> all = members.stream().map(MemberLine::name).toList();
-        for (String name : listed) {
+        for (String name : toEntries) {
             if (!name.contains("=") && !all.contains(name)) {
                 throw new CommandFailedException(
                         "no member is named " + name + "; 'banyan member list' lists the members"
@@ -161,7 +164,7 @@ public final class TargetOptions {
         }
         LabelCheck.noteUnknownLabels(selector, members, console);
         List<String> unknown = all.stream()
-                .filter(name -> !known.containsKey(name) && (listed.isEmpty() || listed.contains(name)))
+                .filter(name -> !labelsByMember.containsKey(name) && (toEntries.isEmpty() || toEntries.contains(name)))
                 .toList();
         if (!unknown.isEmpty() && selector.matches(Map.of())) {
             console.note("banyan: skipped " + Format.names(unknown)

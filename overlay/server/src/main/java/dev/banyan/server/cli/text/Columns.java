@@ -40,9 +40,9 @@ public final class Columns {
         List<String> cells = new ArrayList<>();
         for (int i = 0; i < widths.length; i++) {
             String text = row.get(i);
-            String fill = " ".repeat(widths[i] - text.length());
+            String padding = " ".repeat(widths[i] - text.length());
             if (widths[i] > 0) {
-                cells.add(aligns.get(i) == Align.LEFT ? text + fill : fill + text);
+                cells.add(aligns.get(i) == Align.LEFT ? text + padding : padding + text);
             }
         }
         return String.join(GAP, cells).stripTrailing();

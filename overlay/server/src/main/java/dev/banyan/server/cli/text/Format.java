@@ -24,17 +24,17 @@ public final class Format {
         return scaled(bitsPerSecond, "bit/s", "kbit/s", "Mbit/s", "Gbit/s", "Tbit/s");
     }
 
-    private static String scaled(long amount, String one, String... thousands) {
+    private static String scaled(long amount, String baseUnit, String... largerUnits) {
         if (amount < 1_000) {
-            return amount + " " + one;
+            return amount + " " + baseUnit;
         }
         double value = amount / 1e3;
         int unit = 0;
-        while (value >= 1_000 && unit < thousands.length - 1) {
+        while (value >= 1_000 && unit < largerUnits.length - 1) {
             value /= 1_000;
             unit++;
         }
-        return decimal(value, 1) + " " + thousands[unit];
+        return decimal(value, 1) + " " + largerUnits[unit];
     }
 
     /** Formats a time, as in {@code 41 ms} or {@code 0.4 ms}. */
@@ -88,8 +88,8 @@ public final class Format {
     }
 
     /** Formats a count with its noun, as in {@code 1 child} or {@code 3 children}. */
-    public static String count(long count, String one, String many) {
-        return count + " " + (count == 1 ? one : many);
+    public static String count(long count, String singular, String plural) {
+        return count + " " + (count == 1 ? singular : plural);
     }
 
     /** Formats a number with {@code digits} decimal places, as in {@code 2.66}. */

@@ -18,8 +18,8 @@ public record Listing(boolean shorten) {
     public static final int ROWS_MAX = 50;
 
     /** Whether a list of this length is shortened. */
-    public boolean shortens(int rows) {
-        return shorten && rows > ROWS_MAX;
+    public boolean shortens(int rowCount) {
+        return shorten && rowCount > ROWS_MAX;
     }
 
     /** Returns the rows to show. */
@@ -32,8 +32,8 @@ public record Listing(boolean shorten) {
      *
      * @param hint how to see all rows
      */
-    public List<String> moreLine(int rows, String hint) {
-        return shortens(rows) ? List.of("and " + (rows - ROWS_MAX) + " more; " + hint) : List.of();
+    public List<String> moreLine(int rowCount, String hint) {
+        return shortens(rowCount) ? List.of("and " + (rowCount - ROWS_MAX) + " more; " + hint) : List.of();
     }
 
     /** Lays out left-aligned rows, which must have the same number of cells, followed by {@link #moreLine}. */

@@ -8,6 +8,6 @@ public final class ShellWord {
 
     /** Returns the text as one shell word, quoted if necessary. */
     public static String of(Object text) {
-        return CommandShell.current().word(text.toString());
+        return CommandShell.current().quoteIfNeeded(text.toString());
     }
 }

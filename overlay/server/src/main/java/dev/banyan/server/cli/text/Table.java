@@ -37,7 +37,7 @@ public final class Table {
     }
 
     /** Adds a right-aligned column of numbers. See {@link #text(String, int)} for {@code rank}. */
-    public Table figure(String heading, int rank) {
+    public Table number(String heading, int rank) {
         columns.add(new Column(heading, Align.RIGHT, rank, false));
         return this;
     }
@@ -55,8 +55,8 @@ public final class Table {
     public List<String> lines(int width) {
         List<Integer> shown = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
-            int at = i;
-            if (rows.stream().anyMatch(row -> !row.get(at).isEmpty())) {
+            int column = i;
+            if (rows.stream().anyMatch(row -> !row.get(column).isEmpty())) {
                 shown.add(i);
             }
         }

@@ -10,9 +10,9 @@ import java.util.function.Function;
 /** Draws trees as text, with one line per node. Not thread-safe. */
 public final class TreeDrawing {
     private final Glyphs glyphs;
-    private final Function<String, List<String>> children;
+    private final Function<String, List<String>> childrenOf;
     private final Function<String, Row> rowOf;
-    private final List<Line> rows = new ArrayList<>();
+    private final List<Line> lines = new ArrayList<>();
     private final TreeSet<String> drawn = new TreeSet<>();
 
     /** @param branches the indentation and branch glyphs that precede the label */
@@ -38,12 +38,12 @@ public final class TreeDrawing {
      * Creates an empty drawing.
      *
      * @param unicode whether box-drawing characters may be used
-     * @param children returns the children of a node, in drawing order
+     * @param childrenOf returns the children of a node, in drawing order
      * @param rowOf returns the content of a node's line
      */
-    public TreeDrawing(boolean unicode, Function<String, List<String>> children, Function<String, Row> rowOf) {
+    public TreeDrawing(boolean unicode, Function<String, List<String>> childrenOf, Function<String, Row> rowOf) {
         this.glyphs = unicode ? new Glyphs("├─ ", "└─ ", "│  ") : new Glyphs("|- ", "`- ", "|  ");
-        this.children = children;
+        this.childrenOf = childrenOf;
         this.rowOf = rowOf;
     }
 
@@ -57,12 +57,12 @@ public final class TreeDrawing {
             return;
         }
         Row row = rowOf.apply(node);
-        rows.add(new Line(indent + branch, row));
-        List<String> next = children.apply(node);
-        for (int i = 0; i < next.size(); i++) {
-            boolean last = i == next.size() - 1;
+        lines.add(new Line(indent + branch, row));
+        List<String> childNodes = childrenOf.apply(node);
+        for (int i = 0; i < childNodes.size(); i++) {
+            boolean last = i == childNodes.size() - 1;
             add(
-                    next.get(i),
+                    childNodes.get(i),
                     indent + childIndent,
                     last ? glyphs.lastBranch() : glyphs.branch(),
                     last ? " ".repeat(glyphs.vertical().length()) : glyphs.vertical());
@@ -77,23 +77,23 @@ public final class TreeDrawing {
      * Returns the lines of the drawing. To fit the width, omits figures from the right, and then shortens labels in the middle.
      */
     public List<String> text(int width) {
-        if (rows.isEmpty()) {
+        if (lines.isEmpty()) {
             return List.of();
         }
-        int figures = rows.getFirst().row().figures().size();
-        List<String> text = text(figures, Integer.MAX_VALUE);
-        while (figures > 0 && longest(text) > width) {
-            figures--;
-            text = text(figures, Integer.MAX_VALUE);
+        int figureCount = lines.getFirst().row().figures().size();
+        List<String> text = text(figureCount, Integer.MAX_VALUE);
+        while (figureCount > 0 && longest(text) > width) {
+            figureCount--;
+            text = text(figureCount, Integer.MAX_VALUE);
         }
         int excess = longest(text) - width;
         if (excess > 0) {
-            int tree = rows.stream()
+            int treeWidth = lines.stream()
                     .mapToInt(line ->
                             line.branches().length() + line.row().label().length())
                     .max()
                     .orElse(0);
-            text = text(figures, tree - excess);
+            text = text(figureCount, treeWidth - excess);
         }
         return text;
     }
@@ -102,16 +102,16 @@ public final class TreeDrawing {
         return text.stream().mapToInt(String::length).max().orElse(0);
     }
 
-    private List<String> text(int figures, int treeWidth) {
+    private List<String> text(int figureCount, int treeWidth) {
         List<Align> aligns = new ArrayList<>(List.of(Align.LEFT));
-        aligns.addAll(Collections.nCopies(figures, Align.RIGHT));
+        aligns.addAll(Collections.nCopies(figureCount, Align.RIGHT));
         aligns.add(Align.LEFT);
         List<List<String>> cells = new ArrayList<>();
-        for (Line line : rows) {
+        for (Line line : lines) {
             String label = Wrapping.shorten(
                     line.row().label(), treeWidth - line.branches().length());
             List<String> row = new ArrayList<>(List.of(line.branches() + label));
-            row.addAll(line.row().figures().subList(0, figures));
+            row.addAll(line.row().figures().subList(0, figureCount));
             row.add(line.row().remark());
             cells.add(row);
         }

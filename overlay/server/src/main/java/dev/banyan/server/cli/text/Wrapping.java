@@ -20,24 +20,24 @@ public final class Wrapping {
      */
     public static List<String> lines(String text, int width, int indent) {
         List<String> lines = new ArrayList<>();
-        String left = text;
-        while (left.length() > width) {
+        String remaining = text;
+        while (remaining.length() > width) {
             int start = lines.isEmpty() ? 0 : indent;
-            int end = left.lastIndexOf(' ', width);
-            int punctuation = Math.max(left.lastIndexOf(", ", width - 1), left.lastIndexOf("; ", width - 1));
+            int end = remaining.lastIndexOf(' ', width);
+            int punctuation = Math.max(remaining.lastIndexOf(", ", width - 1), remaining.lastIndexOf("; ", width - 1));
             if (punctuation > start + (width - start) / 2) {
                 end = punctuation + 1;
             }
             if (end <= start) {
-                end = left.indexOf(' ', Math.max(start, width));
+                end = remaining.indexOf(' ', Math.max(start, width));
             }
             if (end < 0) {
                 break;
             }
-            lines.add(left.substring(0, end).stripTrailing());
-            left = " ".repeat(indent) + left.substring(end + 1).stripLeading();
+            lines.add(remaining.substring(0, end).stripTrailing());
+            remaining = " ".repeat(indent) + remaining.substring(end + 1).stripLeading();
         }
-        lines.add(left);
+        lines.add(remaining);
         return lines;
     }
 
@@ -64,9 +64,9 @@ public final class Wrapping {
         if (name.length() <= lengthMax) {
             return name;
         }
-        int front = (lengthMax - ELLIPSIS.length()) * 2 / 5;
-        return name.substring(0, front)
+        int prefixLength = (lengthMax - ELLIPSIS.length()) * 2 / 5;
+        return name.substring(0, prefixLength)
                 + ELLIPSIS
-                + name.substring(name.length() - (lengthMax - ELLIPSIS.length() - front));
+                + name.substring(name.length() - (lengthMax - ELLIPSIS.length() - prefixLength));
     }
 }

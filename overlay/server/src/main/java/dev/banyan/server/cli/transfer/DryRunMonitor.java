@@ -27,10 +27,10 @@ final class DryRunMonitor {
     /** @throws CommandFailedException if a recipient would not receive the file */
     void follow(AdminClient client, SendReport initial) {
         initial.notes().forEach(note -> console.note("banyan: " + note));
-        StallDetector stall = new StallDetector();
+        StallDetector stallDetector = new StallDetector();
         SendReport report = initial;
         while (!report.done()) {
-            stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
+            stallDetector.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
             Waiting.pause(POLL_INTERVAL);
             report = client.transfers().progress(initial.id());
         }
@@ -52,8 +52,10 @@ final class DryRunMonitor {
         CrossSiteText.of(report.crossSite()).ifPresent(text -> console.print("  " + text));
         List<List<String>> rows = new ArrayList<>();
         dryRun.lacking()
-                .forEach(lack -> rows.add(List.of(
-                        lack.member(), lack.bytes() == 0 ? "up to date" : "needs " + Format.bytes(lack.bytes()), "")));
+                .forEach(shortfall -> rows.add(List.of(
+                        shortfall.member(),
+                        shortfall.bytes() == 0 ? "up to date" : "needs " + Format.bytes(shortfall.bytes()),
+                        "")));
         dryRun.older()
                 .forEach(member -> rows.add(List.of(
                         member,
@@ -64,11 +66,13 @@ final class DryRunMonitor {
         if (listing.shortens(rows.size())) {
             // Move the rows with problems to the front, because the listing is truncated.
             Collections.rotate(rows, -dryRun.lacking().size());
-            long current =
-                    dryRun.lacking().stream().filter(lack -> lack.bytes() == 0).count();
-            long bytes =
-                    dryRun.lacking().stream().mapToLong(lack -> lack.bytes()).sum();
-            console.print("  " + current + " up to date; the others need " + Format.bytes(bytes) + " in total");
+            long upToDateCount = dryRun.lacking().stream()
+                    .filter(shortfall -> shortfall.bytes() == 0)
+                    .count();
+            long bytes = dryRun.lacking().stream()
+                    .mapToLong(shortfall -> shortfall.bytes())
+                    .sum();
+            console.print("  " + upToDateCount + " up to date; the others need " + Format.bytes(bytes) + " in total");
         }
         listing.lines(rows, "see --json").forEach(line -> console.print("  " + line));
     }

@@ -86,7 +86,7 @@ final class FileReception {
     Result receive() {
         Group group = join(request.group());
         awaitAdmission();
-        pause(ANNOUNCEMENT_DELAY);
+        pauseAndCheckSignal(ANNOUNCEMENT_DELAY);
         TransferStatus transfer = awaitTransfer(group);
         try (Progress progress = console.progressOrLog("receiving " + transfer.fileName(), transfer.fileBytes(), "")) {
             TransferStatus status = transfer;
@@ -94,7 +94,7 @@ final class FileReception {
                 requireNotFailed(status);
                 showProgress(status, progress);
                 requireTimeLeft(() -> transfer.fileName() + " is still incomplete");
-                pause(POLL_INTERVAL);
+                pauseAndCheckSignal(POLL_INTERVAL);
                 status = find(group, transfer.id()).orElse(status);
             }
             showProgress(status, progress);
@@ -159,7 +159,7 @@ final class FileReception {
                         + " (--host), that --cluster matches, and that the seed is"
                         + " exactly the address that 'banyan status' shows on that node");
             }
-            pause(POLL_INTERVAL);
+            pauseAndCheckSignal(POLL_INTERVAL);
         }
     }
 
@@ -206,7 +206,7 @@ final class FileReception {
                     () -> request.fileName().map(name -> name + " was not").orElse("no file was") + " sent to group "
                             + group.name()
                             + groupMismatch.map(groups -> " (" + groups + ")").orElse(""));
-            pause(POLL_INTERVAL);
+            pauseAndCheckSignal(POLL_INTERVAL);
         }
     }
 
@@ -240,7 +240,7 @@ final class FileReception {
         }
     }
 
-    private void pause(Duration time) {
+    private void pauseAndCheckSignal(Duration time) {
         Waiting.pause(time);
         requireNoSignal();
     }

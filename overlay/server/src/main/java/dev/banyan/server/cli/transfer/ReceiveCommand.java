@@ -56,7 +56,7 @@ public final class ReceiveCommand implements Runnable {
     private final Console console;
     private final Function<OverlaySettings, Overlay> starter;
     private final Signals signals;
-    private final CompletableFuture<String> signal = new CompletableFuture<>();
+    private final CompletableFuture<String> receivedSignal = new CompletableFuture<>();
 
     @Parameters(paramLabel = "GROUP", description = "The group to join.")
     private String group = "";
@@ -140,10 +140,10 @@ public final class ReceiveCommand implements Runnable {
             throw new UsageException(
                     "give either --seed=HOST:PORT to join as a core node, or --edge-seed=HOST:PORT to join as an edge node");
         }
-        Path directory = createTarget();
+        Path directory = createTargetDirectory();
         // Nodes may leave during the wait, and Pekko warns of each one that it cannot reach.
         LogLevel.suppressWarningsOf("org.apache.pekko");
-        signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, signal::complete));
+        signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, receivedSignal::complete));
         Path staging = createStaging(directory);
         FileReception.Result result;
         try {
@@ -163,11 +163,11 @@ public final class ReceiveCommand implements Runnable {
         try (Overlay node = starter.apply(settings)) {
             console.note("banyan: " + node.name() + " is joining group " + group + " through "
                     + String.join(", ", seeds.isEmpty() ? edgeSeeds : seeds));
-            return new FileReception(console, node, request, staging, signal).receive();
+            return new FileReception(console, node, request, staging, receivedSignal).receive();
         }
     }
 
-    private Path createTarget() {
+    private Path createTargetDirectory() {
         Path directory = into.toAbsolutePath().normalize();
         try {
             AtomicFile.at(directory).createDirectories();
@@ -197,11 +197,11 @@ public final class ReceiveCommand implements Runnable {
         }
     }
 
-    private OverlaySettings settings(Path directory) {
+    private OverlaySettings settings(Path staging) {
         OverlaySettings settings = NodeConfig.load(overrides)
                 .withName(name == null ? generatedName() : name)
                 .withSeeds(seeds)
-                .with("banyan.bulk.receive-directory", directory.toString());
+                .with("banyan.bulk.receive-directory", staging.toString());
         if (!edgeSeeds.isEmpty()) {
             settings = settings.withEdgeSeeds(edgeSeeds);
         }

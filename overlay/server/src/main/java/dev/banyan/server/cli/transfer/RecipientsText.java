@@ -33,11 +33,12 @@ final class RecipientsText {
             String slowest = transfer.receivers() == null ? "" : "slowest: " + bottleneck.member() + "; ";
             lines.addAll(Wrapping.lines("  " + slowest + "bottleneck: " + bottleneck.description(), width, 4));
         }
-        Table table = new Table().name("").text("", 0).figure("", 0).text("", 1);
+        Table table = new Table().name("").text("", 0).number("", 0).text("", 1);
         List<Member> members = new ArrayList<>(report.members());
         if (listing.shortens(members.size())) {
             lines.add("  "
-                    + Listing.tally(members.stream().map(RecipientsText::state).toList()));
+                    + Listing.tally(
+                            members.stream().map(RecipientsText::displayState).toList()));
             members.sort(Comparator.comparingInt(RecipientsText::urgency)
                     .reversed()
                     .thenComparingLong(Member::verifiedBytes)
@@ -47,7 +48,7 @@ final class RecipientsText {
                     .thenComparing(Member::member));
         }
         listing.shownRows(members)
-                .forEach(m -> table.row(List.of(m.member(), state(m), progress(m, transfer), detail(m))));
+                .forEach(m -> table.row(List.of(m.member(), displayState(m), progress(m, transfer), detail(m))));
         table.lines(width).forEach(line -> lines.add("  " + line));
         listing.moreLine(members.size(), "use --all").forEach(line -> lines.add("  " + line));
         if (transfer.receivers() == null) {
@@ -60,7 +61,7 @@ final class RecipientsText {
     }
 
     private static int urgency(Member member) {
-        return switch (state(member)) {
+        return switch (displayState(member)) {
             case "verified" -> 0;
             case "waiting", "receiving" -> 1;
             default -> 2;
@@ -87,7 +88,7 @@ final class RecipientsText {
         return member.state().equals("CANCELLED") ? "" : member.detail();
     }
 
-    private static String state(Member member) {
+    private static String displayState(Member member) {
         return switch (member.state()) {
             case "WAITING" -> "waiting";
             case "RECEIVING" -> "receiving";

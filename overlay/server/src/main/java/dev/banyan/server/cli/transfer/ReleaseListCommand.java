@@ -81,10 +81,10 @@ public final class ReleaseListCommand implements Runnable {
         Table table = new Table()
                 .name("directory")
                 .text("version", 0)
-                .figure("current on", 0)
-                .figure("previous on", 0)
-                .figure("size", 1)
-                .figure("entries", 2)
+                .number("current on", 0)
+                .number("previous on", 0)
+                .number("size", 1)
+                .number("entries", 2)
                 .name("source");
         rows.values().stream()
                 .sorted(Comparator.comparing((Row row) -> row.copies.getFirst().name())
@@ -119,25 +119,29 @@ public final class ReleaseListCommand implements Runnable {
 
     /** Prints the members that are not on the most common version, and the non-senders that lack the directory. */
     private void noteDifferences(String directory, ReleasesReport report) {
-        Map<String, List<String>> running = new TreeMap<>();
+        Map<String, List<String>> membersByCurrentVersion = new TreeMap<>();
         Set<String> lacking = new TreeSet<>(report.members());
         for (Version version : report.versions()) {
             if (version.name().equals(directory)) {
                 lacking.remove(version.source());
                 if (version.present()) {
                     lacking.remove(version.member());
-                    running.computeIfAbsent(version.version(), _ -> new ArrayList<>())
+                    membersByCurrentVersion
+                            .computeIfAbsent(version.version(), _ -> new ArrayList<>())
                             .add(version.member());
                 }
             }
         }
-        int most = running.values().stream().mapToInt(List::size).max().orElse(0);
-        boolean isTie = running.values().stream()
-                        .filter(members -> members.size() == most)
+        int largestCount = membersByCurrentVersion.values().stream()
+                .mapToInt(List::size)
+                .max()
+                .orElse(0);
+        boolean isTie = membersByCurrentVersion.values().stream()
+                        .filter(members -> members.size() == largestCount)
                         .count()
                 > 1;
-        running.forEach((id, members) -> {
-            if (isTie || members.size() < most) {
+        membersByCurrentVersion.forEach((id, members) -> {
+            if (isTie || members.size() < largestCount) {
                 console.note("banyan: " + directory + " is at version " + VersionId.abbreviate(id) + " on "
                         + formatNames(members));
             }

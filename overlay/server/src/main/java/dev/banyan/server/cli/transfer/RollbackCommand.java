@@ -45,20 +45,20 @@ public final class RollbackCommand implements Runnable {
             paramLabel = "NAME",
             arity = "0..1",
             description = "The name of the directory on the members (default: that in the project file).")
-    private @Nullable String typedName;
+    private @Nullable String nameArgument;
 
     @Option(
             names = "--version-id",
             paramLabel = "DIGITS",
             description = "Switch to this version, older or newer. Give its leading digits, as shown by"
                     + " 'banyan release list'.")
-    private @Nullable String version;
+    private @Nullable String versionId;
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
     @Mixin
-    private final RollbackArguments deployment = new RollbackArguments();
+    private final RollbackArguments deploymentArguments = new RollbackArguments();
 
     @Option(
             names = "--wait",
@@ -67,10 +67,10 @@ public final class RollbackCommand implements Runnable {
             converter = WaitTarget.Converter.class,
             description = "The members to wait for: 'all' or a number (default: ${DEFAULT-VALUE}). For a deployment,"
                     + " a number means all.")
-    private WaitTarget wait = WaitTarget.NONE;
+    private WaitTarget waitTarget = WaitTarget.NONE;
 
     @Mixin
-    private final WaitArguments waiting = new WaitArguments();
+    private final WaitArguments waitArguments = new WaitArguments();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
@@ -98,32 +98,35 @@ public final class RollbackCommand implements Runnable {
 
     @Override
     public void run() {
-        wait = wait.unlessDetached(waiting, spec);
-        String name = deployment.name(typedName);
+        waitTarget = waitTarget.unlessDetached(waitArguments, spec);
+        String name = deploymentArguments.name(nameArgument);
         AdminClient client = node.localOrRemoteClient(console);
-        client.setWaitLimit(waiting.limit());
-        if (deployment.appliesTo(client, name, targets)) {
-            if (!wait.isAll() && !wait.isNone()) {
-                console.note("banyan: " + name + " is a deployment, so --wait " + wait.members()
+        client.setWaitLimit(waitArguments.limit());
+        if (deploymentArguments.appliesTo(client, name, targets)) {
+            if (!waitTarget.isAll() && !waitTarget.isNone()) {
+                console.note("banyan: " + name + " is a deployment, so --wait " + waitTarget.members()
                         + " waits for all of its members; use --timeout or --detach to return earlier");
             }
             DeploymentClient deployments = client.deployments();
             new RolloutMonitor(console, signals, node, json)
                     .follow(
                             deployments,
-                            deployment.start(deployments, name, Optional.ofNullable(version), targets.where()),
-                            wait.isNone() ? Optional.of(Duration.ZERO) : client.remainingWait(waiting.limit()));
+                            deploymentArguments.start(
+                                    deployments, name, Optional.ofNullable(versionId), targets.where()),
+                            waitTarget.isNone()
+                                    ? Optional.of(Duration.ZERO)
+                                    : client.remainingWait(waitArguments.limit()));
             return;
         }
         SendOptions options = new SendOptions(0, targets.criteria(console, client, true));
-        new TransferMonitor(console, signals, node, wait, json)
-                .withTimeout(waiting.limit())
+        new TransferMonitor(console, signals, node, waitTarget, json)
+                .withTimeout(waitArguments.limit())
                 .follow(
                         client,
                         client.transfers()
                                 .rollback(
                                         name,
-                                        Optional.ofNullable(version),
+                                        Optional.ofNullable(versionId),
                                         allowUnreachable ? options.allowing(SendOptions.Allow.UNREACHABLE) : options));
     }
 }

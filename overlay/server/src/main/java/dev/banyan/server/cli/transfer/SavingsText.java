@@ -28,14 +28,15 @@ public final class SavingsText {
                 .map(cause -> Format.bytes(cause.getValue()) + " by " + cause.getKey())
                 .collect(Collectors.joining(", "));
         List<String> parts = new ArrayList<>(List.of(causes.isEmpty() ? "sent in full" : "saved " + causes));
-        savings.notPatched().forEach((reason, count) -> parts.add("no patch on " + members(count) + ": " + reason));
+        savings.notPatched()
+                .forEach((reason, count) -> parts.add("no patch on " + memberCountText(count) + ": " + reason));
         if (savings.unreported() > 0) {
-            parts.add("no figures from " + members(savings.unreported()));
+            parts.add("no figures from " + memberCountText(savings.unreported()));
         }
         return Optional.of(String.join("; ", parts));
     }
 
-    private static String members(int count) {
+    private static String memberCountText(int count) {
         return Format.count(count, "member", "members");
     }
 }

@@ -86,10 +86,10 @@ public final class SendCommand implements Runnable {
             converter = WaitTarget.Converter.class,
             description = "'all': wait until every recipient has the file or has failed; a number: wait for"
                     + " that many, and fail if fewer succeed (default: ${DEFAULT-VALUE}).")
-    private WaitTarget wait = WaitTarget.NONE;
+    private WaitTarget waitTarget = WaitTarget.NONE;
 
     @Mixin
-    private final WaitArguments waiting = new WaitArguments();
+    private final WaitArguments waitArguments = new WaitArguments();
 
     @Option(
             names = "--limit",
@@ -103,7 +103,7 @@ public final class SendCommand implements Runnable {
     private final TargetOptions targets = new TargetOptions();
 
     @Mixin
-    private final DirectoryArguments directories = new DirectoryArguments();
+    private final DirectoryArguments directoryArguments = new DirectoryArguments();
 
     @Option(
             names = "--dry-run",
@@ -158,19 +158,19 @@ public final class SendCommand implements Runnable {
 
     @Override
     public void run() {
-        wait = wait.unlessDetached(waiting, spec);
+        waitTarget = waitTarget.unlessDetached(waitArguments, spec);
         AdminClient client = node.localOrRemoteClient(console);
-        client.setWaitLimit(waiting.limit());
-        SendReport begun = startTransfer(client);
+        client.setWaitLimit(waitArguments.limit());
+        SendReport started = startTransfer(client);
         if (dryRun) {
-            new DryRunMonitor(console, json).follow(client, begun);
+            new DryRunMonitor(console, json).follow(client, started);
             return;
         }
-        new TransferMonitor(console, signals, node, wait, json)
-                .withTimeout(client.remainingWait(waiting.limit()))
+        new TransferMonitor(console, signals, node, waitTarget, json)
+                .withTimeout(client.remainingWait(waitArguments.limit()))
                 .withAdvice(
                         "send it again when they return, or add --allow-unreachable to ignore members that are down")
-                .follow(client, begun);
+                .follow(client, started);
     }
 
     private SendReport startTransfer(AdminClient client) {
@@ -179,13 +179,13 @@ public final class SendCommand implements Runnable {
         }
         boolean piped = file.toString().equals(STDIN);
         FileNames.requireValid("--name", name);
-        if (directories.withOwners() && (piped || Files.isRegularFile(file))) {
+        if (directoryArguments.withOwners() && (piped || Files.isRegularFile(file))) {
             throw new UsageException("--owner applies only to a directory; send the file in one, or omit --owner");
         }
         if (!piped) {
             requireNoUrl();
             if (name == null) {
-                directories.refuseGenericName(file.toAbsolutePath().normalize());
+                directoryArguments.refuseGenericName(file.toAbsolutePath().normalize());
             }
             if (mode != null) {
                 throw new UsageException("--mode applies only to stdin; a file keeps its own mode");
@@ -202,7 +202,7 @@ public final class SendCommand implements Runnable {
         if (dryRun) {
             throw new UsageException("--dry-run cannot be used with stdin");
         }
-        if (directories.hasExecutablePatterns()) {
+        if (directoryArguments.hasExecutablePatterns()) {
             throw new UsageException("--executable cannot be used with stdin");
         }
         if (mode != null && !mode.matches("0?[0-7]{3}")) {
@@ -227,7 +227,7 @@ public final class SendCommand implements Runnable {
         if (allowSkippedHook) {
             allowed.add(Allow.SKIPPED_HOOK);
         }
-        DirectoryOptions directory = directories.options();
+        DirectoryOptions directory = directoryArguments.options();
         return new SendOptions(
                 limit == null ? 0 : limit.bitsPerSecond(),
                 targets.criteria(console, client, false),
@@ -238,19 +238,20 @@ public final class SendCommand implements Runnable {
     }
 
     private void requireNoUrl() {
-        String typed = spec.commandLine()
+        String argument = spec.commandLine()
                 .getParseResult()
                 .matchedPositional(0)
                 .originalStringValues()
                 .getFirst();
-        Matcher url = URL.matcher(typed);
+        Matcher url = URL.matcher(argument);
         if (url.matches() && !Files.exists(file)) {
-            String last = url.group("last");
-            String shown = HttpUrl.redact(typed);
-            throw new CommandFailedException(shown + " is a URL, not a file; use 'banyan get' or"
+            String lastSegment = url.group("last");
+            String redacted = HttpUrl.redact(argument);
+            throw new CommandFailedException(redacted + " is a URL, not a file; use 'banyan get' or"
                     + " 'banyan preload', or pipe it: "
-                    + "curl -fL " + (shown.equals(typed) ? ShellWord.of(typed) : "URL") + " | banyan send - --name "
-                    + ShellWord.of(last == null ? "NAME" : last) + node.asArguments());
+                    + "curl -fL " + (redacted.equals(argument) ? ShellWord.of(argument) : "URL")
+                    + " | banyan send - --name "
+                    + ShellWord.of(lastSegment == null ? "NAME" : lastSegment) + node.asArguments());
         }
     }
 }

@@ -14,7 +14,7 @@ final class StallDetector {
     private static final Duration FIRST_WARNING_AFTER = Duration.ofSeconds(5);
     private static final int NAMES_MAX = 5;
 
-    private @Nullable Snapshot last;
+    private @Nullable Snapshot lastSnapshot;
     private long lastProgressNanos;
     private long warnAfterNanos = FIRST_WARNING_AFTER.toNanos();
 
@@ -37,8 +37,8 @@ final class StallDetector {
      */
     Optional<String> check(long nowNanos, SendReport report) {
         Snapshot snapshot = Snapshot.of(report);
-        if (!snapshot.equals(last)) {
-            last = snapshot;
+        if (!snapshot.equals(lastSnapshot)) {
+            lastSnapshot = snapshot;
             lastProgressNanos = nowNanos;
             warnAfterNanos = FIRST_WARNING_AFTER.toNanos();
             return Optional.empty();
@@ -62,12 +62,13 @@ final class StallDetector {
         if (report.unfinished().isEmpty()) {
             return report.members() == 0 ? "no recipient is known yet" : "waiting for the recipients' results";
         }
-        int more = report.members() - report.verified() - report.failed() - NAMES_MAX;
+        int unlistedCount = report.members() - report.verified() - report.failed() - NAMES_MAX;
         return "waiting for "
                 + report.unfinished().stream()
                         .limit(NAMES_MAX)
-                        .map(u -> u.member() + " (" + Format.progress(u.verifiedBytes(), report.fileBytes()) + ")")
+                        .map(recipient -> recipient.member() + " ("
+                                + Format.progress(recipient.verifiedBytes(), report.fileBytes()) + ")")
                         .collect(Collectors.joining(", "))
-                + (more > 0 ? " and " + more + " more" : "");
+                + (unlistedCount > 0 ? " and " + unlistedCount + " more" : "");
     }
 }

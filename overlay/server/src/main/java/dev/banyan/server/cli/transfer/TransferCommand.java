@@ -89,10 +89,10 @@ public final class TransferCommand {
                                     "List all recipients on a terminal, not only the 50 that are furthest behind.")
                     boolean all,
             @Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
-        TransferMembers found = client().recipients(id);
-        TransferMembers report = found.withDiagnostics(
-                found.crossSite() == null ? null : client().links(id).crossSite(),
-                isRunning(found) ? measureBottleneck(id) : null);
+        TransferMembers progress = client().recipients(id);
+        TransferMembers report = progress.withDiagnostics(
+                progress.crossSite() == null ? null : client().links(id).crossSite(),
+                isRunning(progress) ? measureBottleneck(id) : null);
         console.printResult(
                 json,
                 report,
@@ -100,9 +100,9 @@ public final class TransferCommand {
     }
 
     /** Also checks the members, because a download has an outcome once this node has the file, while others may still be receiving. */
-    private static boolean isRunning(TransferMembers found) {
-        return found.transfer().outcome() == null
-                || found.members().stream().anyMatch(member -> member.state().equals("RECEIVING"));
+    private static boolean isRunning(TransferMembers progress) {
+        return progress.transfer().outcome() == null
+                || progress.members().stream().anyMatch(member -> member.state().equals("RECEIVING"));
     }
 
     private BottleneckReport.@Nullable Finding measureBottleneck(String id) {
@@ -154,9 +154,9 @@ public final class TransferCommand {
             @Parameters(paramLabel = "ID", converter = TransferIdConverter.class, description = ID_DESCRIPTION)
                     String id) {
         SendReport report = client().cancel(id);
-        String had = report.verified() == 0
+        String verifiedSuffix = report.verified() == 0
                 ? ""
                 : "; " + report.verified() + " of " + report.members() + " recipients already have the file";
-        console.print(id + ": cancelled" + had);
+        console.print(id + ": cancelled" + verifiedSuffix);
     }
 }

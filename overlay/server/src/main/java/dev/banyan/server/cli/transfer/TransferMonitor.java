@@ -72,15 +72,15 @@ public final class TransferMonitor {
      * @throws CommandFailedException if fewer recipients succeed than required, or the time limit passes
      */
     public void follow(AdminClient client, SendReport initial) {
-        awaitResult(client, initial, () -> watch(client, initial));
+        awaitAndPrintResult(client, initial, () -> watch(client, initial));
     }
 
     /** As {@link #follow(AdminClient, SendReport)}, but uses the caller's progress display and handles no signals. */
     public void follow(AdminClient client, SendReport initial, Progress progress) {
-        awaitResult(client, initial, () -> watch(client, initial, progress));
+        awaitAndPrintResult(client, initial, () -> watch(client, initial, progress));
     }
 
-    private void awaitResult(AdminClient client, SendReport initial, Supplier<SendReport> watcher) {
+    private void awaitAndPrintResult(AdminClient client, SendReport initial, Supplier<SendReport> watcher) {
         if (initial.rollbackVersion() != null) {
             String line = initial.fileName() + ": rolling back to version " + shortVersion(initial);
             if (json || waitTarget.isNone()) {
@@ -105,9 +105,9 @@ public final class TransferMonitor {
                     + report.id() + node.asArguments() + "'");
         }
         if (waitTarget.isAll()) {
-            requireAll(report);
+            requireAllSucceeded(report);
         } else if (!waitTarget.isNone()) {
-            requireEnough(report);
+            requireEnoughSucceeded(report);
         }
     }
 
@@ -163,15 +163,15 @@ public final class TransferMonitor {
     private SendReport watch(AdminClient client, SendReport initial, Progress progress) {
         StallDetector stall = new StallDetector();
         SendReport report = initial;
-        long shown = 0;
+        long shownBytes = 0;
         long startNanos = System.nanoTime();
         long nextPollNanos = startNanos;
         while (true) {
             progress.setRemark(report.verified() + " of " + report.members() + " verified" + hookSummary(report));
-            shown = Math.max(shown, averageBytes(report));
+            shownBytes = Math.max(shownBytes, averageBytes(report));
             // The total changes while piped input is being read.
             progress.setTotal(report.fileBytes());
-            progress.advanceTo(shown);
+            progress.advanceTo(shownBytes);
             Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
             if (waitTarget.isReached(report)
                     || waitTimeout.filter(time -> waited.compareTo(time) >= 0).isPresent()) {
@@ -181,11 +181,11 @@ public final class TransferMonitor {
             Waiting.pause(Duration.ofNanos(Math.max(0, nextPollNanos - System.nanoTime())));
             nextPollNanos = System.nanoTime()
                     + Math.min(POLL_INTERVAL_MAX.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_DIVISOR);
-            boolean onlyEndMatters = waitTarget.members() >= report.members()
+            boolean longPollUntilEnd = waitTarget.members() >= report.members()
                     && waitTimeout
                             .filter(time -> time.minus(waited).compareTo(TransferClient.LONG_POLL_WAIT) < 0)
                             .isEmpty();
-            report = client.transfers().progress(initial.id(), onlyEndMatters);
+            report = client.transfers().progress(initial.id(), longPollUntilEnd);
         }
     }
 
@@ -197,8 +197,8 @@ public final class TransferMonitor {
 
     /** Returns the average progress of the recipients that have not failed. */
     private static long averageBytes(SendReport report) {
-        int alive = report.members() - report.failed();
-        return alive <= 0 ? 0 : Math.min(report.fileBytes(), report.verifiedBytes() / alive);
+        int notFailed = report.members() - report.failed();
+        return notFailed <= 0 ? 0 : Math.min(report.fileBytes(), report.verifiedBytes() / notFailed);
     }
 
     private void printResult(SendReport report) {
@@ -243,9 +243,9 @@ public final class TransferMonitor {
         return report.error() == null && report.members() > 0 && report.verified() == report.members();
     }
 
-    private void requireEnough(SendReport report) {
+    private void requireEnoughSucceeded(SendReport report) {
         if (report.succeededCount() < waitTarget.members()) {
-            requireAll(report);
+            requireAllSucceeded(report);
             throw new CommandFailedException(report.fileName() + " reached all recipients (" + report.verified()
                     + "), but " + waitTarget.members() + " were required");
         }
@@ -274,7 +274,7 @@ public final class TransferMonitor {
                         : "");
     }
 
-    private void requireAll(SendReport report) {
+    private void requireAllSucceeded(SendReport report) {
         if (report.error() != null) {
             throw new CommandFailedException("the node could not send " + report.fileName() + ": " + report.error());
         }

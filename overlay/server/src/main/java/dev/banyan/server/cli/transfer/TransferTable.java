@@ -27,15 +27,15 @@ final class TransferTable {
                 .text("id", 0)
                 .name("file")
                 .text("state", 0)
-                .figure("done", 0)
-                .figure("verified", 1)
-                .figure("size", 2)
-                .figure("received", 5)
-                .figure("rejected", 3)
-                .figure("sent", 4)
-                .figure("limit", 6)
-                .figure("resumed", 7)
-                .figure("saved", 4)
+                .number("done", 0)
+                .number("verified", 1)
+                .number("size", 2)
+                .number("received", 5)
+                .number("rejected", 3)
+                .number("sent", 4)
+                .number("limit", 6)
+                .number("resumed", 7)
+                .number("saved", 4)
                 .text("", 8);
         for (TransferReport t : transfers) {
             table.row(List.of(
@@ -106,9 +106,12 @@ final class TransferTable {
         if (receivers != null && receivers.hooksRunning() > 0) {
             parts.add("hook not finished on " + Format.count(receivers.hooksRunning(), "member", "members"));
         }
-        HookLine own = transfer.hook();
-        if (own != null && !own.state().equals("WORKED")) {
-            parts.add(own.state().equals("RUNNING") ? "hook not finished" : "hook failed: " + HookText.of(own));
+        HookLine localHook = transfer.hook();
+        if (localHook != null && !localHook.state().equals("WORKED")) {
+            parts.add(
+                    localHook.state().equals("RUNNING")
+                            ? "hook not finished"
+                            : "hook failed: " + HookText.of(localHook));
         }
         return String.join("; ", parts);
     }

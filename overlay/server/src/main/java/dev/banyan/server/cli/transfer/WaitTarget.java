@@ -20,8 +20,8 @@ public record WaitTarget(int members) {
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
 
     /** Returns {@link #NONE} with {@code --detach}, otherwise this target. Throws if {@code --wait} is given with {@code --detach}. */
-    WaitTarget unlessDetached(WaitArguments waiting, CommandSpec spec) {
-        if (!waiting.detaches()) {
+    WaitTarget unlessDetached(WaitArguments waitArguments, CommandSpec spec) {
+        if (!waitArguments.detaches()) {
             return this;
         }
         if (spec.commandLine().getParseResult().hasMatchedOption("--wait")) {

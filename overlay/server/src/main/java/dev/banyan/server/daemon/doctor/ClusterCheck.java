@@ -27,19 +27,25 @@ final class ClusterCheck {
     /** Clocks without a time server differ by some seconds, which is harmless. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
-    private final OverlaySettings configured;
-    private final NodeSettings settings;
+    private final OverlaySettings overlaySettings;
+    private final NodeSettings nodeSettings;
     private final Machine machine;
     /** Whether the node is running in a cluster with at least one other reachable member. */
     private final boolean isMember;
+
     private final String ownAddress;
     private final List<Finding> findings = new ArrayList<>();
 
-    ClusterCheck(OverlaySettings configured, NodeSettings settings, Optional<NodeStatus> running, Machine machine) {
-        this.configured = configured;
-        this.settings = settings;
+    ClusterCheck(
+            OverlaySettings overlaySettings,
+            NodeSettings nodeSettings,
+            Optional<NodeStatus> runningStatus,
+            Machine machine) {
+        this.overlaySettings = overlaySettings;
+        this.nodeSettings = nodeSettings;
         this.machine = machine;
-        this.isMember = running.filter(status -> status.membership().state().equals("MEMBER"))
+        this.isMember = runningStatus
+                .filter(status -> status.membership().state().equals("MEMBER"))
                 // A node that is cut off also reports MEMBER, for a cluster of its own.
                 .filter(status -> status.membership().members().stream()
                                 .filter(member -> member.reachable())
@@ -47,14 +53,14 @@ final class ClusterCheck {
                         > 1)
                 .isPresent();
         this.ownAddress =
-                settings.control().advertisedAddress(settings.control().port());
+                nodeSettings.control().advertisedAddress(nodeSettings.control().port());
     }
 
     /** @param isOwnPortFree whether the control port is free; if so, the probe also tests inbound connections */
     List<Finding> run(boolean isOwnPortFree) {
-        List<String> seeds = new ArrayList<>(settings.seeds());
+        List<String> seeds = new ArrayList<>(nodeSettings.seeds());
         boolean isSeed = seeds.remove(ownAddress);
-        if (!isLoopback(settings.control().advertisedHost())) {
+        if (!isLoopback(nodeSettings.control().advertisedHost())) {
             seeds.removeIf(this::reportIfLoopback);
         }
         seeds.removeAll(checkLinkPorts(seeds));
@@ -62,25 +68,25 @@ final class ClusterCheck {
             return findings;
         }
         try {
-            List<Diagnosis> seen =
-                    SeedProbe.run((isOwnPortFree ? configured : onAnyPort()).config(), seeds, machine::now);
-            boolean answered = seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
-            for (Diagnosis one : seen) {
+            List<Diagnosis> diagnoses = SeedProbe.run(
+                    (isOwnPortFree ? overlaySettings : withEphemeralControlPort()).config(), seeds, machine::now);
+            boolean anySeedAnswers = diagnoses.stream().anyMatch(diagnosis -> diagnosis.outcome() == Outcome.ANSWERS);
+            for (Diagnosis diagnosis : diagnoses) {
                 // If this node is a seed itself, the other seeds need not be running: it then founds the cluster.
-                boolean isHarmless = isMember || answered || (isSeed && one.outcome() == Outcome.NOBODY);
-                describeFault(one)
+                boolean isHarmless = isMember || anySeedAnswers || (isSeed && diagnosis.outcome() == Outcome.NOBODY);
+                describeFault(diagnosis)
                         .ifPresent(text -> findings.add(
-                                new Finding(CHECK, !isHarmless || one.outcome() == Outcome.DISTRUSTED, text)));
+                                new Finding(CHECK, !isHarmless || diagnosis.outcome() == Outcome.DISTRUSTED, text)));
             }
-            checkClocks(seen);
+            checkClocks(diagnoses);
         } catch (OverlayException e) {
             findings.add(Finding.problem("port", String.valueOf(e.getMessage())));
         }
         return findings;
     }
 
-    private OverlaySettings onAnyPort() {
-        return configured.with("banyan.control.port", 0).with("banyan.control.advertised-port", 0);
+    private OverlaySettings withEphemeralControlPort() {
+        return overlaySettings.with("banyan.control.port", 0).with("banyan.control.advertised-port", 0);
     }
 
     private boolean reportIfLoopback(String seed) {
@@ -123,26 +129,26 @@ final class ClusterCheck {
      * @return the seeds that belong to another cluster
      */
     private List<String> checkLinkPorts(List<String> seeds) {
-        int port = settings.link().listen().port();
+        int port = nodeSettings.link().listen().port();
         List<String> foreign = new ArrayList<>();
         if (port == 0 || seeds.isEmpty()) {
             return foreign;
         }
-        try (ClusterNameProbe names = new ClusterNameProbe(configured)) {
+        try (ClusterNameProbe nameProbe = new ClusterNameProbe(overlaySettings)) {
             for (String seed : seeds) {
                 String address = hostOf(seed) + ":" + port;
-                if (address.equals(settings.link().listen().advertisedAddress(port))) {
+                if (address.equals(nodeSettings.link().listen().advertisedAddress(port))) {
                     // The seed runs on this machine, where that port belongs to this node, not to the seed.
                     continue;
                 }
-                InetSocketAddress link = DataAddress.parse(address);
+                InetSocketAddress linkAddress = DataAddress.parse(address);
                 // Skip the TCP test if links use a proxy, because the test would connect directly.
                 Optional<Outcome> failure =
-                        settings.link().proxy().proxyFor(link).isPresent()
+                        nodeSettings.link().proxy().proxyFor(linkAddress).isPresent()
                                 ? Optional.empty()
                                 : SeedCheck.tryConnect(address);
                 if (failure.isEmpty()) {
-                    names.clusterMismatch(link, seed).ifPresent(why -> {
+                    nameProbe.clusterMismatch(linkAddress, seed).ifPresent(why -> {
                         foreign.add(seed);
                         findings.add(Finding.problem(
                                 CHECK,
@@ -164,10 +170,10 @@ final class ClusterCheck {
         return foreign;
     }
 
-    private Optional<String> describeFault(Diagnosis seen) {
-        String seed = seen.address() + " (banyan.seed-nodes)";
-        String port = seen.address().substring(seen.address().lastIndexOf(':') + 1);
-        return switch (seen.outcome()) {
+    private Optional<String> describeFault(Diagnosis diagnosis) {
+        String seed = diagnosis.address() + " (banyan.seed-nodes)";
+        String port = diagnosis.address().substring(diagnosis.address().lastIndexOf(':') + 1);
+        return switch (diagnosis.outcome()) {
             case ANSWERS -> Optional.empty();
             case UNKNOWN_HOST ->
                 Optional.of(
@@ -178,34 +184,35 @@ final class ClusterCheck {
                 Optional.of("connections to the seed " + seed
                         + " time out: a firewall drops them, or the machine is down; allow TCP port " + port
                         + " between the nodes");
-            case UNFIT -> Optional.of("the seed " + seed + " cannot admit this node: " + seen.detail());
+            case UNFIT -> Optional.of("the seed " + seed + " cannot admit this node: " + diagnosis.detail());
             case DISTRUSTED ->
-                Optional.of("TLS with the seed " + seed + " fails: " + seen.detail()
+                Optional.of("TLS with the seed " + seed + " fails: " + diagnosis.detail()
                         + "; give both nodes certificates from the same CA");
             case MUTE ->
                 Optional.of("the seed " + seed + " accepts connections but does not respond; check that this is its"
                         + " control port (banyan.control.port) and not its link port, compare the address and"
-                        + " banyan.cluster ('" + settings.cluster()
+                        + " banyan.cluster ('" + nodeSettings.cluster()
                         + "' here) with what 'banyan status' shows there, and allow TCP from there to " + ownAddress);
         };
     }
 
     /** Reports clock skew. If most seeds differ, this machine's clock is assumed to be wrong. */
-    private void checkClocks(List<Diagnosis> seen) {
-        List<Diagnosis> reported =
-                seen.stream().filter(one -> one.clockAhead().isPresent()).toList();
-        List<Diagnosis> skewed = reported.stream()
-                .filter(one -> one.clockAhead().orElseThrow().abs().compareTo(CLOCK_SKEW_MAX) > 0)
+    private void checkClocks(List<Diagnosis> diagnoses) {
+        List<Diagnosis> withKnownClock = diagnoses.stream()
+                .filter(diagnosis -> diagnosis.clockAhead().isPresent())
                 .toList();
-        boolean isLocalClockWrong = 2 * skewed.size() > reported.size();
-        for (Diagnosis one : skewed) {
-            Duration ahead = one.clockAhead().orElseThrow();
+        List<Diagnosis> skewed = withKnownClock.stream()
+                .filter(diagnosis -> diagnosis.clockAhead().orElseThrow().abs().compareTo(CLOCK_SKEW_MAX) > 0)
+                .toList();
+        boolean isLocalClockWrong = 2 * skewed.size() > withKnownClock.size();
+        for (Diagnosis diagnosis : skewed) {
+            Duration ahead = diagnosis.clockAhead().orElseThrow();
             Duration skew = ahead.abs().plusSeconds(30).truncatedTo(ChronoUnit.MINUTES);
             findings.add(new Finding(
                     "clock",
                     isLocalClockWrong,
                     "the clock of this machine (" + machine.now() + ") is " + Durations.formatRounded(skew)
-                            + (ahead.isNegative() ? " ahead of" : " behind") + " that of " + one.address()
+                            + (ahead.isNegative() ? " ahead of" : " behind") + " that of " + diagnosis.address()
                             + "; certificate checks and timestamps depend on it, so enable NTP on "
                             + (isLocalClockWrong ? "this" : "that") + " machine: 'timedatectl set-ntp true'"));
         }

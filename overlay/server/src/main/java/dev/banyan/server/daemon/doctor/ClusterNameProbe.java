@@ -33,34 +33,35 @@ final class ClusterNameProbe implements AutoCloseable {
 
     /** @throws dev.banyan.overlay.net.link.LinkServiceException if this machine has no free port for the probe */
     ClusterNameProbe(OverlaySettings configured) {
-        Section banyan = Section.at(configured.with("banyan.link.port", 0).config(), "banyan");
-        this.settings = NodeSettings.from(banyan);
+        Section banyanSection =
+                Section.at(configured.with("banyan.link.port", 0).config(), "banyan");
+        this.settings = NodeSettings.from(banyanSection);
         this.links = LinkService.start(new LinkService.Wiring(
                 settings.link(),
                 new Identity(settings.cluster(), new NodeId(settings.name(), 0, "127.0.0.1:1")),
-                NodeTls.of(banyan.section("security"), settings.name()),
+                NodeTls.of(banyanSection.section("security"), settings.name()),
                 offered -> offered.refuse(LinkReason.STOPPING, "this is 'banyan doctor', not a node", List.of()),
                 EmulatedNetwork.NONE,
                 System::nanoTime));
     }
 
     /**
-     * If the node at {@code link} belongs to another cluster, returns its reason for refusing the link.
+     * If the node at {@code linkAddress} belongs to another cluster, returns its reason for refusing the link.
      *
-     * @param node the address of the probed node's control channel
+     * @param controlAddress the address of the probed node's control channel
      */
-    Optional<String> clusterMismatch(InetSocketAddress link, String node) {
+    Optional<String> clusterMismatch(InetSocketAddress linkAddress, String controlAddress) {
         CompletableFuture<LinkEnd> end = new CompletableFuture<>();
         links.dial(
-                link,
-                new NodeId(settings.name() + "-seed", 0, node),
+                linkAddress,
+                new NodeId(settings.name() + "-seed", 0, controlAddress),
                 settings.mainGroup(),
                 new LinkKind.Repair(),
                 new ClosingListener(end));
         LinkEnd timedOut = LinkEnd.of(LinkReason.SILENT, "", false);
-        LinkEnd cause = end.completeOnTimeout(timedOut, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        LinkEnd linkEnd = end.completeOnTimeout(timedOut, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        return cause.reason() == LinkReason.OTHER_CLUSTER ? Optional.of(cause.cause()) : Optional.empty();
+        return linkEnd.reason() == LinkReason.OTHER_CLUSTER ? Optional.of(linkEnd.cause()) : Optional.empty();
     }
 
     /** Closes the link as soon as it opens, and reports why it ended. */
@@ -76,8 +77,8 @@ final class ClusterNameProbe implements AutoCloseable {
         }
 
         @Override
-        public void closed(LinkEnd cause) {
-            end.complete(cause);
+        public void closed(LinkEnd linkEnd) {
+            end.complete(linkEnd);
         }
     }
 

@@ -20,38 +20,40 @@ public final class CongestionCheck {
     static Optional<Finding> run(LinkSettings settings, Optional<Long> nodePid, Machine machine) {
         return settings.congestionControl()
                 .flatMap(
-                        name -> (machine.usesEpoll(settings) || !machine.canLoadNativeLibraries()
-                                        ? whyUnavailable(name, nodePid, machine)
+                        algorithm -> (machine.usesEpoll(settings) || !machine.canLoadNativeLibraries()
+                                        ? whyUnavailable(algorithm, nodePid, machine)
                                         : Optional.of("selecting it requires Linux and the epoll transport"))
                                 .map(
                                         reason -> Finding.warning(
                                                 NAME,
-                                                "transfers cannot use the TCP congestion control " + name
+                                                "transfers cannot use the TCP congestion control " + algorithm
                                                         + ", and may be slower on long paths with packet loss: "
                                                         + reason
                                                         + "; to accept the host's default, set banyan.link.congestion-control = system")));
     }
 
-    private static Optional<String> whyUnavailable(String name, Optional<Long> nodePid, Machine machine) {
+    private static Optional<String> whyUnavailable(String algorithm, Optional<Long> nodePid, Machine machine) {
         List<String> available = algorithms("available", machine);
         List<String> allowed = algorithms("allowed", machine);
         // Older kernels hide both lists from containers.
-        if (available.isEmpty() || allowed.contains(name)) {
+        if (available.isEmpty() || allowed.contains(algorithm)) {
             return Optional.empty();
         }
-        String allow = "'sysctl -w net.ipv4.tcp_allowed_congestion_control=\"" + String.join(" ", allowed) + " " + name
-                + "\"'";
-        if (!available.contains(name)) {
+        String allowCommand = "'sysctl -w net.ipv4.tcp_allowed_congestion_control=\"" + String.join(" ", allowed) + " "
+                + algorithm + "\"'";
+        if (!available.contains(algorithm)) {
             return Optional.of("the kernel offers only " + String.join(", ", available)
-                    + "; if the name is right, as root on the host, run 'modprobe tcp_" + name + "' and " + allow);
+                    + "; if the name is right, as root on the host, run 'modprobe tcp_" + algorithm + "' and "
+                    + allowCommand);
         }
         return nodePid.filter(pid -> hasCapNetAdmin(pid, machine)).isPresent()
                 ? Optional.empty()
-                : Optional.of("the kernel refuses it to unprivileged processes; as root on the host, run " + allow);
+                : Optional.of(
+                        "the kernel refuses it to unprivileged processes; as root on the host, run " + allowCommand);
     }
 
-    private static List<String> algorithms(String list, Machine machine) {
-        return machine.readProcFile("sys/net/ipv4/tcp_" + list + "_congestion_control")
+    private static List<String> algorithms(String listName, Machine machine) {
+        return machine.readProcFile("sys/net/ipv4/tcp_" + listName + "_congestion_control")
                 .map(text -> List.of(text.strip().split(" ")))
                 .orElse(List.of());
     }

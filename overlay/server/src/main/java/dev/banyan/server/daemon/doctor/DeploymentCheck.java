@@ -10,11 +10,11 @@ final class DeploymentCheck {
 
     static List<Finding> run(List<NodeStatus.Deployment> deployments) {
         return deployments.stream()
-                .flatMap(one -> fault(one)
+                .flatMap(deployment -> fault(deployment)
                         .map(fault -> Finding.problem(
                                 "deployment",
-                                one.name() + " " + fault + "; 'banyan deployment status " + one.name()
-                                        + environmentOption(one) + "' shows the cause"))
+                                deployment.name() + " " + fault + "; 'banyan deployment status " + deployment.name()
+                                        + environmentOption(deployment) + "' shows the cause"))
                         .stream())
                 .toList();
     }

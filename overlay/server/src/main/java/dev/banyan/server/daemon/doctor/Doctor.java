@@ -82,7 +82,7 @@ public final class Doctor {
             settings = NodeSettings.of(configured.config());
             admin = ServerSettings.from(configured).admin();
         } catch (ConfigException e) {
-            problem("configuration", String.valueOf(e.getMessage()));
+            addProblem("configuration", String.valueOf(e.getMessage()));
             return;
         }
         boolean certificateOk = checkCertificate(banyan, settings);
@@ -97,11 +97,11 @@ public final class Doctor {
                 PlatformCheck.run(settings.stateDirectory(), settings.group().receiveDirectory()));
         CongestionCheck.run(settings.link(), running.map(NodeStatus::pid), machine)
                 .ifPresent(findings::add);
-        boolean free = running.isEmpty() && hostsOk && checkPorts(settings, admin);
+        boolean arePortsFree = running.isEmpty() && hostsOk && checkPorts(settings, admin);
         running.ifPresent(this::checkRunningNode);
         running.filter(_ -> linkHostOk && settings.edge().inbound())
                 .flatMap(status -> AddressCheck.run(
-                        status.dataAddress(), settings.link().listen(), Hosts::isUnassignedAddress, Doctor::isFree))
+                        status.dataAddress(), settings.link().listen(), Hosts::isUnassignedAddress, Doctor::canBind))
                 .ifPresent(findings::add);
         findings.addAll(MirrorCheck.run(ServerSettings.from(configured).mirror(), running.isPresent()));
         running.map(NodeStatus::deployments).map(DeploymentCheck::run).ifPresent(findings::addAll);
@@ -121,55 +121,57 @@ public final class Doctor {
                     .isPresent();
             findings.addAll(EdgeCheck.run(configured, settings, hasParent, machine));
         } else if (certificateOk && hostsOk) {
-            findings.addAll(new ClusterCheck(configured, settings, running, machine).run(free));
+            findings.addAll(new ClusterCheck(configured, settings, running, machine).run(arePortsFree));
         }
     }
 
     private void checkSignatures(NodeSettings settings, Optional<NodeStatus> running) {
-        List<String> durable = new ArrayList<>(settings.topic().durable().patterns());
+        List<String> durablePatterns =
+                new ArrayList<>(settings.topic().durable().patterns());
         boolean hasNeighbours = running.map(NodeStatus::place)
                 .filter(place -> place.attached()
                         && (place.parent() != null || !place.children().isEmpty()))
                 .isPresent();
         running.map(NodeStatus::signatures).ifPresent(status -> {
             findings.addAll(SignatureCheck.run(status, hasNeighbours));
-            durable.addAll(status.durableTopics());
+            durablePatterns.addAll(status.durableTopics());
         });
         if (hasNeighbours) {
             findings.addAll(SignatureCheck.checkDeployers(settings));
         }
-        findings.addAll(SignatureCheck.checkStores(settings.topic().permissions(), durable));
+        findings.addAll(SignatureCheck.checkStores(settings.topic().permissions(), durablePatterns));
     }
 
-    private void problem(String check, String text) {
+    private void addProblem(String check, String text) {
         findings.add(Finding.problem(check, text));
     }
 
     /** Checks the certificate, and returns whether it is usable. */
     private boolean checkCertificate(Section banyan, NodeSettings settings) {
         Section security = banyan.section("security");
-        String renew = IssuerCheck.hasIssuer(settings)
+        String renewalAdvice = IssuerCheck.hasIssuer(settings)
                 ? "; the node renews it when it runs and reaches the issuer"
                 : "; renew it with 'banyan ca issue " + settings.name() + " --replace', or through your CA";
         try {
             Optional<Expiry> expiry = Expiry.of(security);
             if (expiry.isPresent() && !expiry.get().at().isAfter(machine.now())) {
-                problem(
+                addProblem(
                         "certificate",
                         "the certificate of " + expiry.get().subject()
                                 + " (banyan.security.certificate) expired at "
-                                + expiry.get().at() + renew);
+                                + expiry.get().at() + renewalAdvice);
                 return false;
             }
             NodeTls.of(security, settings.name()).ifPresent(NodeTls::close);
-            expiry.filter(end -> end.needsRenewal(machine.now()))
-                    .ifPresent(end -> findings.add(Finding.warning(
+            expiry.filter(expiring -> expiring.needsRenewal(machine.now()))
+                    .ifPresent(expiring -> findings.add(Finding.warning(
                             "certificate",
-                            "the certificate of " + end.subject() + " expires in " + end.daysLeft(machine.now())
-                                    + " days, at " + end.at() + renew)));
+                            "the certificate of " + expiring.subject() + " expires in "
+                                    + expiring.daysLeft(machine.now()) + " days, at " + expiring.at()
+                                    + renewalAdvice)));
             return true;
         } catch (ConfigException e) {
-            problem("certificate", String.valueOf(e.getMessage()));
+            addProblem("certificate", String.valueOf(e.getMessage()));
             return false;
         }
     }
@@ -177,28 +179,28 @@ public final class Doctor {
     /** Checks that the node can listen on the host, and that the advertised host resolves. */
     private boolean checkHost(String section, ListenSettings listen) {
         try {
-            InetAddress own = InetAddress.getByName(listen.host());
-            Optional<String> loopback = Exposure.loopbackWarning(section + ".host", listen, own);
+            InetAddress listenAddress = InetAddress.getByName(listen.host());
+            Optional<String> loopback = Exposure.loopbackWarning(section + ".host", listen, listenAddress);
             if (loopback.isPresent()) {
-                problem("host", loopback.get());
+                addProblem("host", loopback.get());
                 return false;
             }
-            if (bindError(own, 0).isPresent()) {
-                problem(
+            if (bindError(listenAddress, 0).isPresent()) {
+                addProblem(
                         "host",
                         section + ".host is " + listen.host() + ", which is not an address of this machine; use one of "
                                 + localAddresses());
                 return false;
             }
         } catch (IOException e) {
-            problem("host", section + ".host is " + listen.host() + ", which does not resolve; correct it");
+            addProblem("host", section + ".host is " + listen.host() + ", which does not resolve; correct it");
             return false;
         }
         try {
             InetAddress.getByName(listen.advertisedHost());
             return true;
         } catch (IOException e) {
-            problem(
+            addProblem(
                     "host",
                     section + ".advertised-host is " + listen.advertisedHost()
                             + ", which does not resolve here; set an address at which other nodes can reach this machine");
@@ -224,7 +226,7 @@ public final class Doctor {
         }
     }
 
-    private static boolean isFree(ListenSettings listen) {
+    private static boolean canBind(ListenSettings listen) {
         try {
             return bindError(InetAddress.getByName(listen.host()), listen.port())
                     .isEmpty();
@@ -246,20 +248,20 @@ public final class Doctor {
     private boolean checkPort(String key, String host, int port) {
         try {
             Optional<String> why = bindError(InetAddress.getByName(host), port);
-            why.ifPresent(reason -> problem(
+            why.ifPresent(reason -> addProblem(
                     "port",
                     key + " is " + port + ", which cannot be bound: " + reason + "; 'ss -ltnp sport = :" + port
                             + "' shows the process that uses it; stop that process, or choose another port"));
             return why.isEmpty();
         } catch (IOException e) {
-            problem("host", key + ": the host " + host + " does not resolve; correct it");
+            addProblem("host", key + ": the host " + host + " does not resolve; correct it");
             return false;
         }
     }
 
     private void checkDirectories(Section banyan, NodeSettings settings) {
         if (settings.stateDirectory().isEmpty()) {
-            problem(
+            addProblem(
                     "directory",
                     String.valueOf(NodeConfig.noStateDirectory(banyan, settings).getMessage()));
         }
@@ -267,24 +269,26 @@ public final class Doctor {
         try {
             directories = NodeDirectories.of(banyan, settings);
         } catch (ConfigException e) {
-            problem("directory", String.valueOf(e.getMessage()));
+            addProblem("directory", String.valueOf(e.getMessage()));
             return;
         }
-        directories.faults(machine::mayUse).forEach(fault -> problem("directory", String.valueOf(fault.getMessage())));
+        directories
+                .faults(machine::mayUse)
+                .forEach(fault -> addProblem("directory", String.valueOf(fault.getMessage())));
         directories.existingPaths().forEach(this::checkDisk);
     }
 
     private void checkDisk(String key, Path directory) {
         try {
-            long free = machine.freeBytes(directory);
-            if (free < FREE_BYTES_MIN) {
-                problem(
+            long freeBytes = machine.freeBytes(directory);
+            if (freeBytes < FREE_BYTES_MIN) {
+                addProblem(
                         "disk",
-                        "the disk of " + directory + " (" + key + ") is full: " + (free >> 20)
+                        "the disk of " + directory + " (" + key + ") is full: " + (freeBytes >> 20)
                                 + " MiB free; free up space, or use a directory on another disk");
             }
         } catch (IOException e) {
-            problem(
+            addProblem(
                     "disk",
                     "the disk of " + directory + " (" + key + ") cannot be queried: " + e + "; check the mount");
         }
@@ -292,11 +296,10 @@ public final class Doctor {
 
     private void checkOpenFiles(NodeSettings settings, Optional<NodeStatus> running) {
         long needed = settings.link().maxConnections() + EXTRA_DESCRIPTORS;
-        long process =
-                running.map(NodeStatus::pid).orElse(ProcessHandle.current().pid());
-        machine.openFilesMax(process).ifPresent(max -> {
+        long pid = running.map(NodeStatus::pid).orElse(ProcessHandle.current().pid());
+        machine.openFilesMax(pid).ifPresent(max -> {
             if (max < needed) {
-                problem(
+                addProblem(
                         "files",
                         "the open file limit is " + max + " (ulimit -n), but the node may need " + needed
                                 + " for banyan.link.max-connections = "
@@ -308,26 +311,26 @@ public final class Doctor {
 
     private void checkRunningNode(NodeStatus status) {
         if (!status.membership().state().equals("MEMBER")) {
-            problem(
+            addProblem(
                     "node",
                     "the node is running but has not joined its cluster: "
                             + status.membership().detail());
         } else if (!status.place().attached()) {
-            problem(
+            addProblem(
                     "node",
                     "the node has joined its cluster but is not attached to the group's tree; if this persists,"
                             + " allow TCP to banyan.link.port between all nodes");
         }
         NodeStatus.Certificate certificate = status.certificate();
         if (certificate != null && certificate.revoked() != null) {
-            problem(
+            addProblem(
                     "certificate",
                     certificate.revoked()
                             + "; to return, remove the node's identity and join with a token from 'banyan token create --name "
                             + status.name() + "'");
         }
         if (certificate != null && certificate.problem() != null) {
-            problem("certificate", "the node still uses its previous certificate: " + certificate.problem());
+            addProblem("certificate", "the node still uses its previous certificate: " + certificate.problem());
         }
     }
 }

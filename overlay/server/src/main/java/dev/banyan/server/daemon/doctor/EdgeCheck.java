@@ -30,34 +30,35 @@ final class EdgeCheck {
                             + " machine's network address, or set banyan.link.inbound = off"));
             return findings;
         }
-        List<Diagnosis> seen = SeedProbe.run(configured.config(), seeds, machine::now);
-        boolean isHarmless = hasParent || seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
-        for (Diagnosis one : seen) {
+        List<Diagnosis> diagnoses = SeedProbe.run(configured.config(), seeds, machine::now);
+        boolean hasParentOrWorkingSeed =
+                hasParent || diagnoses.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
+        for (Diagnosis one : diagnoses) {
             describeFault(one)
-                    .ifPresent(text -> findings.add(
-                            new Finding("seeds", !isHarmless || one.outcome() == Outcome.DISTRUSTED, text)));
+                    .ifPresent(text -> findings.add(new Finding(
+                            "seeds", !hasParentOrWorkingSeed || one.outcome() == Outcome.DISTRUSTED, text)));
         }
         return findings;
     }
 
-    private static Optional<String> describeFault(Diagnosis seen) {
-        String seed = seen.address() + " (banyan.edge-seeds)";
-        String detail = seen.detail().isEmpty() ? "" : " (" + seen.detail() + ")";
-        String linkPort = "check that this is its link port (banyan.link.port), not its control port";
-        return switch (seen.outcome()) {
+    private static Optional<String> describeFault(Diagnosis diagnosis) {
+        String seed = diagnosis.address() + " (banyan.edge-seeds)";
+        String detail = diagnosis.detail().isEmpty() ? "" : " (" + diagnosis.detail() + ")";
+        String linkPortAdvice = "check that this is its link port (banyan.link.port), not its control port";
+        return switch (diagnosis.outcome()) {
             case ANSWERS -> Optional.empty();
             case NOBODY ->
                 Optional.of("the seed " + seed + " refuses connections; start that node, or correct the host and port");
             case UNKNOWN_HOST, DROPPED ->
                 Optional.of("cannot connect to the seed " + seed + detail
                         + "; check the host name, that the machine is up, and that firewalls allow this port");
-            case UNFIT -> Optional.of("the seed " + seed + " cannot admit this node: " + seen.detail());
+            case UNFIT -> Optional.of("the seed " + seed + " cannot admit this node: " + diagnosis.detail());
             case DISTRUSTED ->
-                Optional.of("TLS with the seed " + seed + " fails: " + seen.detail()
+                Optional.of("TLS with the seed " + seed + " fails: " + diagnosis.detail()
                         + "; give both nodes certificates from the same CA");
             case MUTE ->
-                Optional.of(
-                        "the seed " + seed + " accepts connections but does not respond" + detail + "; " + linkPort);
+                Optional.of("the seed " + seed + " accepts connections but does not respond" + detail + "; "
+                        + linkPortAdvice);
         };
     }
 }

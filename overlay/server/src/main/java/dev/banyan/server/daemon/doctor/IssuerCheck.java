@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /** Checks that a node can obtain or renew its certificate. */
 final class IssuerCheck {
-    private static final String CHECK = "issuer";
+    private static final String CHECK_NAME = "issuer";
 
     /** A renewal overdue by less than this is only a warning, as failures are normal while the issuer restarts. */
     private static final Duration OVERDUE_TOLERANCE = Duration.ofHours(1);
@@ -43,9 +43,9 @@ final class IssuerCheck {
                             ProxySettings.from(Section.at(settings.config(), "banyan.link")))
                     .probe();
             return List.of(Finding.warning(
-                    CHECK, "the node has not joined yet; start it, and run this again for the other checks"));
+                    CHECK_NAME, "the node has not joined yet; start it, and run this again for the other checks"));
         } catch (ConfigException | IOException e) {
-            return List.of(Finding.problem(CHECK, "the node cannot join: " + e.getMessage()));
+            return List.of(Finding.problem(CHECK_NAME, "the node cannot join: " + e.getMessage()));
         }
     }
 
@@ -65,19 +65,20 @@ final class IssuerCheck {
                 : IdentityDirectory.in(settings.stateDirectory().get()).issuer();
     }
 
-    static List<Finding> run(Section banyan, NodeSettings settings, Optional<NodeStatus> running) {
+    static List<Finding> run(Section banyan, NodeSettings settings, Optional<NodeStatus> runningStatus) {
         List<Finding> findings = new ArrayList<>();
-        running.map(NodeStatus::certificate)
+        runningStatus
+                .map(NodeStatus::certificate)
                 .map(NodeStatus.Certificate::renewal)
                 .filter(renewal -> renewal.problem() != null)
                 .ifPresent(renewal -> findings.add(new Finding(
-                        CHECK,
+                        CHECK_NAME,
                         renewal.overdueSeconds() > OVERDUE_TOLERANCE.toSeconds(),
                         "the certificate has been due for renewal since " + renewal.due() + ": " + renewal.problem())));
         try {
             Optional<IssuerLocation> issuer = issuer(settings);
             if (issuer.isPresent() && hasTokenOfAnotherIssuer(banyan, issuer.get())) {
-                findings.add(foreignIdentity("its join token is from another issuer", running));
+                findings.add(foreignIdentity("its join token is from another issuer", runningStatus));
             }
             if (issuer.isPresent() && findings.isEmpty()) {
                 Path certificate = settings.security()
@@ -88,11 +89,11 @@ final class IssuerCheck {
                 if (!Files.isWritable(Objects.requireNonNull(certificate.getParent()))) {
                     findings.add(
                             Finding.warning(
-                                    CHECK,
+                                    CHECK_NAME,
                                     "the node cannot renew " + certificate
                                             + ", because its directory is not writable; move the file, for example to the state directory"));
                 }
-                if (running.isPresent()
+                if (runningStatus.isPresent()
                         || !IssuerDirectory.in(settings.stateDirectory().orElseThrow())
                                 .exists()) {
                     new IssuerClient(issuer.get(), settings.link().proxy()).probe();
@@ -101,10 +102,10 @@ final class IssuerCheck {
         } catch (EnrolException e) {
             findings.add(
                     e.kind() == EnrolResponse.Cause.DENIED
-                            ? foreignIdentity("the server at its issuer's address has another key", running)
+                            ? foreignIdentity("the server at its issuer's address has another key", runningStatus)
                             : issuerUnreachable(settings, e));
         } catch (IOException e) {
-            findings.add(Finding.problem(CHECK, String.valueOf(e.getMessage())));
+            findings.add(Finding.problem(CHECK_NAME, String.valueOf(e.getMessage())));
         }
         return findings;
     }
@@ -114,15 +115,15 @@ final class IssuerCheck {
                 .filter(state -> IssuerDirectory.in(state).exists())
                 .isPresent()) {
             return Finding.warning(
-                    CHECK,
+                    CHECK_NAME,
                     "this issuer cannot reach its own address; if a router forwards that address, enable hairpin NAT on it so that machines on this network can join: "
                             + failure.getMessage());
         }
         // A permanent failure of kind RETRY means that a proxy rejects this node. That also blocks its transfers.
         return failure.kind() == EnrolResponse.Cause.RETRY && !failure.mayRetry()
-                ? Finding.problem(CHECK, String.valueOf(failure.getMessage()))
+                ? Finding.problem(CHECK_NAME, String.valueOf(failure.getMessage()))
                 : Finding.warning(
-                        CHECK,
+                        CHECK_NAME,
                         "joins and renewals are waiting, but transfers do not need the issuer: "
                                 + failure.getMessage());
     }
@@ -138,10 +139,10 @@ final class IssuerCheck {
     }
 
     /** Reports an identity from another cluster. Only a warning while other nodes accept this node, as the issuer may merely be new. */
-    private static Finding foreignIdentity(String evidence, Optional<NodeStatus> running) {
-        boolean isAccepted = running.filter(
-                        status -> (status.place().attached() && status.place().parent() != null)
-                                || status.membership().members().size() > 1)
+    private static Finding foreignIdentity(String evidence, Optional<NodeStatus> runningStatus) {
+        boolean isAccepted = runningStatus
+                .filter(status -> (status.place().attached() && status.place().parent() != null)
+                        || status.membership().members().size() > 1)
                 .isPresent();
         return new Finding(
                 "identity",

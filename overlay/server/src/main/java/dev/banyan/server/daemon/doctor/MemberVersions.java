@@ -10,17 +10,17 @@ import java.util.stream.Collectors;
 
 /** The members of a group by the version of Banyan that they run. */
 public final class MemberVersions {
-    private static final String CHECK = "versions";
+    private static final String CHECK_NAME = "versions";
     private static final int NAMES_MAX = 3;
 
     private final SortedMap<String, List<String>> byVersion = new TreeMap<>();
-    private final List<String> unknown = new ArrayList<>();
+    private final List<String> withUnknownVersion = new ArrayList<>();
 
     public MemberVersions(List<MemberLine> members) {
         for (MemberLine member : members) {
             String version = member.version();
             if (version == null) {
-                unknown.add(member.name());
+                withUnknownVersion.add(member.name());
             } else {
                 byVersion.computeIfAbsent(version, _ -> new ArrayList<>()).add(member.name());
             }
@@ -42,14 +42,14 @@ public final class MemberVersions {
                     .collect(Collectors.joining(", "));
             findings.add(
                     Finding.warning(
-                            CHECK,
+                            CHECK_NAME,
                             "the members run different versions: " + counts
                                     + "; 'banyan member list --except-version VERSION' lists those that remain to be upgraded"));
         }
-        if (!unknown.isEmpty()) {
+        if (!withUnknownVersion.isEmpty()) {
             findings.add(Finding.warning(
-                    CHECK,
-                    "this node does not know the version of " + NameList.abbreviated(unknown, NAMES_MAX)
+                    CHECK_NAME,
+                    "this node does not know the version of " + NameList.abbreviated(withUnknownVersion, NAMES_MAX)
                             + "; a member reports it once it is attached to the tree"));
         }
         return findings;

@@ -25,13 +25,13 @@ final class MirrorCheck {
 
     private MirrorCheck() {}
 
-    static List<Finding> run(MirrorSettings settings, boolean isRunning) {
-        if (!settings.isOn()) {
+    static List<Finding> run(MirrorSettings settings, boolean isNodeRunning) {
+        if (!settings.hasRegistryPort()) {
             return List.of();
         }
-        List<Finding> findings =
-                new ArrayList<>(run(settings, Path.of("/"), isRunning ? MirrorProbe.probeAll(settings) : List.of()));
-        if (!isRunning) {
+        List<Finding> findings = new ArrayList<>(
+                run(settings, Path.of("/"), isNodeRunning ? MirrorProbe.probeAll(settings) : List.of()));
+        if (!isNodeRunning) {
             Stream.concat(Stream.of(settings.port()), settings.ports().keySet().stream())
                     .filter(port -> port > 0)
                     .flatMap(port -> checkResponsive(port, RESPONSE_TIMEOUT_MILLIS).stream())
@@ -61,16 +61,16 @@ final class MirrorCheck {
 
     /** @param root the root directory of the machine's file system */
     static List<Finding> run(MirrorSettings settings, Path root, List<MirrorProbe> probes) {
-        List<Observation> seen = RuntimeSurvey.examineAll(settings, root);
+        List<Observation> observations = RuntimeSurvey.examineAll(settings, root);
         // An installed runtime may be unused, so a bypass is a problem only if no runtime uses the mirror.
-        boolean isConfigured = seen.stream().anyMatch(one -> one.kind() == Kind.USES);
+        boolean anyUsesMirror = observations.stream().anyMatch(observation -> observation.kind() == Kind.USES);
         List<Finding> findings = new ArrayList<>();
-        for (Observation one : seen) {
-            if (one.kind() != Kind.USES) {
+        for (Observation observation : observations) {
+            if (observation.kind() != Kind.USES) {
                 findings.add(new Finding(
                         CHECK,
-                        one.kind() == Kind.BROKEN || (one.kind() == Kind.BYPASSES && !isConfigured),
-                        one.text()));
+                        observation.kind() == Kind.BROKEN || (observation.kind() == Kind.BYPASSES && !anyUsesMirror),
+                        observation.text()));
             }
         }
         for (MirrorProbe probe : probes) {
@@ -82,7 +82,7 @@ final class MirrorCheck {
             return findings;
         }
         String unused = "no runtime has pulled through the mirror since the node started";
-        if (seen.isEmpty()) {
+        if (observations.isEmpty()) {
             findings.add(Finding.warning(
                     CHECK,
                     unused + ", and no runtime's configuration is visible here; see"

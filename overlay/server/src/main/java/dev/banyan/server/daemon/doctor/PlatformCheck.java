@@ -20,14 +20,14 @@ public final class PlatformCheck {
         return run(Scratch.systemDirectory(), stateDirectory, receiveDirectory);
     }
 
-    static List<Finding> run(Path temporary, Optional<Path> stateDirectory, Optional<Path> receiveDirectory) {
-        boolean loadsLibraries = NativeLibraries.canExecute(temporary)
+    static List<Finding> run(Path tempDirectory, Optional<Path> stateDirectory, Optional<Path> receiveDirectory) {
+        boolean loadsLibraries = NativeLibraries.canExecute(tempDirectory)
                 || stateDirectory
                         .filter(state -> Files.notExists(state) || NativeLibraries.canExecute(state))
                         .isPresent();
-        Optional<String> libraries =
-                loadsLibraries ? Optional.empty() : Optional.of(NativeLibraries.noDirectoryWarning(temporary));
-        return Stream.of(libraries, receiveDirectory.flatMap(FileLinks.system()::whyUnsupported))
+        Optional<String> libraryWarning =
+                loadsLibraries ? Optional.empty() : Optional.of(NativeLibraries.noDirectoryWarning(tempDirectory));
+        return Stream.of(libraryWarning, receiveDirectory.flatMap(FileLinks.system()::whyUnsupported))
                 .flatMap(Optional::stream)
                 .map(text -> Finding.warning(NAME, text))
                 .toList();

@@ -12,7 +12,7 @@ public final class ReachabilityCheck {
     /** The {@link Finding#check} of the findings that even a healthy node may have: all but the lack of a relay. */
     public static final String NAME = "reachability";
 
-    private static final int NAMES_MAX = 8;
+    private static final int LISTED_PEERS_MAX = 8;
 
     private ReachabilityCheck() {}
 
@@ -32,7 +32,7 @@ public final class ReachabilityCheck {
         if (!unreachablePeers.isEmpty()) {
             findings.add(Finding.warning(
                     NAME,
-                    "this node could not connect to " + NameList.abbreviated(unreachablePeers, NAMES_MAX)
+                    "this node could not connect to " + NameList.abbreviated(unreachablePeers, LISTED_PEERS_MAX)
                             + " in the last hour, so the other end dials or the data is relayed along the tree; for a"
                             + " direct path, allow TCP to banyan.link.port there"));
         }

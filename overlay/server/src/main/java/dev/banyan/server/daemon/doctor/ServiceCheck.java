@@ -19,7 +19,7 @@ import java.util.Set;
 
 /** Checks that the node starts at boot, and that the node's user can access the node's files, even if root runs the check. Blocking. */
 public final class ServiceCheck {
-    private static final int ENTRIES_MAX = 200_000;
+    private static final int CHECKED_FILES_MAX = 200_000;
     private static final int READ = 4;
     private static final int READ_WRITE = 6;
 
@@ -67,16 +67,16 @@ public final class ServiceCheck {
         checkWritable(banyan.section("origin").optionalPath("directory"), Integer.MAX_VALUE, isUserCertain);
         // Check only the directory itself, because its content may belong to applications.
         checkWritable(banyan.section("bulk").optionalPath("receive-directory"), 0, isUserCertain);
-        List<Path> inputs = new ArrayList<>(List.of(config));
+        List<Path> filesToRead = new ArrayList<>(List.of(config));
         for (String key : List.of("certificate", "key", "trusted")) {
             banyan.section("security")
                     .optionalPath(key)
                     .filter(file -> banyan.optionalPath("state-directory")
                             .filter(file::startsWith)
                             .isEmpty())
-                    .ifPresent(inputs::add);
+                    .ifPresent(filesToRead::add);
         }
-        for (Path file : inputs) {
+        for (Path file : filesToRead) {
             if (isDenied(file, READ)) {
                 findings.add(new Finding(
                         "ownership",
@@ -142,7 +142,9 @@ public final class ServiceCheck {
             if (isDenied(path, READ_WRITE)) {
                 denied = Optional.of(path);
             }
-            return denied.isPresent() || ++count >= ENTRIES_MAX ? FileVisitResult.TERMINATE : FileVisitResult.CONTINUE;
+            return denied.isPresent() || ++count >= CHECKED_FILES_MAX
+                    ? FileVisitResult.TERMINATE
+                    : FileVisitResult.CONTINUE;
         }
     }
 }

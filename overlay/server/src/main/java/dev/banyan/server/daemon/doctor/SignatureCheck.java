@@ -17,8 +17,8 @@ public final class SignatureCheck {
     /** The {@link Finding#check} name of findings that are only advice, which even healthy nodes can get. */
     public static final String ADVICE = "security";
 
-    private static final String NAME = "signatures";
-    private static final int NAMES_MAX = 3;
+    private static final String CHECK_NAME = "signatures";
+    private static final int LISTED_MAX = 3;
 
     private SignatureCheck() {}
 
@@ -28,23 +28,23 @@ public final class SignatureCheck {
         if (!status.unsignedMembers().isEmpty()) {
             findings.add(
                     Finding.warning(
-                            NAME,
+                            CHECK_NAME,
                             "this node has no signed state of "
-                                    + NameList.abbreviated(status.unsignedMembers(), NAMES_MAX)
+                                    + NameList.abbreviated(status.unsignedMembers(), LISTED_MAX)
                                     + ", so it ignores their labels, values and responses; search its log for 'rejected' to see why"));
         }
         if (hasNeighbours && !status.absentNodes().isEmpty()) {
             findings.add(Finding.warning(
                     ADVICE,
                     "banyan.topic.from, stores or purge-from lists nodes that are not members now: "
-                            + NameList.abbreviated(status.absentNodes(), NAMES_MAX)
+                            + NameList.abbreviated(status.absentNodes(), LISTED_MAX)
                             + "; check the spelling, unless they are offline"));
         }
         if (!status.restrictedElsewhere().isEmpty()) {
             findings.add(
                     Finding.warning(
                             ADVICE,
-                            "other members restrict " + NameList.abbreviated(status.restrictedElsewhere(), NAMES_MAX)
+                            "other members restrict " + NameList.abbreviated(status.restrictedElsewhere(), LISTED_MAX)
                                     + ", but this node accepts any publisher there; if it subscribes to or stores these topics, add them to banyan.topic.from"));
         }
         String rejected = status.rejected().entrySet().stream()
@@ -54,7 +54,7 @@ public final class SignatureCheck {
                 .collect(Collectors.joining(", "));
         if (!rejected.isEmpty()) {
             findings.add(Finding.warning(
-                    NAME,
+                    CHECK_NAME,
                     "the node has rejected messages since it started (" + rejected
                             + "); search its log for 'rejected' to see why"));
         }
@@ -74,23 +74,23 @@ public final class SignatureCheck {
 
     /** Reports durable topics whose publishers are restricted but whose stores are not, so that any member can pose as a store. */
     static List<Finding> checkStores(TopicPermissions permissions, Collection<String> durable) {
-        TreeSet<String> open = new TreeSet<>();
-        for (String stored : durable) {
+        TreeSet<String> unprotected = new TreeSet<>();
+        for (String durablePattern : durable) {
             permissions.publishers().rules().stream()
-                    .filter(rule -> rule.pattern().overlaps(new TopicFilter(stored).key()))
-                    .map(rule -> intersection(rule.pattern().text(), stored))
+                    .filter(rule -> rule.pattern().overlaps(new TopicFilter(durablePattern).key()))
+                    .map(rule -> intersection(rule.pattern().text(), durablePattern))
                     .filter(both -> permissions.stores().rules().stream()
                             .noneMatch(rule -> rule.pattern().covers(both.key())
                                     && !rule.nodes().patterns().isEmpty()))
-                    .forEach(both -> open.add(both.text()));
+                    .forEach(both -> unprotected.add(both.text()));
         }
-        return open.isEmpty()
+        return unprotected.isEmpty()
                 ? List.of()
                 : List.of(
                         Finding.warning(
-                                NAME,
+                                CHECK_NAME,
                                 "banyan.topic.from restricts the durable topics "
-                                        + NameList.abbreviated(List.copyOf(open), NAMES_MAX)
+                                        + NameList.abbreviated(List.copyOf(unprotected), LISTED_MAX)
                                         + ", but banyan.topic.stores lists no node for them; list their stores there, or any member can pose as one"));
     }
 

@@ -31,13 +31,13 @@ public final class TraceExport implements AutoCloseable {
      * @throws OverlayException if an environment variable is invalid
      */
     public static TraceExport start(TracingSettings settings) {
-        Map<String, String> own = new HashMap<>(OVERRIDES);
-        settings.endpoint().ifPresent(endpoint -> own.put("otel.exporter.otlp.endpoint", endpoint.toString()));
+        Map<String, String> overrides = new HashMap<>(OVERRIDES);
+        settings.endpoint().ifPresent(endpoint -> overrides.put("otel.exporter.otlp.endpoint", endpoint.toString()));
         try {
             return new TraceExport(AutoConfiguredOpenTelemetrySdk.builder()
                     .disableShutdownHook()
                     .addPropertiesSupplier(() -> DEFAULTS)
-                    .addPropertiesCustomizer(_ -> own)
+                    .addPropertiesCustomizer(_ -> overrides)
                     .build()
                     .getOpenTelemetrySdk());
         } catch (ConfigurationException e) {

@@ -27,9 +27,9 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
     public static TracingSettings from(Section section, Map<String, String> environment) {
         String text = section.optionalText("endpoint");
         if (text.isEmpty()) {
-            boolean wanted = ENDPOINT_VARIABLES.stream()
+            boolean hasEndpointVariable = ENDPOINT_VARIABLES.stream()
                     .anyMatch(name -> !environment.getOrDefault(name, "").isBlank());
-            return new TracingSettings(Optional.empty(), wanted && !warnIfGrpc(environment));
+            return new TracingSettings(Optional.empty(), hasEndpointVariable && !warnIfGrpc(environment));
         }
         try {
             URI endpoint = URI.create(text);
@@ -44,8 +44,9 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
 
     /** Warns and returns true if gRPC is selected. Not fatal, as a platform may set that for all its processes. */
     private static boolean warnIfGrpc(Map<String, String> environment) {
-        String specific = environment.getOrDefault("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "");
-        String protocol = specific.isBlank() ? environment.getOrDefault("OTEL_EXPORTER_OTLP_PROTOCOL", "") : specific;
+        String tracesProtocol = environment.getOrDefault("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "");
+        String protocol =
+                tracesProtocol.isBlank() ? environment.getOrDefault("OTEL_EXPORTER_OTLP_PROTOCOL", "") : tracesProtocol;
         boolean grpc = protocol.strip().equalsIgnoreCase("grpc");
         if (grpc) {
             LOG.warn(

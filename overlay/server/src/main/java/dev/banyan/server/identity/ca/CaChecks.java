@@ -78,9 +78,10 @@ final class CaChecks {
             List.of(constraints.getExcludedSubtrees()).forEach(validator::addExcludedSubtree);
         }
         List<GeneralName> names = new ArrayList<>(List.of(new GeneralName(issued.getSubject())));
-        GeneralNames others = GeneralNames.fromExtensions(issued.getExtensions(), Extension.subjectAlternativeName);
-        if (others != null) {
-            names.addAll(List.of(others.getNames()));
+        GeneralNames alternativeNames =
+                GeneralNames.fromExtensions(issued.getExtensions(), Extension.subjectAlternativeName);
+        if (alternativeNames != null) {
+            names.addAll(List.of(alternativeNames.getNames()));
         }
         for (GeneralName name : names) {
             validator.checkPermitted(name);

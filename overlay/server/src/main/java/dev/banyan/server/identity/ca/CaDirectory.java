@@ -28,8 +28,8 @@ import java.util.Set;
  * its key is not encrypted. Files are replaced only on request. All methods block.
  */
 public record CaDirectory(Path path) {
-    private static final String CERTIFICATE = "ca.pem";
-    private static final String KEY = "ca.key";
+    private static final String CERTIFICATE_FILE = "ca.pem";
+    private static final String KEY_FILE = "ca.key";
 
     /**
      * A request for a node certificate.
@@ -68,15 +68,15 @@ public record CaDirectory(Path path) {
     public Instant create(String cluster, Duration lifetime, Instant now) throws IOException {
         // Never overwrite a CA: the certificates that it signed could no longer be renewed.
         SecretFiles.requireAbsent(
-                List.of(path.resolve(KEY), path.resolve(CERTIFICATE)),
+                List.of(path.resolve(KEY_FILE), path.resolve(CERTIFICATE_FILE)),
                 "use that CA, or create a new one in another directory");
-        CertificateAuthority made = CertificateAuthority.create(cluster, lifetime, now);
+        CertificateAuthority authority = CertificateAuthority.create(cluster, lifetime, now);
         SecretFiles.write(
                 path,
                 List.of(
-                        Content.of(path.resolve(KEY), made.signer().key()),
-                        Content.of(path.resolve(CERTIFICATE), List.of(made.certificate()))));
-        return made.certificate().getNotAfter().toInstant();
+                        Content.of(path.resolve(KEY_FILE), authority.signer().key()),
+                        Content.of(path.resolve(CERTIFICATE_FILE), List.of(authority.certificate()))));
+        return authority.certificate().getNotAfter().toInstant();
     }
 
     /**
@@ -106,13 +106,13 @@ public record CaDirectory(Path path) {
             trusted.addAll(PemFile.readCertificates(other));
         }
         KeyPair keys = Certificates.newKeyPair();
-        List<Revocation> revoked = revocations().load().stream()
+        List<Revocation> nodeRevocations = revocations().load().stream()
                 .flatMap(record -> RecordSignatures.revocationIn(record).stream())
                 .filter(revocation -> revocation.name().equalsIgnoreCase(request.node()))
                 .toList();
         List<X509Certificate> chain = authority.issue(
                 new CertificateAuthority.Subject(request.node(), keys.getPublic(), request.edge()),
-                CertificateAuthority.validFrom(now, request.lifetime(), revoked),
+                CertificateAuthority.validFrom(now, request.lifetime(), nodeRevocations),
                 now.plus(request.lifetime()));
         SecretFiles.write(
                 into,
@@ -125,7 +125,7 @@ public record CaDirectory(Path path) {
 
     /** Whether the directory has a CA, or a part of one. */
     public boolean exists() {
-        return Files.exists(path.resolve(CERTIFICATE)) || Files.exists(path.resolve(KEY));
+        return Files.exists(path.resolve(CERTIFICATE_FILE)) || Files.exists(path.resolve(KEY_FILE));
     }
 
     /** The revocations that this CA has signed. */
@@ -143,10 +143,10 @@ public record CaDirectory(Path path) {
     /** Reads the node certificates in the subdirectories, where {@code banyan ca issue} writes them by default. */
     public List<X509Certificate> issuedCertificates() throws IOException {
         List<X509Certificate> issued = new ArrayList<>();
-        try (DirectoryStream<Path> nodes =
-                Files.newDirectoryStream(path, node -> Files.exists(node.resolve("certificate.pem")))) {
-            for (Path node : nodes) {
-                issued.add(PemFile.readCertificates(node.resolve("certificate.pem"))
+        try (DirectoryStream<Path> nodeDirectories = Files.newDirectoryStream(
+                path, nodeDirectory -> Files.exists(nodeDirectory.resolve("certificate.pem")))) {
+            for (Path nodeDirectory : nodeDirectories) {
+                issued.add(PemFile.readCertificates(nodeDirectory.resolve("certificate.pem"))
                         .getFirst());
             }
         }
@@ -160,8 +160,8 @@ public record CaDirectory(Path path) {
         SecretFiles.write(
                 other.path,
                 List.of(
-                        Content.of(other.path.resolve(KEY), signer.key()),
-                        Content.of(other.path.resolve(CERTIFICATE), signer.chain())));
+                        Content.of(other.path.resolve(KEY_FILE), signer.key()),
+                        Content.of(other.path.resolve(CERTIFICATE_FILE), signer.chain())));
         for (DurableRecord record : revocations().load()) {
             other.revocations().write(record);
         }
@@ -173,6 +173,6 @@ public record CaDirectory(Path path) {
             throw new IOException("there is no CA in " + path.toAbsolutePath()
                     + "; create one with 'banyan ca init', or name its directory with --directory");
         }
-        return new CertificateAuthority(Signer.read(path.resolve(KEY), path.resolve(CERTIFICATE)));
+        return new CertificateAuthority(Signer.read(path.resolve(KEY_FILE), path.resolve(CERTIFICATE_FILE)));
     }
 }

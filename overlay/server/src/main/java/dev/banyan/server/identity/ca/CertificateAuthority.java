@@ -53,7 +53,7 @@ public record CertificateAuthority(Signer signer) {
     /** Certificates are backdated by this time, or by a tenth of their lifetime if that is less, for machines whose clocks are behind. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
-    private static final int LIFETIME_DIVISOR = 10;
+    private static final int BACKDATE_LIFETIME_DIVISOR = 10;
     private static final int SERIAL_BITS = 127;
     private static final int NAME_SUFFIX_BITS = 32;
 
@@ -83,7 +83,8 @@ public record CertificateAuthority(Signer signer) {
      * @param cluster part of the subject; a random suffix distinguishes CAs of one cluster, since two are trusted during a rotation
      */
     public static CertificateAuthority create(String cluster, Duration lifetime, Instant now) {
-        X500Name name = name(cluster, " authority " + new BigInteger(NAME_SUFFIX_BITS, new SecureRandom()).toString(16))
+        X500Name name = subjectNameBuilder(
+                        cluster, " authority " + new BigInteger(NAME_SUFFIX_BITS, new SecureRandom()).toString(16))
                 .build();
         return new CertificateAuthority(selfSigned(
                 name,
@@ -97,7 +98,7 @@ public record CertificateAuthority(Signer signer) {
     /** Creates a key for a TLS server whose clients pin the key. Its certificate is self-signed, so no node accepts it. */
     public static Signer createPinnedKey(String name, Duration lifetime, Instant now) {
         return selfSigned(
-                name(name, "").build(),
+                subjectNameBuilder(name, "").build(),
                 lifetime,
                 now,
                 builder -> builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature)));
@@ -121,7 +122,8 @@ public record CertificateAuthority(Signer signer) {
 
     /** Returns a new certificate's start of validity: backdated, but not so far that a revocation would cover it. */
     public static Instant validFrom(Instant now, Duration lifetime, List<Revocation> revocations) {
-        Instant backdated = now.minus(Collections.min(List.of(CLOCK_TOLERANCE, lifetime.dividedBy(LIFETIME_DIVISOR))));
+        Instant backdated =
+                now.minus(Collections.min(List.of(CLOCK_TOLERANCE, lifetime.dividedBy(BACKDATE_LIFETIME_DIVISOR))));
         return revocations.stream()
                 .map(revocation -> revocation.cutoff().plusSeconds(1))
                 .reduce(backdated, BinaryOperator.maxBy(Comparator.naturalOrder()))
@@ -146,7 +148,7 @@ public record CertificateAuthority(Signer signer) {
     /** Like {@link #issue}, but without validating the name, so that a node keeps an invalid name that an earlier release accepted. */
     public List<X509Certificate> renew(Subject subject, Instant from, Instant until) throws IOException {
         String node = subject.node();
-        X500NameBuilder name = name(node, "");
+        X500NameBuilder name = subjectNameBuilder(node, "");
         if (subject.edge()) {
             name.addRDN(BCStyle.OU, Certificates.EDGE_UNIT);
         }
@@ -163,7 +165,7 @@ public record CertificateAuthority(Signer signer) {
                             .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
                                 KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
                             }))
-                            .addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier());
+                            .addExtension(Extension.authorityKeyIdentifier, false, authorityKeyIdentifier());
                     if (DNS_NAME.matcher(node).matches() || node.length() > COMMON_NAME_MAX) {
                         extensions.addExtension(
                                 Extension.subjectAlternativeName,
@@ -197,7 +199,7 @@ public record CertificateAuthority(Signer signer) {
                 randomSerial(),
                 Date.from(from),
                 Date.from(until),
-                name(node, "").build(),
+                subjectNameBuilder(node, "").build(),
                 key);
         return sign(
                 builder,
@@ -207,13 +209,13 @@ public record CertificateAuthority(Signer signer) {
                         .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
                         .addExtension(
                                 Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
-                        .addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier())
+                        .addExtension(Extension.authorityKeyIdentifier, false, authorityKeyIdentifier())
                         .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names)),
                 signer.key());
     }
 
     /** Copies the CA's subject key identifier, as RFC 5280, 4.2.1.2 requires. Computes an identifier only if the CA has none. */
-    private AuthorityKeyIdentifier keyIdentifier() throws GeneralSecurityException {
+    private AuthorityKeyIdentifier authorityKeyIdentifier() throws GeneralSecurityException {
         SubjectKeyIdentifier own =
                 SubjectKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(certificate()).getExtensions());
         return own == null
@@ -227,24 +229,25 @@ public record CertificateAuthority(Signer signer) {
     }
 
     private static X509Certificate sign(
-            X509v3CertificateBuilder builder, PublicKey subject, Extensions extensions, PrivateKey key) {
-        String algorithm = CertificateChain.signatureAlgorithm(key);
+            X509v3CertificateBuilder builder, PublicKey subjectKey, Extensions extensions, PrivateKey signingKey) {
+        String algorithm = CertificateChain.signatureAlgorithm(signingKey);
         try {
             builder.addExtension(
                     Extension.subjectKeyIdentifier,
                     false,
-                    new JcaX509ExtensionUtils().createSubjectKeyIdentifier(subject));
+                    new JcaX509ExtensionUtils().createSubjectKeyIdentifier(subjectKey));
             extensions.addTo(builder);
             return new JcaX509CertificateConverter()
-                    .getCertificate(builder.build(
-                            new JcaContentSignerBuilder(algorithm.equals("EdDSA") ? "Ed25519" : algorithm).build(key)));
+                    .getCertificate(
+                            builder.build(new JcaContentSignerBuilder(algorithm.equals("EdDSA") ? "Ed25519" : algorithm)
+                                    .build(signingKey)));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
             throw new IllegalStateException("this JVM cannot create certificates", e);
         }
     }
 
     /** Builds a subject whose common name is {@code stem + suffix}. Truncates the stem if the name would be too long. */
-    private static X500NameBuilder name(String stem, String suffix) {
+    private static X500NameBuilder subjectNameBuilder(String stem, String suffix) {
         return new X500NameBuilder(BCStyle.INSTANCE)
                 .addRDN(
                         BCStyle.CN,

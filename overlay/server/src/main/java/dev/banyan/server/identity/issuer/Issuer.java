@@ -76,10 +76,10 @@ public final class Issuer {
     private final Host host;
     private final InstantSource clock;
     private final String keyId;
-    private final RateLimit failures = new RateLimit(10, Duration.ofSeconds(6));
+    private final RateLimit failureLimit = new RateLimit(10, Duration.ofSeconds(6));
 
     /** Limits how often a token gives a name to a new machine, because each time adds a permanent revocation. */
-    private final RateLimit replacements = new RateLimit(200, Duration.ofSeconds(2));
+    private final RateLimit replacementLimit = new RateLimit(200, Duration.ofSeconds(2));
 
     /** By normalized name. Written under the lock of this object. */
     private final Map<String, EnrolledNode> nodes = new ConcurrentSkipListMap<>();
@@ -134,41 +134,41 @@ public final class Issuer {
     /**
      * Handles an untrusted request.
      *
-     * @param from the client's address
+     * @param clientAddress the client's address
      */
-    public synchronized EnrolResponse handle(String from, byte[] bytes) {
+    public synchronized EnrolResponse handle(String clientAddress, byte[] bytes) {
         EnrolRequest.Received received;
         try {
             received = EnrolRequest.decode(bytes);
         } catch (IllegalArgumentException e) {
             return withFailureLimit(
-                    from,
-                    "a request from " + from,
+                    clientAddress,
+                    "a request from " + clientAddress,
                     () -> denied("the request is malformed; use the same Banyan version as the issuer"));
         }
         // Read damaged entries again, because the operator may have restored or deleted their files.
         damaged.keySet().forEach(this::load);
         EnrolRequest request = received.request();
         String description = (request.purpose() == EnrolRequest.Purpose.JOIN ? "the enrolment of " : "the renewal of ")
-                + request.name() + " from " + from;
+                + request.name() + " from " + clientAddress;
         try {
             if (request.purpose() != EnrolRequest.Purpose.JOIN) {
                 boolean isKnown = enrolled(request.name())
                         .filter(node -> received.claimsKey(node.keyId()))
                         .isPresent();
                 return withFailureLimit(
-                        from + " " + (isKnown ? CertificateNames.normalized(request.name()) : "?"),
+                        clientAddress + " " + (isKnown ? CertificateNames.normalized(request.name()) : "?"),
                         description,
                         () -> renew(received));
             }
             Optional<TokenEntry> token = directory.token(request.tokenId());
-            String[] credential = request.secret().split(JoinToken.PROOF_SEPARATOR, 2);
+            String[] secretParts = request.secret().split(JoinToken.PROOF_SEPARATOR, 2);
             if (token.isEmpty()
-                    || !token.get().hasSecret(credential[0])
-                    || failures.isExceeded(from + " #" + request.tokenId(), System.nanoTime())
+                    || !token.get().hasSecret(secretParts[0])
+                    || failureLimit.isExceeded(clientAddress + " #" + request.tokenId(), System.nanoTime())
                     || deleteTokensOfRevoked().contains(request.tokenId())) {
                 return withFailureLimit(
-                        from + " #" + token.map(TokenEntry::id).orElse(""),
+                        clientAddress + " #" + token.map(TokenEntry::id).orElse(""),
                         description,
                         () -> denied(
                                 "the token is unknown or has been deleted, perhaps by 'banyan revoke' without --keep-token; create a new one with 'banyan token create'"));
@@ -176,9 +176,9 @@ public final class Issuer {
             // Machines behind one NAT address share a token, so count failures by name: refusing one machine must not
             // delay the others.
             return withFailureLimit(
-                    from + " #" + request.tokenId() + " " + CertificateNames.normalized(request.name()),
+                    clientAddress + " #" + request.tokenId() + " " + CertificateNames.normalized(request.name()),
                     description,
-                    () -> join(received, token.get(), credential.length > 1 ? credential[1] : "", from));
+                    () -> join(received, token.get(), secretParts.length > 1 ? secretParts[1] : "", clientAddress));
         } catch (IOException e) {
             return unavailable(description, e);
         }
@@ -189,19 +189,19 @@ public final class Issuer {
     }
 
     private EnrolResponse withFailureLimit(String key, String description, Handler handler) {
-        if (failures.isExceeded(key, System.nanoTime())) {
+        if (failureLimit.isExceeded(key, System.nanoTime())) {
             return new Refused(
                     Cause.RETRY, "too many requests from this address have failed; the issuer's log has the reasons");
         }
         try {
             EnrolResponse response = handler.run();
             if (response instanceof Refused refused && refused.cause() != Cause.RETRY) {
-                failures.count(key, System.nanoTime());
+                failureLimit.recordEvent(key, System.nanoTime());
                 LOG.warn("refused {}: {}", description, refused.text());
             }
             return response;
         } catch (IOException e) {
-            failures.count(key, System.nanoTime());
+            failureLimit.recordEvent(key, System.nanoTime());
             return unavailable(description, e);
         }
     }
@@ -219,65 +219,67 @@ public final class Issuer {
         return Optional.ofNullable(nodes.get(CertificateNames.normalized(name)));
     }
 
-    private boolean isSigned(EnrolRequest.Received received) {
+    private boolean isSignedForThisIssuer(EnrolRequest.Received received) {
         return received.request().issuerKeyId().equals(keyId)
-                && received.isSigned().getAsBoolean();
+                && received.hasValidSignatures().getAsBoolean();
     }
 
-    private EnrolResponse join(EnrolRequest.Received received, TokenEntry token, String proof, String from)
+    private EnrolResponse join(
+            EnrolRequest.Received received, TokenEntry token, String serviceAccountToken, String clientAddress)
             throws IOException {
-        if (!isSigned(received)) {
+        if (!isSignedForThisIssuer(received)) {
             return denied("the request is not signed with the key that it names");
         }
         EnrolRequest request = received.request();
         String name = request.name();
         if (!token.terms().serviceAccount().isEmpty()) {
-            Optional<Refused> foreign = JoinRules.refuseByPod(token, name, host.podOf(proof));
-            if (foreign.isPresent()) {
-                return foreign.get();
+            Optional<Refused> podRefusal = JoinRules.refuseByPod(token, name, host.podOf(serviceAccountToken));
+            if (podRefusal.isPresent()) {
+                return podRefusal.get();
             }
         }
         requireIntact(name);
         Instant now = clock.instant();
-        JoinRules.NameState wanted = new JoinRules.NameState(
+        JoinRules.NameState nameState = new JoinRules.NameState(
                 name,
                 enrolled(name),
                 host.trust().revocationsOf(name),
                 host.isMember(name),
                 name.equalsIgnoreCase(host.name()),
-                nodeReserving(name));
-        Optional<EnrolledNode> same = wanted.enrolled().filter(node -> received.claimsKey(node.keyId()));
-        String machine = same.map(EnrolledNode::keyId).orElseGet(() -> Certificates.keyId(request.key()));
-        JoinRules.Decision decision = JoinRules.decide(token, directory.uses(token), wanted, machine, now);
+                nodePermittingSender(name));
+        Optional<EnrolledNode> sameMachine = nameState.enrolled().filter(node -> received.claimsKey(node.keyId()));
+        String machineKeyId = sameMachine.map(EnrolledNode::keyId).orElseGet(() -> Certificates.keyId(request.key()));
+        JoinRules.Decision decision = JoinRules.decide(token, directory.uses(token), nameState, machineKeyId, now);
         if (!(decision instanceof JoinRules.Grant grant)) {
             return ((JoinRules.Refuse) decision).response();
         }
-        if (!token.listsExactly(name) && same.filter(this::isActive).isEmpty()) {
+        if (!token.listsExactly(name) && sameMachine.filter(this::isActive).isEmpty()) {
             // A name is reserved if some node permits it as a sender, and a damaged entry could hide that.
             for (String other : damaged.keySet()) {
                 requireIntact(other);
             }
-            Optional<Refused> reserved = JoinRules.refuseByPattern(
+            Optional<Refused> patternRefusal = JoinRules.refuseByPattern(
                     token, name, nodes.values().stream().filter(this::isActive).toList());
-            if (reserved.isPresent()) {
-                return reserved.get();
+            if (patternRefusal.isPresent()) {
+                return patternRefusal.get();
             }
         }
         CertificateAuthority authority = readAuthority(now);
         if (grant.replaces()
-                && wanted.enrolled()
+                && nameState
+                        .enrolled()
                         .map(this::isActive)
-                        .orElse(wanted.revocations().isEmpty())) {
+                        .orElse(nameState.revocations().isEmpty())) {
             if (host.trust().revocations().size() >= REPLACEMENTS_MAX) {
                 return denied("the cluster has " + REPLACEMENTS_MAX
                         + " revocations, the limit for replacing machines; choose another name");
             }
-            if (replacements.isExceeded(token.id(), System.nanoTime())) {
+            if (replacementLimit.isExceeded(token.id(), System.nanoTime())) {
                 return new Refused(
                         Cause.RETRY, "token " + token.id() + " has replaced too many machines in a short time");
             }
-            replacements.count(token.id(), System.nanoTime());
-            revokeFormer(name, wanted.enrolled(), now);
+            replacementLimit.recordEvent(token.id(), System.nanoTime());
+            revokeFormer(name, nameState.enrolled(), now);
         }
         Instant validFrom = CertificateAuthority.validFrom(
                 now, settings.certificateLifetime(), host.trust().revocationsOf(name));
@@ -294,16 +296,17 @@ public final class Issuer {
             directory.countUse(token);
         }
         boolean byName = token.listsExactly(name)
-                || wanted.enrolled().filter(EnrolledNode::byName).isPresent();
-        EnrolledNode.First first = same.filter(this::isActive)
+                || nameState.enrolled().filter(EnrolledNode::byName).isPresent();
+        EnrolledNode.First firstCertificate = sameMachine
+                .filter(this::isActive)
                 .map(EnrolledNode::first)
                 .orElseGet(() -> EnrolledNode.First.of(chain.getFirst()));
-        save(new EnrolledNode(name, "", false, 0, token.id(), byName, request.declaration(), first)
+        save(new EnrolledNode(name, "", false, 0, token.id(), byName, request.declaration(), firstCertificate)
                 .with(chain.getFirst(), request.declaration()));
         LOG.info(
                 "enrolled {} from {} as {} node with token {}{}: serial {}",
                 name,
-                from,
+                clientAddress,
                 token.terms().core() ? "a core" : "an edge",
                 token.id(),
                 grant.replaces() ? ", replacing another machine" : "",
@@ -311,7 +314,7 @@ public final class Issuer {
         return granted(chain, now, token.terms().deployers());
     }
 
-    private Optional<String> nodeReserving(String name) {
+    private Optional<String> nodePermittingSender(String name) {
         return nodes.values().stream()
                 .filter(node ->
                         node.declaration().senders().contains(CertificateNames.normalized(name)) && isActive(node))
@@ -341,21 +344,21 @@ public final class Issuer {
         String name = request.name();
         X509Certificate current = request.chain().getFirst();
         Instant now = clock.instant();
-        if (!isSigned(received)
+        if (!isSignedForThisIssuer(received)
                 || !CertificateNames.of(current).contains(name)
                 || !Certificates.isAnchored(request.chain(), host.trust().trusted())) {
             return denied(
                     "the certificate of " + name + " is not from a CA that the issuer trusts; join again with a token");
         }
         requireIntact(name);
-        Optional<EnrolledNode> known = enrolled(name);
+        Optional<EnrolledNode> entry = enrolled(name);
         // If the response to a renewal was lost, the registered key is the request's next key, not its current key.
-        Optional<EnrolledNode> same = known.filter(node -> received.claimsKey(node.keyId()));
-        boolean isSuperseded = same.isEmpty()
-                && known.filter(node -> current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis())
+        Optional<EnrolledNode> sameMachine = entry.filter(node -> received.claimsKey(node.keyId()));
+        boolean isSuperseded = sameMachine.isEmpty()
+                && entry.filter(node -> current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis())
                         .isPresent();
         if (isSuperseded
-                || !same.map(this::isActive).orElse(true)
+                || !sameMachine.map(this::isActive).orElse(true)
                 || !host.trust().revocationsCovering(current).isEmpty()) {
             return denied("the certificate of " + name
                     + " has been revoked or replaced; run 'banyan node reset' there, and join with a token from 'banyan token create --name "
@@ -366,15 +369,18 @@ public final class Issuer {
                     + current.getNotAfter().toInstant() + ", more than " + Durations.format(settings.renewalGrace())
                     + " ago (banyan.issuer.renewal-grace); run 'banyan join' with a new token");
         }
-        EnrolledNode node = same.or(() -> known.map(other -> other.afterRenewalFrom(current)))
+        EnrolledNode node = sameMachine
+                .or(() -> entry.map(other -> other.afterRenewalFrom(current)))
                 .orElseGet(() -> EnrolledNode.imported(name, current));
-        List<X509Certificate> chain =
-                request.purpose() == EnrolRequest.Purpose.RENEW ? issueSuccessor(received, now) : request.chain();
+        List<X509Certificate> chain = request.purpose() == EnrolRequest.Purpose.RENEW
+                ? issueRenewedCertificate(received, now)
+                : request.chain();
         save(node.with(chain.getFirst(), request.declaration()));
         return granted(chain, now, List.of());
     }
 
-    private List<X509Certificate> issueSuccessor(EnrolRequest.Received received, Instant now) throws IOException {
+    private List<X509Certificate> issueRenewedCertificate(EnrolRequest.Received received, Instant now)
+            throws IOException {
         EnrolRequest request = received.request();
         String name = request.name();
         X509Certificate current = request.chain().getFirst();
@@ -402,7 +408,7 @@ public final class Issuer {
         for (EnrolledNode node : nodes.values()) {
             boolean isRevoked = host.trust().revocationsOf(node.name()).stream()
                     .anyMatch(revocation -> !revocation.replaced() && node.isCoveredBy(revocation));
-            if (isRevoked && !directory.keepsTokenOf(node) && directory.deleteTokenOf(node)) {
+            if (isRevoked && !directory.isTokenKept(node) && directory.deleteTokenOf(node)) {
                 LOG.warn("deleted token {}, with which the revoked node {} had joined", node.token(), node.name());
                 deleted.add(node.token());
             }
@@ -413,10 +419,10 @@ public final class Issuer {
     /** Extends each revocation to any certificate that was renewed before the revocation reached the issuer. */
     synchronized void extendRevocations() throws IOException {
         for (EnrolledNode node : nodes.values()) {
-            List<Revocation> known = host.trust().revocationsOf(node.name());
-            for (Revocation revocation : known) {
+            List<Revocation> revocations = host.trust().revocationsOf(node.name());
+            for (Revocation revocation : revocations) {
                 Optional<Revocation> extended = node.extendRevocation(revocation);
-                if (extended.isPresent() && !known.contains(extended.get())) {
+                if (extended.isPresent() && !revocations.contains(extended.get())) {
                     host.publish(directory.ca().revoke(extended.get()));
                 }
             }

@@ -31,10 +31,10 @@ public final class IssuerBackup {
     private static final List<String> CREDENTIAL_KEYS = List.of("certificate", "key", "trusted");
     private static final Pattern INCLUDE = Pattern.compile("(?m)^\\s*include\\s");
     private static final String ISSUER_KEY = "issuer/issuer.key";
-    private static final String STAGING = "restore" + AtomicFile.TEMPORARY_SUFFIX;
+    private static final String STAGING_DIRECTORY = "restore" + AtomicFile.TEMPORARY_SUFFIX;
 
     /** The directories that a restore never overwrites. The identity is installed last, so that a half-restored node cannot start. */
-    private static final List<String> IRREPLACEABLE = List.of("issuer", "identity");
+    private static final List<String> IRREPLACEABLE_DIRECTORIES = List.of("issuer", "identity");
 
     private final BackupContent content;
 
@@ -54,9 +54,14 @@ public final class IssuerBackup {
         for (Map.Entry<String, Path> file : credentialsOutside(config, state).entrySet()) {
             credentials.put(file.getKey(), RootAccess.read(file.getValue()));
         }
-        boolean isPrivate = !Permissions.isReadableByAll(config);
+        boolean isConfigPrivate = !Permissions.isReadableByAll(config);
         return new IssuerBackup(new BackupContent(
-                System.currentTimeMillis(), state.toString(), RootAccess.read(config), isPrivate, files, credentials));
+                System.currentTimeMillis(),
+                state.toString(),
+                RootAccess.read(config),
+                isConfigPrivate,
+                files,
+                credentials));
     }
 
     /** Maps each credential setting to its file if that is outside the identity directory, as with an adopted CA. */
@@ -122,23 +127,23 @@ public final class IssuerBackup {
      */
     public Optional<Path> restore(Path config, Path stateDirectory, boolean withTokens) throws IOException {
         Path state = stateDirectory.toAbsolutePath().normalize();
-        RestoredConfig target = new RestoredConfig(config, state, content);
-        boolean writesConfig = target.isReplaceable();
+        RestoredConfig restoredConfig = new RestoredConfig(config, state, content);
+        boolean writesConfig = restoredConfig.isReplaceable();
         SecretFiles.createDirectory(state);
         try (StateDirectory ignored = StateDirectory.lockForCommand(state)) {
             requireNothingToLose(config, state);
             if (!writesConfig) {
-                target.requireSameNode();
+                restoredConfig.requireSameNode();
             }
-            Path staging = state.resolve(STAGING);
+            Path staging = state.resolve(STAGING_DIRECTORY);
             try {
                 stage(staging, withTokens);
                 if (writesConfig) {
-                    target.write();
+                    restoredConfig.write();
                 }
-                target.writeMissingCredentials(credentialsOutside(config, state));
+                restoredConfig.writeMissingCredentials(credentialsOutside(config, state));
                 install(staging, state);
-                return writesConfig ? Optional.of(config) : target.writeBeside();
+                return writesConfig ? Optional.of(config) : restoredConfig.writeBeside();
             } finally {
                 RecursiveDelete.delete(staging);
             }
@@ -150,13 +155,14 @@ public final class IssuerBackup {
 
     /** Throws if an existing issuer or identity differs from the backup, apart from missing tokens. */
     private void requireNothingToLose(Path config, Path state) throws IOException {
-        for (String entry : IRREPLACEABLE) {
-            SortedMap<String, String> present = IssuerFiles.read(state, List.of(entry));
+        for (String directory : IRREPLACEABLE_DIRECTORIES) {
+            SortedMap<String, String> present = IssuerFiles.read(state, List.of(directory));
             SortedMap<String, String> saved = new TreeMap<>(content.files());
             saved.keySet()
-                    .removeIf(name -> !name.startsWith(entry + "/") || (isToken(name) && !present.containsKey(name)));
+                    .removeIf(
+                            name -> !name.startsWith(directory + "/") || (isToken(name) && !present.containsKey(name)));
             if (!present.isEmpty() && !present.equals(saved)) {
-                throw new IOException(state.resolve(entry)
+                throw new IOException(state.resolve(directory)
                         + " differs from the backup, and is never replaced; to discard this node, move " + state
                         + " and " + config + " elsewhere, and repeat the command");
             }
@@ -166,8 +172,8 @@ public final class IssuerBackup {
     private void stage(Path staging, boolean withTokens) throws IOException {
         RecursiveDelete.delete(staging);
         SecretFiles.createDirectory(staging);
-        for (String entry : IRREPLACEABLE) {
-            SecretFiles.createDirectory(staging.resolve(entry));
+        for (String directory : IRREPLACEABLE_DIRECTORIES) {
+            SecretFiles.createDirectory(staging.resolve(directory));
         }
         for (Map.Entry<String, String> file : content.files().entrySet()) {
             if (withTokens || !isToken(file.getKey())) {
@@ -182,18 +188,18 @@ public final class IssuerBackup {
         boolean hasIssuer = IssuerDirectory.in(state).exists();
         for (String name : content.files().keySet()) {
             Path file = state.resolve(name);
-            boolean isInstalledSingly = isToken(name)
+            boolean isMovedIndividually = isToken(name)
                     ? hasIssuer && Files.exists(staging.resolve(name))
-                    : IRREPLACEABLE.stream().noneMatch(Path.of(name)::startsWith);
-            if (isInstalledSingly && Files.notExists(file)) {
+                    : IRREPLACEABLE_DIRECTORIES.stream().noneMatch(Path.of(name)::startsWith);
+            if (isMovedIndividually && Files.notExists(file)) {
                 SecretFiles.createDirectory(Objects.requireNonNull(file.getParent()));
                 AtomicFile.at(file).moveFrom(staging.resolve(name));
             }
         }
-        for (String entry : IRREPLACEABLE) {
-            if (IssuerFiles.read(state, List.of(entry)).isEmpty()) {
-                RecursiveDelete.delete(state.resolve(entry));
-                AtomicFile.at(state.resolve(entry)).moveFrom(staging.resolve(entry));
+        for (String directory : IRREPLACEABLE_DIRECTORIES) {
+            if (IssuerFiles.read(state, List.of(directory)).isEmpty()) {
+                RecursiveDelete.delete(state.resolve(directory));
+                AtomicFile.at(state.resolve(directory)).moveFrom(staging.resolve(directory));
             }
         }
     }

@@ -221,7 +221,7 @@ public record IssuerDirectory(Path path) {
     }
 
     /** Whether {@link #keepTokenOf} has marked this node's token. False if the mark is damaged. */
-    boolean keepsTokenOf(EnrolledNode node) {
+    boolean isTokenKept(EnrolledNode node) {
         try {
             return read(file("kept", CertificateNames.normalized(node.name())), Kept.class)
                     .equals(Optional.of(new Kept(node.token())));
@@ -282,29 +282,29 @@ public record IssuerDirectory(Path path) {
         return chain;
     }
 
-    private Path file(String kind, String name) {
-        return path.resolve(kind).resolve(name + SUFFIX);
+    private Path file(String subdirectory, String name) {
+        return path.resolve(subdirectory).resolve(name + SUFFIX);
     }
 
-    private void write(String kind, String name, Object value) throws IOException {
+    private void write(String subdirectory, String name, Object value) throws IOException {
         ObjectNode fields =
                 Mapper.JSON.createObjectNode().put("format", FORMAT).setAll(Mapper.JSON.<ObjectNode>valueToTree(value));
         byte[] stored = Checksum.append(fields.toString().getBytes(StandardCharsets.UTF_8));
-        SecretFiles.write(Content.secret(file(kind, name), new String(stored, StandardCharsets.UTF_8)));
+        SecretFiles.write(Content.secret(file(subdirectory, name), new String(stored, StandardCharsets.UTF_8)));
     }
 
-    private <T> List<T> all(String kind, Class<T> type) throws IOException {
+    private <T> List<T> all(String subdirectory, Class<T> type) throws IOException {
         List<T> all = new ArrayList<>();
-        for (String name : names(kind)) {
-            read(file(kind, name), type).ifPresent(all::add);
+        for (String name : names(subdirectory)) {
+            read(file(subdirectory, name), type).ifPresent(all::add);
         }
         return all;
     }
 
-    private List<String> names(String kind) throws IOException {
+    private List<String> names(String subdirectory) throws IOException {
         List<String> names = new ArrayList<>();
-        if (Files.exists(path.resolve(kind))) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(path.resolve(kind), "[!.]*" + SUFFIX)) {
+        if (Files.exists(path.resolve(subdirectory))) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(path.resolve(subdirectory), "[!.]*" + SUFFIX)) {
                 for (Path file : files) {
                     String name = file.getFileName().toString();
                     names.add(name.substring(0, name.length() - SUFFIX.length()));

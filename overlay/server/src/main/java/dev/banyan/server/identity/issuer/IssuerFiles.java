@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /** Reads and verifies the files of a state directory that belong in an {@link IssuerBackup}. All methods block. */
 final class IssuerFiles {
     /** With these files, a restored issuer finds its cluster, and asks the other core nodes for later revocations. */
-    private static final List<String> MEMBERSHIP = List.of("incarnation", "members", "contacts", "cores", "edges");
+    private static final List<String> MEMBERSHIP_FILES =
+            List.of("incarnation", "members", "contacts", "cores", "edges");
 
     private static final List<String> DIRECTORIES = List.of("records", "issuer", "identity");
     private static final int DEPTH_MAX = 4;
@@ -26,30 +27,31 @@ final class IssuerFiles {
     private IssuerFiles() {}
 
     /** Returns the texts by relative path. For crash consistency, rereads the directories until two passes agree. */
-    static SortedMap<String, String> snapshot(Path state) throws IOException {
-        SortedMap<String, String> last = read(state, DIRECTORIES);
+    static SortedMap<String, String> snapshot(Path stateDirectory) throws IOException {
+        SortedMap<String, String> last = read(stateDirectory, DIRECTORIES);
         for (int i = 0; i < READS_MAX; i++) {
-            SortedMap<String, String> next = read(state, DIRECTORIES);
+            SortedMap<String, String> next = read(stateDirectory, DIRECTORIES);
             if (next.equals(last)) {
-                next.putAll(read(state, MEMBERSHIP));
+                next.putAll(read(stateDirectory, MEMBERSHIP_FILES));
                 return next;
             }
             last = next;
         }
-        throw new IOException("the files in " + state + " keep changing; try again when fewer machines are joining");
+        throw new IOException(
+                "the files in " + stateDirectory + " keep changing; try again when fewer machines are joining");
     }
 
     /** Reads these entries of the state directory, skipping lock files and temporary files. */
-    static SortedMap<String, String> read(Path state, List<String> entries) throws IOException {
+    static SortedMap<String, String> read(Path stateDirectory, List<String> entries) throws IOException {
         SortedMap<String, String> files = new TreeMap<>();
         for (String entry : entries) {
-            collect(state, entry, files);
+            collect(stateDirectory, entry, files);
         }
         return files;
     }
 
-    private static void collect(Path state, String name, SortedMap<String, String> files) throws IOException {
-        Path path = state.resolve(name);
+    private static void collect(Path stateDirectory, String name, SortedMap<String, String> files) throws IOException {
+        Path path = stateDirectory.resolve(name);
         if (!isIncluded(name)) {
             return;
         }
@@ -61,7 +63,7 @@ final class IssuerFiles {
             }
             try (Stream<Path> children = Files.list(path)) {
                 for (Path child : children.toList()) {
-                    collect(state, name + "/" + child.getFileName(), files);
+                    collect(stateDirectory, name + "/" + child.getFileName(), files);
                 }
             }
         } catch (NoSuchFileException e) {
@@ -72,7 +74,7 @@ final class IssuerFiles {
     /** Whether a backup may contain this path. */
     static boolean isIncluded(String name) {
         List<String> parts = List.of(name.split("/", -1));
-        return (MEMBERSHIP.contains(name) || DIRECTORIES.contains(parts.getFirst()))
+        return (MEMBERSHIP_FILES.contains(name) || DIRECTORIES.contains(parts.getFirst()))
                 && parts.size() <= DEPTH_MAX
                 && parts.stream().allMatch(part -> part.matches("[^.\\\\\\x00][^\\\\\\x00]*"))
                 && !name.endsWith(AtomicFile.TEMPORARY_SUFFIX)
@@ -80,15 +82,15 @@ final class IssuerFiles {
     }
 
     /** Throws unless an issuer can start from this state directory. */
-    static void verify(Path state) throws IOException {
-        IssuerDirectory issuer = IssuerDirectory.in(state);
+    static void verify(Path stateDirectory) throws IOException {
+        IssuerDirectory issuer = IssuerDirectory.in(stateDirectory);
         issuer.key();
         issuer.ca().read();
         issuer.nodes();
         for (TokenEntry token : issuer.tokens()) {
             issuer.uses(token);
         }
-        IdentityDirectory identity = IdentityDirectory.in(state);
+        IdentityDirectory identity = IdentityDirectory.in(stateDirectory);
         if (identity.hasCertificate()) {
             Signer.read(identity.files().key(), identity.files().certificate());
             PemFile.readCertificates(identity.files().trusted());

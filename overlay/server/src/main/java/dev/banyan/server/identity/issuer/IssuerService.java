@@ -72,7 +72,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     private final IssuerDirectory directory;
     private final SslContext context;
-    private final ThreadPoolExecutor thread;
+    private final ThreadPoolExecutor executor;
 
     /** Null until the node has started. */
     private volatile @Nullable Issuer issuer;
@@ -80,21 +80,21 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     // Guarded by this object.
     private @Nullable NodeHost nodeHost;
     private long cutoffDueNanos = System.nanoTime() + FIRST_CUTOFF_DELAY.toNanos();
-    private String maintainedDigest = "";
-    private String maintainedAuthor = "";
+    private String lastRecordsDigest = "";
+    private String lastCaAuthor = "";
     private String lastProblem = "";
 
     private IssuerService(IssuerDirectory directory) throws IOException {
         this.directory = directory;
         this.context = NodeTls.serverOnly(directory.key());
-        this.thread = new ThreadPoolExecutor(
+        this.executor = new ThreadPoolExecutor(
                 1,
                 1,
                 TIMEOUT.toSeconds(),
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(QUEUED_MAX),
                 new DefaultThreadFactory("banyan-issuer", true));
-        thread.allowCoreThreadTimeOut(true);
+        executor.allowCoreThreadTimeOut(true);
     }
 
     /**
@@ -130,12 +130,12 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             NodeHost host = new NodeHost(node, group, TIMEOUT);
             Issuer started = new Issuer(directory, settings, host, InstantSource.system());
             Signer authority = directory.ca().read().signer();
-            NodeHost starting = new NodeHost(node, group, startTimeout);
+            NodeHost startupHost = new NodeHost(node, group, startTimeout);
             publishMissingRecords(
-                    starting, authority, directory.ca().revocations().load());
-            boolean hasMoved = publishLocation(starting, authority);
+                    startupHost, authority, directory.ca().revocations().load());
+            boolean isLocationPublished = publishLocation(startupHost, authority);
 
-            maintainedAuthor = RecordSignatures.authorOf(authority.certificate());
+            lastCaAuthor = RecordSignatures.authorOf(authority.certificate());
             nodeHost = host;
             issuer = started;
             node.trust()
@@ -144,7 +144,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                             request -> started.handle("this node", request),
                             () -> revocationTargets(started),
                             this::maintain);
-            if (hasMoved) {
+            if (isLocationPublished) {
                 // Contact all enrolled nodes: those of other groups would otherwise keep using the former address.
                 revocationTargets(started).forEach(target -> target.address().ifPresent(node.trust()::reconcileWith));
             }
@@ -239,10 +239,10 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             Signer authority = directory.ca().read().signer();
             String author = RecordSignatures.authorOf(authority.certificate());
             String digest = host.await(host.node().trust().records().query(RecordTable::digest));
-            if (!author.equals(maintainedAuthor)) {
+            if (!author.equals(lastCaAuthor)) {
                 publishLocation(host, authority);
             }
-            if (!author.equals(maintainedAuthor) || !digest.equals(maintainedDigest)) {
+            if (!author.equals(lastCaAuthor) || !digest.equals(lastRecordsDigest)) {
                 Issuer started = Objects.requireNonNull(issuer);
                 started.deleteTokensOfRevoked();
                 started.extendRevocations();
@@ -251,8 +251,8 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             if (System.nanoTime() - cutoffDueNanos >= 0) {
                 cutOffExpired(host, authority);
             }
-            maintainedAuthor = author;
-            maintainedDigest = digest;
+            lastCaAuthor = author;
+            lastRecordsDigest = digest;
             lastProblem = "";
         } catch (IOException e) {
             if (!lastProblem.equals(e.getMessage())) {
@@ -329,17 +329,17 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<byte[]> respond(String host, byte[] request) {
+    public CompletionStage<byte[]> respond(String clientHost, byte[] request) {
         Issuer started = issuer;
         if (started == null) {
             return retryResponse("it is starting");
         }
         try {
             return CompletableFuture.supplyAsync(
-                            () -> started.handle(host, request).encode(), thread)
+                            () -> started.handle(clientHost, request).encode(), executor)
                     .whenComplete((_, fault) -> {
                         if (fault != null) {
-                            LOG.error("the issuer failed to handle a request from {}", host, fault);
+                            LOG.error("the issuer failed to handle a request from {}", clientHost, fault);
                         }
                     });
         } catch (RejectedExecutionException e) {
@@ -353,8 +353,8 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdown();
-        thread.getQueue().clear();
+        executor.shutdown();
+        executor.getQueue().clear();
     }
 
     private record NodeHost(OverlayNode node, GroupMember group, Duration timeout) implements Issuer.Host {

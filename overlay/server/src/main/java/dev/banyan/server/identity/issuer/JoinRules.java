@@ -45,9 +45,9 @@ final class JoinRules {
 
     record Refuse(Refused response) implements Decision {}
 
-    /** @param used the number of machines that have joined with the token */
-    static Decision decide(TokenEntry token, int used, NameState wanted, String keyId, Instant now) {
-        String name = wanted.name();
+    /** @param useCount the number of machines that have joined with the token */
+    static Decision decide(TokenEntry token, int useCount, NameState requested, String keyId, Instant now) {
+        String name = requested.name();
         if (token.isExpired(now)) {
             return deny("token " + token.id() + " expired at "
                     + Instant.ofEpochMilli(token.expiresMillis()).truncatedTo(ChronoUnit.SECONDS)
@@ -57,67 +57,73 @@ final class JoinRules {
             return deny("token " + token.id() + " allows only the names "
                     + String.join(", ", token.terms().names()) + ", not " + name + "; choose one with --name");
         }
-        if (wanted.isIssuer()) {
-            return taken("the name " + name + " belongs to the issuer; choose another with --name");
+        if (requested.isIssuer()) {
+            return refuseAsTaken("the name " + name + " belongs to the issuer; choose another with --name");
         }
-        if (wanted.revocations().stream()
+        if (requested.revocations().stream()
                 .anyMatch(revocation -> revocation.keys().contains(keyId))) {
             return deny("this machine's key has been revoked; run 'banyan node reset', and join again");
         }
-        Optional<EnrolledNode> holder =
-                wanted.enrolled().filter(node -> wanted.revocations().stream().noneMatch(node::isCoveredBy));
-        boolean isOwn = holder.filter(node -> node.keyId().equals(keyId)).isPresent();
-        if (isOwn && holder.get().token().equals(token.id())) {
+        Optional<EnrolledNode> holder = requested
+                .enrolled()
+                .filter(node -> requested.revocations().stream().noneMatch(node::isCoveredBy));
+        boolean isRequesterHolder =
+                holder.filter(node -> node.keyId().equals(keyId)).isPresent();
+        if (isRequesterHolder && holder.get().token().equals(token.id())) {
             return new Grant(false, false);
         }
-        if (isOwn && holder.get().edge() == token.terms().core()) {
+        if (isRequesterHolder && holder.get().edge() == token.terms().core()) {
             return deny(name
                     + (holder.get().edge()
                             ? " is an edge node, so it needs a token without --core"
                             : " is a core node, so it needs a token from 'banyan token create --core'")
                     + "; to change its role, run 'banyan node reset', and use a token with --replace");
         }
-        if (token.isUsedUp(used)) {
-            return deny("token " + token.id() + " has been used " + used + (used == 1 ? " time" : " times")
+        if (token.isUsedUp(useCount)) {
+            return deny("token " + token.id() + " has been used " + useCount + (useCount == 1 ? " time" : " times")
                     + ", which is its limit; create a new one with 'banyan token create --uses N'");
         }
-        return isOwn ? new Grant(true, false) : decideForNewMachine(token, wanted, holder.isPresent());
+        return isRequesterHolder ? new Grant(true, false) : decideForNewMachine(token, requested, holder.isPresent());
     }
 
-    private static Decision decideForNewMachine(TokenEntry token, NameState wanted, boolean hasHolder) {
-        String name = wanted.name();
-        String create = "'banyan token create --name " + name;
-        Optional<Revocation> ban = wanted.revocations().stream()
+    private static Decision decideForNewMachine(TokenEntry token, NameState requested, boolean hasHolder) {
+        String name = requested.name();
+        String createCommand = "'banyan token create --name " + name;
+        Optional<Revocation> lastRevocation = requested.revocations().stream()
                 .filter(revocation -> !revocation.replaced())
                 .max(Comparator.comparing(Revocation::at));
         // A revoked name needs a token made for it after the revocation, because a stolen machine may still hold older
         // tokens.
-        if (ban.isPresent()
+        if (lastRevocation.isPresent()
                 && !(token.listsExactly(name)
-                        && token.createdMillis() > ban.get().at().toEpochMilli())) {
-            return taken("the name " + name + " has been revoked; choose another with --name, or use a new token from "
-                    + create + (hasHolder ? " --replace'" : "'"));
+                        && token.createdMillis() > lastRevocation.get().at().toEpochMilli())) {
+            return refuseAsTaken(
+                    "the name " + name + " has been revoked; choose another with --name, or use a new token from "
+                            + createCommand + (hasHolder ? " --replace'" : "'"));
         }
-        if (ban.isPresent() && !hasHolder) {
+        if (lastRevocation.isPresent() && !hasHolder) {
             return new Grant(true, false);
         }
-        boolean isTaken = wanted.enrolled().isPresent() || wanted.isMember();
+        boolean isTaken = requested.enrolled().isPresent() || requested.isMember();
         if (isTaken && !token.terms().replace()) {
-            return taken("the name " + name
+            return refuseAsTaken("the name " + name
                     + " belongs to another machine; choose another with --name, or replace that machine with a token from "
-                    + create + " --replace'");
+                    + createCommand + " --replace'");
         }
         boolean mayBeCore =
-                isTaken && wanted.enrolled().filter(EnrolledNode::edge).isEmpty();
-        Optional<String> protection = wanted.reservedBy()
+                isTaken && requested.enrolled().filter(EnrolledNode::edge).isEmpty();
+        Optional<String> protectionReason = requested
+                .reservedBy()
                 .map(node -> "has permissions on " + node)
-                .or(() ->
-                        wanted.enrolled().filter(EnrolledNode::byName).map(_ -> "was enrolled with a token of its own"))
+                .or(() -> requested
+                        .enrolled()
+                        .filter(EnrolledNode::byName)
+                        .map(_ -> "was enrolled with a token of its own"))
                 .or(() -> Optional.of("may belong to a core node")
                         .filter(_ -> mayBeCore && !token.terms().core()));
-        if (protection.isPresent() && !token.listsExactly(name)) {
-            return deny("the name " + name + " " + protection.get() + ", so it needs a token from " + create
-                    + (isTaken ? " --replace'" : "'"));
+        if (protectionReason.isPresent() && !token.listsExactly(name)) {
+            return deny("the name " + name + " " + protectionReason.get() + ", so it needs a token from "
+                    + createCommand + (isTaken ? " --replace'" : "'"));
         }
         return new Grant(true, isTaken);
     }
@@ -151,16 +157,17 @@ final class JoinRules {
 
     /** Refuses a token that is bound to a service account, unless a pod of that account requests its own name. An edge pod uses its host's name. */
     static Optional<Refused> refuseByPod(TokenEntry token, String name, Optional<PodIdentity> pod) {
-        Optional<String> own = pod.filter(
+        Optional<String> permittedName = pod.filter(
                         one -> one.serviceAccount().equals(token.terms().serviceAccount()))
                 .map(one -> token.terms().core() ? one.name() : one.machine());
-        if (own.filter(name::equalsIgnoreCase).isPresent()) {
+        if (permittedName.filter(name::equalsIgnoreCase).isPresent()) {
             return Optional.empty();
         }
         return Optional.of(new Refused(
                 Cause.DENIED,
                 "token " + token.id()
-                        + own.map(allowed -> " admits this pod only as " + allowed + ", not as " + name)
+                        + permittedName
+                                .map(allowed -> " admits this pod only as " + allowed + ", not as " + name)
                                 .orElse(" admits only the pods of the Helm chart")
                         + "; use a token from 'banyan token create', in a pod through the chart's value tokenSecret"));
     }
@@ -169,7 +176,7 @@ final class JoinRules {
         return new Refuse(new Refused(Cause.DENIED, text));
     }
 
-    private static Decision taken(String text) {
+    private static Decision refuseAsTaken(String text) {
         return new Refuse(new Refused(Cause.NAME_TAKEN, text));
     }
 }

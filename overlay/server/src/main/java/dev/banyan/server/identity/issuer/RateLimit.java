@@ -26,7 +26,7 @@ final class RateLimit {
         return fullAtNanos.getOrDefault(key, nowNanos) - nowNanos > (burst - 1) * intervalNanos;
     }
 
-    void count(String key, long nowNanos) {
+    void recordEvent(String key, long nowNanos) {
         Long before = fullAtNanos.remove(key);
         fullAtNanos.put(key, (before == null || before - nowNanos < 0 ? nowNanos : before) + intervalNanos);
         if (fullAtNanos.size() > KEYS_MAX) {

@@ -18,42 +18,46 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Restores the configuration and certificates of an {@link IssuerBackup}, outside the state directory. Blocking. */
-record RestoredConfig(Path file, Path state, BackupContent backup) {
+record RestoredConfig(Path configFile, Path stateDirectory, BackupContent backup) {
     /** Whether the file is missing, or is writable and sets no name or certificate, like the installed default. */
     boolean isReplaceable() throws IOException {
-        if (Files.notExists(file)) {
+        if (Files.notExists(configFile)) {
             return true;
         }
-        Config banyan = NodeConfig.readWithoutJoinState(file).getConfig("banyan");
-        return !Permissions.isReadOnly(file)
+        Config banyan = NodeConfig.readWithoutJoinState(configFile).getConfig("banyan");
+        return !Permissions.isReadOnly(configFile)
                 && banyan.getString("name").isEmpty()
                 && banyan.getString("security.certificate").isEmpty();
     }
 
     /** Throws if the configuration file names another node or cluster than the backup's identity. */
     void requireSameNode() throws IOException {
-        Config banyan = NodeConfig.readWithoutJoinState(file).getConfig("banyan");
-        Config saved = ConfigFactory.parseString(backup.files().getOrDefault("identity/enrolment.conf", ""));
+        Config banyan = NodeConfig.readWithoutJoinState(configFile).getConfig("banyan");
+        Config backupIdentity = ConfigFactory.parseString(backup.files().getOrDefault("identity/enrolment.conf", ""));
         for (String key : List.of("name", "cluster")) {
             String value = banyan.getString(key);
             boolean isSet = !value.isEmpty() && banyan.getValue(key).origin().resource() == null;
-            if (isSet && saved.hasPath(key) && !saved.getString(key).equals(value)) {
-                throw new IOException(file + " sets banyan." + key + " to " + value + ", but the backup has "
-                        + saved.getString(key) + "; change or remove that file");
+            if (isSet
+                    && backupIdentity.hasPath(key)
+                    && !backupIdentity.getString(key).equals(value)) {
+                throw new IOException(configFile + " sets banyan." + key + " to " + value + ", but the backup has "
+                        + backupIdentity.getString(key) + "; change or remove that file");
             }
         }
     }
 
     /** The backup's configuration, with the state directory and a default receive directory moved to the new place. */
     private String relocatedConfig() {
-        Path former = Path.of(backup.stateDirectory());
-        if (state.equals(former)) {
+        Path formerStateDirectory = Path.of(backup.stateDirectory());
+        if (stateDirectory.equals(formerStateDirectory)) {
             return backup.config();
         }
         return backup.config()
-                        .replace("\"" + former + '/', "\"" + state + '/')
-                        .replace(quoted(former.resolveSibling("received")), quoted(state.resolveSibling("received")))
-                + "\nbanyan.state-directory = " + quoted(state) + "\n";
+                        .replace("\"" + formerStateDirectory + '/', "\"" + stateDirectory + '/')
+                        .replace(
+                                quoted(formerStateDirectory.resolveSibling("received")),
+                                quoted(stateDirectory.resolveSibling("received")))
+                + "\nbanyan.state-directory = " + quoted(stateDirectory) + "\n";
     }
 
     private static String quoted(Path path) {
@@ -62,25 +66,27 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
 
     /** Saves the backup's configuration beside the existing one. Empty if equal, or if the directory is read-only. */
     Optional<Path> writeBeside() throws IOException {
-        if (RootAccess.read(file).equals(relocatedConfig()) || !Files.isWritable(file.resolveSibling("."))) {
+        if (RootAccess.read(configFile).equals(relocatedConfig())
+                || !Files.isWritable(configFile.resolveSibling("."))) {
             return Optional.empty();
         }
-        Path copy = file.resolveSibling(file.getFileName() + ".from-backup");
+        Path copy = configFile.resolveSibling(configFile.getFileName() + ".from-backup");
         SecretFiles.write(SecretFiles.Content.secret(copy, relocatedConfig()));
         return Optional.of(copy);
     }
 
     /** Writes the backup's configuration, and keeps a copy of the file that it replaces. */
     void write() throws IOException {
-        if (Files.exists(file)) {
+        if (Files.exists(configFile)) {
             SecretFiles.write(SecretFiles.Content.secret(
-                    file.resolveSibling(file.getFileName() + ".before-restore"), RootAccess.read(file)));
+                    configFile.resolveSibling(configFile.getFileName() + ".before-restore"),
+                    RootAccess.read(configFile)));
         }
         writeForNode(
-                file,
+                configFile,
                 relocatedConfig(),
                 backup.privateConfig() ? "rw-r-----" : "rw-r--r--",
-                created -> RootAccess.copyGroup(state, created));
+                created -> RootAccess.copyGroup(stateDirectory, created));
     }
 
     /** Restores the missing files among {@code credentials}, which maps {@code banyan.security} settings to paths. */
@@ -89,23 +95,28 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
             if (Files.notExists(credential.getValue())) {
                 String text = backup.credentials().get(credential.getKey());
                 if (text == null) {
-                    throw new IOException(file + " names the missing file " + credential.getValue()
+                    throw new IOException(configFile + " names the missing file " + credential.getValue()
                             + "; remove banyan.security there to use the backup's identity");
                 }
-                writeForNode(credential.getValue(), text, "rw-------", created -> RootAccess.copyOwner(state, created));
+                writeForNode(
+                        credential.getValue(),
+                        text,
+                        "rw-------",
+                        created -> RootAccess.copyOwner(stateDirectory, created));
             }
         }
     }
 
-    /** @param access makes the file readable by the node's user; applied only if the file belongs to root */
-    private void writeForNode(Path path, String text, String permissions, AtomicFile.Setup access) throws IOException {
+    /** @param grantAccess makes the file readable by the node's user; applied only if the file belongs to root */
+    private void writeForNode(Path path, String text, String permissions, AtomicFile.Setup grantAccess)
+            throws IOException {
         ServiceFiles.createParents(path);
         AtomicFile.at(path)
                 .withPermissions(permissions)
                 .withSetup(created -> {
                     ServiceFiles.makeUsableByNode(created, permissions);
                     if (UnixAttributes.uid(created) == 0) {
-                        access.apply(created);
+                        grantAccess.apply(created);
                     }
                 })
                 .write(text);

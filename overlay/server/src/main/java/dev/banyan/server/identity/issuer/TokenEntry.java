@@ -60,22 +60,23 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
         return expiresMillis != 0 && now.toEpochMilli() >= expiresMillis;
     }
 
-    public boolean isUsedUp(int used) {
-        return terms.uses() != 0 && used >= terms.uses();
+    public boolean isUsedUp(int useCount) {
+        return terms.uses() != 0 && useCount >= terms.uses();
     }
 
     boolean allows(String name) {
-        return terms.names().isEmpty() || terms.names().stream().anyMatch(entry -> matches(entry, name));
+        return terms.names().isEmpty() || terms.names().stream().anyMatch(allowedName -> matches(allowedName, name));
     }
 
     /** Whether {@code name} matches an entry of {@link Terms#names} that allows no name outside {@code pattern}. */
     boolean isLimitedTo(String pattern, String name) {
-        NodeNames outer = new NodeNames(List.of(pattern));
-        return terms.names().stream().anyMatch(entry -> matches(entry, name) && outer.contains(entry));
+        NodeNames namesInPattern = new NodeNames(List.of(pattern));
+        return terms.names().stream()
+                .anyMatch(allowedName -> matches(allowedName, name) && namesInPattern.contains(allowedName));
     }
 
-    private static boolean matches(String entry, String name) {
-        return Wildcards.matches(entry, CertificateNames.normalized(name));
+    private static boolean matches(String allowedName, String name) {
+        return Wildcards.matches(allowedName, CertificateNames.normalized(name));
     }
 
     /** Whether the token was made for exactly this name, rather than for a pattern or for all names. */

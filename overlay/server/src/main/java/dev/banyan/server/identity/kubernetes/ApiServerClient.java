@@ -56,7 +56,7 @@ public final class ApiServerClient implements KubernetesApi {
         return Files.readString(TOKEN_VOLUME.resolve("token")).strip();
     }
 
-    private static String server() throws IOException {
+    private static String serverUrl() throws IOException {
         String host = System.getenv("KUBERNETES_SERVICE_HOST");
         if (host == null) {
             throw new IOException("KUBERNETES_SERVICE_HOST is not set; this works only in a pod of the Helm chart");
@@ -76,10 +76,10 @@ public final class ApiServerClient implements KubernetesApi {
     }
 
     private ObjectNode request(String method, String path, @Nullable ObjectNode body) throws IOException {
-        String server = server();
+        String serverUrl = serverUrl();
         try {
             HttpsURLConnection connection =
-                    (HttpsURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);
+                    (HttpsURLConnection) URI.create(serverUrl + path).toURL().openConnection(Proxy.NO_PROXY);
             connection.setSSLSocketFactory(socketFactory());
             connection.setConnectTimeout(TIMEOUT_MILLIS);
             connection.setReadTimeout(TIMEOUT_MILLIS);
@@ -95,7 +95,7 @@ public final class ApiServerClient implements KubernetesApi {
                 }
             }
             if (connection.getResponseCode() == HttpsURLConnection.HTTP_UNAUTHORIZED) {
-                throw new UnauthorizedException(server + " does not accept the service account token");
+                throw new UnauthorizedException(serverUrl + " does not accept the service account token");
             }
             if (connection.getResponseCode() != HttpsURLConnection.HTTP_OK) {
                 // Omit the response body, because it may quote a Kubernetes Secret.
@@ -108,7 +108,7 @@ public final class ApiServerClient implements KubernetesApi {
             throw e;
         } catch (IOException | GeneralSecurityException e) {
             throw new IOException(
-                    method + " " + server + path + " failed: " + e.getMessage()
+                    method + " " + serverUrl + path + " failed: " + e.getMessage()
                             + "; check that the chart's objects exist, and that network policies let this pod reach the API server",
                     e);
         }

@@ -32,9 +32,9 @@ public record PodIdentity(String serviceAccount, String name, String machine) {
      */
     public static Optional<PodIdentity> of(String token, KubernetesApi api) throws IOException {
         JsonNode claims = claims(token);
-        JsonNode bound = claims.path("kubernetes.io");
+        JsonNode kubernetesClaims = claims.path("kubernetes.io");
         String subject = claims.path("sub").asText();
-        String pod = bound.at("/pod/name").asText();
+        String pod = kubernetesClaims.at("/pod/name").asText();
         if (!subject.startsWith(SUBJECT_PREFIX) || pod.isEmpty()) {
             return Optional.empty();
         }
@@ -43,10 +43,11 @@ public record PodIdentity(String serviceAccount, String name, String machine) {
         } catch (KubernetesApi.UnauthorizedException e) {
             return Optional.empty();
         }
-        String machine = bound.at("/node/name").asText();
+        String machine = kubernetesClaims.at("/node/name").asText();
         if (machine.isEmpty()) {
             // Tokens name the node only since Kubernetes 1.30.
-            machine = api.get("/api/v1/namespaces/" + bound.path("namespace").asText() + "/pods/" + pod)
+            machine = api.get("/api/v1/namespaces/"
+                            + kubernetesClaims.path("namespace").asText() + "/pods/" + pod)
                     .at("/spec/nodeName")
                     .asText();
         }

@@ -22,8 +22,9 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
 
     public static final Freshness UNUSABLE = new Freshness(0, 0, 0);
 
-    private static final List<String> PROHIBITING = List.of("no-store", "private", "no-cache");
-    private static final List<String> REVALIDATING = List.of("must-revalidate", "proxy-revalidate", "s-maxage");
+    private static final List<String> NO_CACHING_DIRECTIVES = List.of("no-store", "private", "no-cache");
+    private static final List<String> NO_STALE_USE_DIRECTIVES =
+            List.of("must-revalidate", "proxy-revalidate", "s-maxage");
 
     /** The heuristically cacheable statuses (RFC 9110, 15.1), and 304, which confirms a cached response. */
     private static final List<Integer> CACHEABLE_BY_DEFAULT = List.of(200, 203, 206, 301, 304, 308, 404, 410);
@@ -65,7 +66,7 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
                 || directives.containsKey("public")
                 || CACHEABLE_BY_DEFAULT.contains(response.status());
         if (!isCacheable
-                || PROHIBITING.stream().anyMatch(directives::containsKey)
+                || NO_CACHING_DIRECTIVES.stream().anyMatch(directives::containsKey)
                 || (directives.isEmpty() && response.headerElements("Pragma").contains("no-cache"))
                 || response.headerElements("Vary").contains("*")) {
             return UNUSABLE;
@@ -73,7 +74,7 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
         long generated = Math.min(
                 date, nowMillis - parseSecondsToMillis(response.header("Age").orElse("")));
         long stale = generated + lifetime.orElse(0L);
-        long expiry = REVALIDATING.stream().anyMatch(directives::containsKey)
+        long expiry = NO_STALE_USE_DIRECTIVES.stream().anyMatch(directives::containsKey)
                 ? stale
                 : Optional.ofNullable(directives.get("stale-if-error"))
                         .map(grace -> stale + grace)

@@ -12,7 +12,7 @@ public final class Loopback {
 
     /** Whether the {@code Host} header is a loopback address. Requiring this prevents DNS rebinding. */
     public static boolean hasLoopbackHost(HttpExchange exchange) {
-        return matches(exchange.header("Host").orElse(""));
+        return isLoopbackAuthority(exchange.header("Host").orElse(""));
     }
 
     /** Whether {@code authority} is localhost or 127.0.0.1, followed by this port. */
@@ -21,7 +21,7 @@ public final class Loopback {
     }
 
     /** Whether a host, with or without a port, is a loopback address. */
-    public static boolean matches(String authority) {
+    public static boolean isLoopbackAuthority(String authority) {
         return AUTHORITY.matcher(authority).matches();
     }
 

@@ -37,14 +37,14 @@ public record MirrorUsers(List<String> listed) {
         return listed.contains("*") ? Optional.empty() : refusal(exchange.clientUid(), subject);
     }
 
-    Optional<String> refusal(OptionalInt client, String subject) {
+    Optional<String> refusal(OptionalInt clientUid, String subject) {
         String rule = subject + " served only to root, the node's user and the users in banyan.mirror.users";
-        if (client.isEmpty()) {
+        if (clientUid.isEmpty()) {
             return Optional.of(
                     rule
                             + ", but this system does not report the client's user; set banyan.mirror.users = [\"*\"] to allow all local users");
         }
-        String uid = Integer.toUnsignedString(client.getAsInt());
+        String uid = Integer.toUnsignedString(clientUid.getAsInt());
         return ALWAYS_ALLOWED.contains(uid) || listed.stream().anyMatch(user -> hasUid(user, uid))
                 ? Optional.empty()
                 : Optional.of(rule + "; add the user " + uid + " there, and restart the node");

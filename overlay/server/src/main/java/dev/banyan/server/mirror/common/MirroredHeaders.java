@@ -27,7 +27,7 @@ public final class MirroredHeaders {
     public static final List<String> CONDITIONAL_FIELDS =
             List.of("If-None-Match", "If-Modified-Since", "If-Match", "If-Unmodified-Since", "Cache-Control", "Pragma");
 
-    public static final List<String> RANGE = List.of("Range", "If-Range");
+    public static final List<String> RANGE_FIELDS = List.of("Range", "If-Range");
 
     /** Every request field that does not match is a <i>selector</i>: it may authorize the client or select the content. */
     private static final Pattern NOT_SELECTORS = Pattern.compile(

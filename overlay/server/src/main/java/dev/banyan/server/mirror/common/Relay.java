@@ -12,7 +12,7 @@ public final class Relay {
     public static final int BUFFER_BYTES = 256 * 1024;
 
     /** The header fields that registry clients read. Cookies and connection options are omitted; the caller handles WWW-Authenticate. */
-    private static final List<String> FORWARDED = List.of(
+    private static final List<String> FORWARDED_HEADERS = List.of(
             "Content-Type",
             "Content-Encoding",
             "Content-Range",
@@ -35,19 +35,19 @@ public final class Relay {
      *
      * @throws IOException if either connection breaks; the response must then be aborted
      */
-    public static void send(HttpExchange exchange, OriginResponse answer) throws IOException {
-        for (String name : FORWARDED) {
-            List<String> values = answer.headers(name);
+    public static void send(HttpExchange exchange, OriginResponse response) throws IOException {
+        for (String name : FORWARDED_HEADERS) {
+            List<String> values = response.headers(name);
             if (!values.isEmpty()) {
                 exchange.responseHeaders().set(name, values);
             }
         }
 
-        exchange.respond(answer.status(), length(answer));
+        exchange.respond(response.status(), length(response));
         if (exchange.isHead()) {
             return;
         }
-        try (InputStream body = answer.body()) {
+        try (InputStream body = response.body()) {
             byte[] buffer = new byte[BUFFER_BYTES];
             for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
                 exchange.write(buffer, count);
@@ -56,7 +56,7 @@ public final class Relay {
     }
 
     /** The announced length of the body, or {@link HttpExchange#UNKNOWN_LENGTH}. */
-    public static long length(OriginResponse answer) {
-        return answer.contentLength().orElse(HttpExchange.UNKNOWN_LENGTH);
+    public static long length(OriginResponse response) {
+        return response.contentLength().orElse(HttpExchange.UNKNOWN_LENGTH);
     }
 }

@@ -88,9 +88,9 @@ public record StoredResponse(
         List<String> validators = Stream.of("ETag", "Last-Modified", "X-Linked-Etag")
                 .filter(name -> later.header(name).isPresent())
                 .toList();
-        boolean hasSameRules = later.headerLines("Cache-Control").isEmpty()
+        boolean hasSameCacheControl = later.headerLines("Cache-Control").isEmpty()
                 || later.headerElements("Cache-Control").equals(head.headerElements("Cache-Control"));
-        return hasSameRules
+        return hasSameCacheControl
                 && (!validators.isEmpty() || isNotModified || status != Status.OK)
                 && validators.stream()
                         .allMatch(name -> later.header(name)

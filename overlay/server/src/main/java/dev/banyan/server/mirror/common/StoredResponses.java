@@ -39,13 +39,13 @@ public final class StoredResponses {
     /** The limit on the total size of the bodies that are buffered while they are received. */
     private static final int BUFFERED_BYTES_MAX = 16 << 20;
 
-    private final Supplier<FetchRequests> downloads;
+    private final Supplier<FetchRequests> fetchRequests;
     private final Semaphore bufferBudget = new Semaphore(BUFFERED_BYTES_MAX);
     private long writeCount;
-    private boolean isFailing;
+    private boolean lastWriteFailed;
 
-    public StoredResponses(Supplier<FetchRequests> downloads) {
-        this.downloads = downloads;
+    public StoredResponses(Supplier<FetchRequests> fetchRequests) {
+        this.fetchRequests = fetchRequests;
     }
 
     public static String keyOf(OriginRequest request) {
@@ -75,7 +75,8 @@ public final class StoredResponses {
 
     private Optional<StoredResponse> read(OriginRequest request, String key) {
         try {
-            Optional<byte[]> start = new CacheEntries(downloads.get()).firstBytes(key, StoredResponse.LINE_BYTES_MAX);
+            Optional<byte[]> start =
+                    new CacheEntries(fetchRequests.get()).firstBytes(key, StoredResponse.LINE_BYTES_MAX);
             return start.isEmpty() ? Optional.empty() : Optional.of(StoredResponse.parse(start.get()));
         } catch (IOException | OverlayException e) {
             LOG.debug("cannot read the stored response of {}", request, e);
@@ -97,17 +98,17 @@ public final class StoredResponses {
             return;
         }
         try {
-            CacheEntries entries = new CacheEntries(downloads.get());
+            CacheEntries entries = new CacheEntries(fetchRequests.get());
             entries.replace(key, "mirror response", response.toCacheEntry(body));
-            isFailing = false;
+            lastWriteFailed = false;
             if (writeCount++ % WRITES_PER_TRIM == 0) {
                 entries.trim(KEY_PREFIX, COUNT_MAX - WRITES_PER_TRIM);
             }
         } catch (IOException | OverlayException e) {
-            if (!isFailing) {
+            if (!lastWriteFailed) {
                 LOG.warn("cannot store {} for an outage of its origin: {}", request, e.getMessage());
             }
-            isFailing = true;
+            lastWriteFailed = true;
         }
     }
 
@@ -143,24 +144,24 @@ public final class StoredResponses {
             try {
                 count = body.read(into, offset, length);
             } catch (IOException e) {
-                discard();
+                releaseBuffer();
                 throw e;
             }
             ByteArrayOutputStream recorded = buffer;
             int added = Math.max(0, count);
             if (recorded == null || recorded.size() + added > BODY_BYTES_MAX || !bufferBudget.tryAcquire(added)) {
-                discard();
+                releaseBuffer();
                 return count;
             }
             recorded.write(into, offset, added);
             if (bytes < 0 ? count < 0 : recorded.size() == bytes) {
                 store.accept(recorded.toByteArray());
-                discard();
+                releaseBuffer();
             }
             return count;
         }
 
-        private void discard() {
+        private void releaseBuffer() {
             if (buffer != null) {
                 bufferBudget.release(buffer.size());
                 buffer = null;
@@ -169,7 +170,7 @@ public final class StoredResponses {
 
         @Override
         public void close() throws IOException {
-            discard();
+            releaseBuffer();
             body.close();
         }
     }

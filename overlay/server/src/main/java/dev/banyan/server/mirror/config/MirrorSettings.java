@@ -76,9 +76,9 @@ public record MirrorSettings(
                                 + name + "'");
             }
         }
-        for (int taken : http.keySet()) {
-            if (taken == port || ports.containsKey(taken)) {
-                throw section.invalid("http", "port " + taken + " already serves a registry; choose another port");
+        for (int httpPort : http.keySet()) {
+            if (httpPort == port || ports.containsKey(httpPort)) {
+                throw section.invalid("http", "port " + httpPort + " already serves a registry; choose another port");
             }
         }
         return new MirrorSettings(
@@ -151,7 +151,7 @@ public record MirrorSettings(
         if (port > 0) {
             registries.values().forEach(registry -> found.put(registry, port));
         }
-        ports.forEach((own, registry) -> found.putIfAbsent(registry, own));
+        ports.forEach((dedicatedPort, registry) -> found.putIfAbsent(registry, dedicatedPort));
         return found;
     }
 
@@ -163,7 +163,7 @@ public record MirrorSettings(
         return all;
     }
 
-    public boolean isOn() {
+    public boolean hasRegistryPort() {
         return !registryPorts().isEmpty();
     }
 }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public record Registry(String name, URI base) {
     public static final String DOCKER_HUB = "docker.io";
 
-    private static final String API = "/v2";
+    private static final String API_PATH = "/v2";
     private static final Pattern HOST = Pattern.compile("([a-z0-9_.-]+|\\[[0-9a-f:.]+])(:[0-9]{1,5})?");
 
     /**
@@ -45,7 +45,7 @@ public record Registry(String name, URI base) {
         }
         if (schemeEnd < 0 && !path.isEmpty()) {
             throw new IllegalArgumentException("'" + text + "' is ambiguous; write https://" + host + path
-                    + " for a registry below that path, or NAME=https://" + host + API + path
+                    + " for a registry below that path, or NAME=https://" + host + API_PATH + path
                     + " for a project that caches the registry NAME");
         }
         String server = host.equals(DOCKER_HUB) ? "registry-1.docker.io" : host;
@@ -62,19 +62,21 @@ public record Registry(String name, URI base) {
 
     /** The URL of an API path, which starts with {@code /v2/} and may have a query. */
     public URI apiUrl(String path) {
-        return URI.create(base + (hasApiPath() ? path.substring(API.length()) : path));
+        return URI.create(base + (hasApiPath() ? path.substring(API_PATH.length()) : path));
     }
 
     /** The URL of the API's version check, at the {@code /v2/} root even if {@link #base} names a project below it. */
     public URI pingUrl() {
-        return hasApiPath() ? base.resolve(base.getRawPath().substring(0, apiIndex()) + API + "/") : apiUrl(API + "/");
+        return hasApiPath()
+                ? base.resolve(base.getRawPath().substring(0, apiIndex()) + API_PATH + "/")
+                : apiUrl(API_PATH + "/");
     }
 
     /** As {@link #apiUrl}, with {@code /extensions} inserted before {@code /v2}. */
     public URI extensionUrl(String path) {
-        int api = pingUrl().toString().length() - (API + "/").length();
+        int apiPathOffset = pingUrl().toString().length() - (API_PATH + "/").length();
         return URI.create(new StringBuilder(apiUrl(path).toString())
-                .insert(api, "/extensions")
+                .insert(apiPathOffset, "/extensions")
                 .toString());
     }
 
@@ -84,7 +86,7 @@ public record Registry(String name, URI base) {
     }
 
     private int apiIndex() {
-        return (base.getRawPath() + "/").indexOf(API + "/");
+        return (base.getRawPath() + "/").indexOf(API_PATH + "/");
     }
 
     /** Whether the server is the one that {@link #name} denotes, and not a cache in front of it. */

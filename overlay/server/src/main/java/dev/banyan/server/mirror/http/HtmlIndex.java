@@ -18,7 +18,7 @@ final class HtmlIndex {
     private static final int TAG_BYTES_MAX = 64 * 1024;
 
     private static final int HEXADECIMAL = 16;
-    private static final Pattern LINKING_TAG = Pattern.compile("(?i)<(?:a|(base))\\s");
+    private static final Pattern ANCHOR_OR_BASE_TAG = Pattern.compile("(?i)<(?:a|(base))\\s");
     private static final Pattern ATTRIBUTE =
             Pattern.compile("(?<=[\\s\"'])([\\w:-]++)\\s*=\\s*(\"[^\"]*\"|'[^']*'|[^\\s>]+)");
     private static final Pattern ENTITY =
@@ -70,8 +70,8 @@ final class HtmlIndex {
     }
 
     private String rewriteTag(String tag) {
-        Matcher name = LINKING_TAG.matcher(tag);
-        Optional<MatchResult> href = name.lookingAt() && tag.endsWith(">")
+        Matcher tagName = ANCHOR_OR_BASE_TAG.matcher(tag);
+        Optional<MatchResult> href = tagName.lookingAt() && tag.endsWith(">")
                 ? ATTRIBUTE
                         .matcher(tag)
                         .results()
@@ -81,18 +81,18 @@ final class HtmlIndex {
         if (href.isEmpty()) {
             return tag;
         }
-        String link = decode(href.get().group(2));
-        if (name.group(1) != null) {
+        String link = decodeAttributeValue(href.get().group(2));
+        if (tagName.group(1) != null) {
             base = hasBaseTag ? base : MirrorLinks.resolve(base, link).orElse(base);
             hasBaseTag = true;
             return tag;
         }
         return tag.substring(0, href.get().start(2))
-                + encode(translateLink.apply(base, link))
+                + encodeAttributeValue(translateLink.apply(base, link))
                 + tag.substring(href.get().end(2));
     }
 
-    private static String decode(String value) {
+    private static String decodeAttributeValue(String value) {
         boolean isQuoted = value.length() > 1 && (value.startsWith("\"") || value.startsWith("'"));
         byte[] bytes =
                 (isQuoted ? value.substring(1, value.length() - 1) : value).getBytes(StandardCharsets.ISO_8859_1);
@@ -115,7 +115,7 @@ final class HtmlIndex {
         };
     }
 
-    private static String encode(String link) {
+    private static String encodeAttributeValue(String link) {
         String value = '"' + link.replace("&", "&amp;").replace("\"", "&quot;") + '"';
         return new String(value.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }

@@ -36,11 +36,11 @@ final class HubHeadCache {
     }
 
     /** @param answer completes empty if the request fails or its response may not be reused */
-    private record CachedHead(RequestKind step, long startNanos, CompletableFuture<Optional<OriginResponse>> answer) {}
+    private record CachedHead(RequestKind kind, long startNanos, CompletableFuture<Optional<OriginResponse>> answer) {}
 
     private final Duration lifetime;
     private final LongSupplier nanoClock;
-    private final Map<String, CachedHead> checks = new LinkedHashMap<>();
+    private final Map<String, CachedHead> headsByKey = new LinkedHashMap<>();
 
     /** @param lifetime how long any response is reused; may be zero */
     HubHeadCache(Duration lifetime, LongSupplier nanoClock) {
@@ -49,50 +49,52 @@ final class HubHeadCache {
     }
 
     /** Returns a recent response, waits for that of a concurrent request, or sends the request. Reuse does not extend a lifetime. */
-    OriginResponse head(OriginRequest request, RequestKind step, OriginWait.Call head) throws OriginException {
+    OriginResponse head(OriginRequest request, RequestKind kind, OriginWait.Call head) throws OriginException {
         if (!HubFiles.isAtCommit(request.url())) {
             return head.send();
         }
         String key = Sha256.hex(request.url().toUri() + " " + request.headers());
-        CachedHead own = new CachedHead(step, nanoClock.getAsLong(), new CompletableFuture<>());
-        Optional<OriginResponse> known = findOrAdd(key, own).flatMap(CompletableFuture::join);
-        if (known.isPresent()) {
-            return known.get();
+        CachedHead candidate = new CachedHead(kind, nanoClock.getAsLong(), new CompletableFuture<>());
+        Optional<OriginResponse> cached = findOrAdd(key, candidate).flatMap(CompletableFuture::join);
+        if (cached.isPresent()) {
+            return cached.get();
         }
         try {
             OriginResponse answer = head.send();
             answer.close();
             // A 404 is cached too: a commit never gains a file, and clients ask for many optional files.
-            boolean isAllowed = answer.status() < Status.BAD_REQUEST
+            boolean isCacheable = answer.status() < Status.BAD_REQUEST
                     || (answer.status() == Status.NOT_FOUND
                             && answer.header("X-Repo-Commit").isPresent());
-            own.answer()
+            candidate
+                    .answer()
                     .complete(Optional.of(answer)
-                            .filter(_ -> isAllowed && HubFiles.isHubResponse(request, answer.responses())));
+                            .filter(_ -> isCacheable && HubFiles.isHubResponse(request, answer.responses())));
             return answer;
         } finally {
-            own.answer().complete(Optional.empty());
+            candidate.answer().complete(Optional.empty());
         }
     }
 
-    private synchronized Optional<CompletableFuture<Optional<OriginResponse>>> findOrAdd(String key, CachedHead own) {
-        CachedHead known = checks.get(key);
-        if (known != null) {
-            Optional<OriginResponse> answer = known.answer().getNow(Optional.empty());
-            Duration age = Duration.ofNanos(Math.max(0, own.startNanos() - known.startNanos()));
-            boolean isSigned = known.step() == RequestKind.HUB_CLIENT_HEAD
-                    && own.step() == RequestKind.HUB_CLIENT_GET
+    private synchronized Optional<CompletableFuture<Optional<OriginResponse>>> findOrAdd(
+            String key, CachedHead candidate) {
+        CachedHead cached = headsByKey.get(key);
+        if (cached != null) {
+            Optional<OriginResponse> answer = cached.answer().getNow(Optional.empty());
+            Duration age = Duration.ofNanos(Math.max(0, candidate.startNanos() - cached.startNanos()));
+            boolean isGetAfterRedirect = cached.kind() == RequestKind.HUB_CLIENT_HEAD
+                    && candidate.kind() == RequestKind.HUB_CLIENT_GET
                     && answer.filter(HubRedirect::isRedirectToFile).isPresent();
             if ((age.compareTo(lifetime) < 0
-                            && (answer.isPresent() || !known.answer().isDone()))
-                    || (isSigned && age.compareTo(SIGNED_URL_REUSE) < 0)) {
-                return Optional.of(known.answer());
+                            && (answer.isPresent() || !cached.answer().isDone()))
+                    || (isGetAfterRedirect && age.compareTo(SIGNED_URL_REUSE) < 0)) {
+                return Optional.of(cached.answer());
             }
         }
-        checks.remove(key);
-        checks.put(key, own);
-        if (checks.size() > ENTRIES_MAX) {
-            checks.remove(checks.keySet().iterator().next());
+        headsByKey.remove(key);
+        headsByKey.put(key, candidate);
+        if (headsByKey.size() > ENTRIES_MAX) {
+            headsByKey.remove(headsByKey.keySet().iterator().next());
         }
         return Optional.empty();
     }

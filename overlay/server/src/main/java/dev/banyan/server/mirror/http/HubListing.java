@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Removes Xet hashes from Hugging Face listings, so that clients use the mirror and not the hub's Xet storage. */
 final class HubListing {
-    private static final Pattern PATH = Pattern.compile("/api/(models|datasets|spaces|kernels)/.+/tree/");
+    private static final Pattern TREE_PATH = Pattern.compile("/api/(models|datasets|spaces|kernels)/.+/tree/");
     private static final Pattern PATHS_INFO = Pattern.compile(
             "/api/((models|datasets|spaces|kernels)(/[\\w.-]+){1,2}/paths-info/[^/]+|buckets(/[\\w.-]+){2}/paths-info)");
 
@@ -19,9 +19,9 @@ final class HubListing {
 
     private HubListing() {}
 
-    static boolean isListingPath(String path) {
+    static boolean needsXetHashRemoval(String path) {
         // The listings of buckets stay unchanged, because their files are available only from Xet.
-        return PATH.matcher(path).lookingAt() || (isPathsInfo(path) && !path.startsWith("/api/buckets/"));
+        return TREE_PATH.matcher(path).lookingAt() || (isPathsInfo(path) && !path.startsWith("/api/buckets/"));
     }
 
     /** Returns whether a POST to this percent-encoded path only lists files. */

@@ -30,10 +30,10 @@ final class HubRedirect {
     }
 
     static boolean isRedirectToFile(OriginResponse answer) {
-        return describesFile(answer.responses().getLast());
+        return hasFileMetadata(answer.responses().getLast());
     }
 
-    static boolean describesFile(ResponseHead response) {
+    static boolean hasFileMetadata(ResponseHead response) {
         return response.status() < Status.BAD_REQUEST
                 && Stream.of("Location", "X-Repo-Commit", "X-Linked-Etag")
                         .allMatch(name -> response.header(name).isPresent())

@@ -61,11 +61,11 @@ final class MirrorLinks {
      * @param host the {@code Host} field of the client's request
      */
     String translate(String host, HttpUrl page, String link) {
-        int hash = link.indexOf('#');
+        int fragmentStart = link.indexOf('#');
         return resolve(page, link)
-                .filter(url -> hash != 0 && url.credentials().isEmpty())
+                .filter(url -> fragmentStart != 0 && url.credentials().isEmpty())
                 .map(url -> mirrorUrlOf(host, url).orElseGet(() -> warnAndLinkDirectly(url))
-                        + (hash < 0 ? "" : link.substring(hash)))
+                        + (fragmentStart < 0 ? "" : link.substring(fragmentStart)))
                 .orElse(link);
     }
 

@@ -48,7 +48,7 @@ final class MirroredRequest {
     private static final int SHARED_BYTES_MIN = 64 * 1024;
 
     /** The group supplies content of unknown length only when it is complete, but clients wait as little as 10 s for the header. */
-    private static final Duration UNSIZED_WAIT = Duration.ofSeconds(5);
+    private static final Duration UNKNOWN_LENGTH_TIMEOUT = Duration.ofSeconds(5);
 
     /** A shorter range is not worth a wait for the shared download. */
     private static final int AWAITED_BYTES_MIN = 512 * 1024;
@@ -86,8 +86,8 @@ final class MirroredRequest {
     }
 
     @FunctionalInterface
-    private interface AnswerHandler {
-        void accept(OriginResponse answer) throws IOException;
+    private interface ResponseHandler {
+        void accept(OriginResponse originResponse) throws IOException;
     }
 
     /** @throws IOException if the origin does not respond, or the response must be aborted */
@@ -143,14 +143,14 @@ final class MirroredRequest {
                 || exchange.header("Range")
                         .flatMap(text -> ByteRange.parse(text, Long.MAX_VALUE))
                         .filter(range -> range.bytes() >= SHARED_BYTES_MIN
-                                || outageCopy.filter(OutageCopy::isOfSharedFile).isPresent())
+                                || outageCopy.filter(OutageCopy::hasSharedBody).isPresent())
                         .isPresent();
     }
 
     /** Returns the client's range fields, or else asks for gzip. Ranges and HEAD refer to the uncompressed file, as the group does. */
     private Map<String, String> rangeOrGzipFields() {
         if (response.index().isEmpty() && exchange.header("Range").isPresent()) {
-            return MirroredHeaders.ofRequest(exchange, MirroredHeaders.RANGE);
+            return MirroredHeaders.ofRequest(exchange, MirroredHeaders.RANGE_FIELDS);
         }
         return !exchange.isHead() && MirroredHeaders.acceptsGzip(exchange)
                 ? Map.of("Accept-Encoding", "gzip")
@@ -158,7 +158,7 @@ final class MirroredRequest {
     }
 
     /** Sends a request and passes the response to {@code next}, unless the origin is slow and a stored response is served instead. */
-    private void askOrigin(String method, Map<String, String> fields, AnswerHandler next) throws IOException {
+    private void askOrigin(String method, Map<String, String> fields, ResponseHandler next) throws IOException {
         Map<String, String> extra = response.conditions();
         extra.putAll(fields);
         extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Via")));
@@ -167,11 +167,11 @@ final class MirroredRequest {
         Optional<OriginResponse> received =
                 outageCopy.isPresent() ? mirror.originWait().await(call, outageCopy.get()) : Optional.of(call.send());
         if (received.isPresent()) {
-            try (OriginResponse answer = received.get()) {
+            try (OriginResponse originResponse = received.get()) {
                 // The handler has checked the requested server, but not the targets of redirects.
                 if (!mirror.rejectIfForbidden(
-                        exchange, answer.responses().stream().skip(1).map(ResponseHead::url))) {
-                    next.accept(answer);
+                        exchange, originResponse.responses().stream().skip(1).map(ResponseHead::url))) {
+                    next.accept(originResponse);
                 }
             }
         }
@@ -185,34 +185,34 @@ final class MirroredRequest {
         if (!method.equals("HEAD")) {
             return origin.send(request, method, extra);
         }
-        OriginWait.Call head = () -> origin.headUntil(request, extra, HubRedirect::describesFile);
+        OriginWait.Call head = () -> origin.headUntil(request, extra, HubRedirect::hasFileMetadata);
         boolean isPlain = extra.keySet().equals(Set.of("Via"));
-        OriginResponse answer =
+        OriginResponse originResponse =
                 isPlain ? mirror.hubChecks().head(request, HubHeadCache.RequestKind.of(exchange), head) : head.send();
-        if (!HubRedirect.isRedirectToFile(answer) || HubRedirect.sufficesFor(exchange)) {
-            return answer;
+        if (!HubRedirect.isRedirectToFile(originResponse) || HubRedirect.sufficesFor(exchange)) {
+            return originResponse;
         }
-        answer.close();
-        OriginResponse stored = origin.followRedirect(request, answer, "HEAD", extra);
-        if (stored.status() != Status.FORBIDDEN || exchange.isHead()) {
-            return stored;
+        originResponse.close();
+        OriginResponse redirected = origin.followRedirect(request, originResponse, "HEAD", extra);
+        if (redirected.status() != Status.FORBIDDEN || exchange.isHead()) {
+            return redirected;
         }
-        stored.close();
+        redirected.close();
         extra.putAll(FIRST_BYTE);
-        return origin.followRedirect(request, answer, "GET", extra);
+        return origin.followRedirect(request, originResponse, "GET", extra);
     }
 
     /** Serves a hub's file from the group, however small: a repository's files belong together, and the hub limits the request rate. */
-    private void onHubHead(OriginResponse answer) throws IOException {
-        isHubFile = (answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT)
-                && HubFiles.isHubResponse(request, answer.responses());
+    private void onHubHead(OriginResponse originResponse) throws IOException {
+        isHubFile = (originResponse.status() == Status.OK || originResponse.status() == Status.PARTIAL_CONTENT)
+                && HubFiles.isHubResponse(request, originResponse.responses());
         if (isHubFile) {
-            answer.close();
-            outageCopy.ifPresent(known -> known.withdrawIfOutdated(answer));
-            OriginContent offered = offered(answer);
+            originResponse.close();
+            outageCopy.ifPresent(copy -> copy.invalidateIfOutdated(originResponse));
+            OriginContent offered = offeredContent(originResponse);
             isHubFile = offered.cacheKey().isPresent();
             if (isHubFile && offered.bytes() > 0) {
-                serveShared(answer, offered, offered.cacheKey().orElseThrow());
+                serveShared(originResponse, offered, offered.cacheKey().orElseThrow());
             }
         }
     }
@@ -222,41 +222,43 @@ final class MirroredRequest {
      * private content. A hub's digest is therefore the cache key only for users who may read the cache, or if a preload
      * of the same commit has pinned the content.
      */
-    private OriginContent offered(OriginResponse answer) throws IOException {
-        OriginContent plain = origin.contentOfferedBy(request, answer);
-        OriginContent linked = origin.identifyByHubDigest(plain, answer);
-        String digest = linked.request().digest().orElse(null);
+    private OriginContent offeredContent(OriginResponse originResponse) throws IOException {
+        OriginContent plain = origin.contentOfferedBy(request, originResponse);
+        OriginContent byDigest = origin.identifyByHubDigest(plain, originResponse);
+        String digest = byDigest.request().digest().orElse(null);
         if (digest == null) {
             return plain;
         }
-        String commit = HubFiles.commitOf(linked.request().url()).orElseThrow();
+        String commit = HubFiles.commitOf(byDigest.request().url()).orElseThrow();
         boolean isPinned = mirror.resources()
-                .store()
+                .contentCache()
                 .filter(cache -> cache.pins().isPinned(cache.path(digest), commit))
                 .isPresent();
-        return isPinned || mirror.users().refusal(exchange, "cached files are").isEmpty() ? linked : plain;
+        return isPinned || mirror.users().refusal(exchange, "cached files are").isEmpty() ? byDigest : plain;
     }
 
-    private void onResponse(OriginResponse answer) throws IOException {
-        if (exchange.isHead() && HubRedirect.isRedirectToFile(answer)) {
-            outageCopy.ifPresent(known -> known.withdrawIfLinkChanged(answer));
-            HubRedirect.send(answer, response);
+    private void onResponse(OriginResponse originResponse) throws IOException {
+        if (exchange.isHead() && HubRedirect.isRedirectToFile(originResponse)) {
+            outageCopy.ifPresent(copy -> copy.invalidateIfLinkChanged(originResponse));
+            HubRedirect.send(originResponse, response);
             return;
         }
         // Signed URLs are often valid for GET only.
-        if (exchange.isHead() && answer.status() == Status.FORBIDDEN) {
+        if (exchange.isHead() && originResponse.status() == Status.FORBIDDEN) {
             askOrigin("GET", FIRST_BYTE, this::onProbe);
         }
-        boolean isOutage = answer.status() >= ResponseHead.SERVER_ERROR && Status.isOutage(answer.status());
+        boolean isOutage =
+                originResponse.status() >= ResponseHead.SERVER_ERROR && Status.isOutage(originResponse.status());
         if (!exchange.isCommitted() && !(isOutage && serveOutageCopy())) {
-            relay(answer, answer.body());
+            relay(originResponse, originResponse.body());
         }
     }
 
-    private void relay(OriginResponse answer, InputStream body) throws IOException {
-        exchange.responseHeaders().set("Content-Range", answer.headers("Content-Range"));
-        try (InputStream kept = outageCopy.isPresent() ? outageCopy.get().storeWhileRelaying(answer, body) : body) {
-            response.send(MirroredHeaders.ofResponse(answer), Relay.length(answer), kept);
+    private void relay(OriginResponse originResponse, InputStream body) throws IOException {
+        exchange.responseHeaders().set("Content-Range", originResponse.headers("Content-Range"));
+        try (InputStream kept =
+                outageCopy.isPresent() ? outageCopy.get().storeWhileRelaying(originResponse, body) : body) {
+            response.send(MirroredHeaders.ofResponse(originResponse), Relay.length(originResponse), kept);
         }
     }
 
@@ -265,8 +267,8 @@ final class MirroredRequest {
         if (FINAL_STATUSES.contains(probe.status())) {
             relay(probe, probe.body());
         } else if (probe.status() == Status.OK || probe.status() == Status.PARTIAL_CONTENT) {
-            outageCopy.ifPresent(known -> known.withdrawIfOutdated(probe));
-            serveProbed(probe, offered(probe));
+            outageCopy.ifPresent(copy -> copy.invalidateIfOutdated(probe));
+            serveProbed(probe, offeredContent(probe));
         }
     }
 
@@ -285,9 +287,9 @@ final class MirroredRequest {
             serveShared(probe, offered, offered.cacheKey().orElseThrow());
         } else if (probe.status() == Status.OK && !isSmallerCompressed(probe, offered)) {
             InputStream body = new BufferedInputStream(probe.body());
-            Optional<String> unsized = offered.representation().unsizedCacheKey();
-            if (unsized.isPresent() && MirroredResponse.peek(body, SHARED_BYTES_MIN) == SHARED_BYTES_MIN) {
-                serveShared(probe, offered, unsized.get());
+            Optional<String> unknownLengthKey = offered.representation().unsizedCacheKey();
+            if (unknownLengthKey.isPresent() && MirroredResponse.peek(body, SHARED_BYTES_MIN) == SHARED_BYTES_MIN) {
+                serveShared(probe, offered, unknownLengthKey.get());
             }
             // A body of one byte may be the requested range, sent with the status 200.
             if (!exchange.isCommitted() && MirroredResponse.peek(body, 2) != 1) {
@@ -323,7 +325,7 @@ final class MirroredRequest {
 
     private boolean fitsIntoCache(OriginContent offered) {
         return mirror.resources()
-                .store()
+                .contentCache()
                 .filter(cache -> cache.space().fitsLimit(offered.bytes()))
                 .isPresent();
     }
@@ -339,14 +341,14 @@ final class MirroredRequest {
                 && demand.awaitWantsWholeFile(System.nanoTime());
     }
 
-    private byte[] fetchLeadBytes(long from) throws IOException {
+    private byte[] fetchRangeStart(long from) throws IOException {
         ByteRange lead = new ByteRange(from, from + AwaitedRange.LEAD_BYTES);
-        try (OriginResponse answer = origin.send(request, "GET", Map.of("Range", lead.rangeHeader()))) {
-            if (answer.status() != Status.PARTIAL_CONTENT
-                    || !answer.header("Content-Range").orElse("").startsWith("bytes " + from + "-")) {
+        try (OriginResponse originResponse = origin.send(request, "GET", Map.of("Range", lead.rangeHeader()))) {
+            if (originResponse.status() != Status.PARTIAL_CONTENT
+                    || !originResponse.header("Content-Range").orElse("").startsWith("bytes " + from + "-")) {
                 throw new IOException("the shared download has not reached the range");
             }
-            return answer.body().readNBytes(AwaitedRange.LEAD_BYTES);
+            return originResponse.body().readNBytes(AwaitedRange.LEAD_BYTES);
         }
     }
 
@@ -362,22 +364,22 @@ final class MirroredRequest {
             }
             FetchedContent content = fetch(offered);
             // Content of unknown length needs no comparison, because it can come only from its own cache entry.
-            boolean isOffered = offered.bytes() == OriginContent.UNKNOWN_LENGTH
+            boolean matchesOffered = offered.bytes() == OriginContent.UNKNOWN_LENGTH
                     || FetchResult.matches(content, offered.representation());
-            if (content.bypassReason().isPresent() || !isOffered) {
+            if (content.bypassReason().isPresent() || !matchesOffered) {
                 return;
             }
             long from =
                     response.range(head, content.bytes()).map(ByteRange::from).orElse(0L);
-            boolean isAhead = from > content.available();
-            if (!isAhead || isWorthAwaiting(offered, range, demand)) {
-                outageCopy.ifPresent(known -> known.storeShared(probe, key));
+            boolean isAheadOfDownload = from > content.available();
+            if (!isAheadOfDownload || isWorthAwaiting(offered, range, demand)) {
+                outageCopy.ifPresent(copy -> copy.storeShared(probe, key));
                 response.send(
                         head,
                         content,
                         0,
-                        body -> isAhead
-                                ? new AwaitedRange(body, () -> fetchLeadBytes(from), AwaitedRange.BYTE_INTERVAL)
+                        body -> isAheadOfDownload
+                                ? new AwaitedRange(body, () -> fetchRangeStart(from), AwaitedRange.BYTE_INTERVAL)
                                 : body);
             }
         } catch (IOException | ExecutionException | OverlayException e) {
@@ -398,7 +400,9 @@ final class MirroredRequest {
         try {
             CompletableFuture.anyOf(content, exchange.disconnected().toCompletableFuture())
                     .get(
-                            offered.bytes() == OriginContent.UNKNOWN_LENGTH ? UNSIZED_WAIT.toNanos() : Long.MAX_VALUE,
+                            offered.bytes() == OriginContent.UNKNOWN_LENGTH
+                                    ? UNKNOWN_LENGTH_TIMEOUT.toNanos()
+                                    : Long.MAX_VALUE,
                             TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new IOException("its length is unknown, and its shared download is not complete yet", e);

@@ -27,7 +27,7 @@ import java.util.zip.GZIPInputStream;
  * @param index the kind of package index that the client expects, whose links are rewritten; empty for an ordinary file
  */
 record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<PackageIndex> index) {
-    private static final List<String> STALE_AFTER_REWRITE =
+    private static final List<String> FIELDS_STALE_AFTER_REWRITE =
             List.of("Content-Encoding", "Accept-Ranges", "X-Checksum-Sha1", "X-Checksum-Sha256", "X-Checksum-Md5");
 
     /** Returns a mutable map of the client's preconditions, in terms of the origin's validators. */
@@ -68,9 +68,9 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
     void send(ResponseHead head, FetchedContent content, long offset, UnaryOperator<InputStream> filter)
             throws IOException {
         long bytes = content.bytes() - offset;
-        Optional<ByteRange> asked = range(head, bytes);
-        ByteRange range = asked.orElse(new ByteRange(0, bytes));
-        if (asked.isPresent() && !range.isSatisfiable()) {
+        Optional<ByteRange> requested = range(head, bytes);
+        ByteRange range = requested.orElse(new ByteRange(0, bytes));
+        if (requested.isPresent() && !range.isSatisfiable()) {
             exchange.responseHeaders().set("Content-Range", range.contentRangeHeader(bytes));
             exchange.respond(Status.RANGE_NOT_SATISFIABLE, 0);
             return;
@@ -80,8 +80,9 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             peek(body, 1);
             exchange.responseHeaders()
                     .set(MirroredHeaders.SOURCE, content.from().name());
-            asked.ifPresent(part -> exchange.responseHeaders().set("Content-Range", part.contentRangeHeader(bytes)));
-            send(asked.isPresent() ? head.withStatus(Status.PARTIAL_CONTENT) : head, range.bytes(), body);
+            requested.ifPresent(
+                    part -> exchange.responseHeaders().set("Content-Range", part.contentRangeHeader(bytes)));
+            send(requested.isPresent() ? head.withStatus(Status.PARTIAL_CONTENT) : head, range.bytes(), body);
         }
     }
 
@@ -123,7 +124,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             throw new IOException(
                     "the index " + head.url() + " has the encoding '" + encoding + "', which was not requested");
         }
-        STALE_AFTER_REWRITE.forEach(exchange.responseHeaders()::remove);
+        FIELDS_STALE_AFTER_REWRITE.forEach(exchange.responseHeaders()::remove);
         exchange.respond(head.status(), HttpExchange.UNKNOWN_LENGTH);
         if (exchange.isHead()) {
             return;
@@ -158,11 +159,12 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
         }
         fields.remove("Link");
         ResponseHead.nextPage(head.headerLines("Link"))
-                .ifPresent(link -> fields.set("Link", "<" + nextPage(head.url(), link) + ">; rel=\"next\""));
+                .ifPresent(
+                        link -> fields.set("Link", "<" + translateNextPageLink(head.url(), link) + ">; rel=\"next\""));
     }
 
     /** An origin that is itself a mirror may link to the same path at its upstream server. Such a link is pointed at this mirror. */
-    private String nextPage(HttpUrl page, String link) {
+    private String translateNextPageLink(HttpUrl page, String link) {
         int samePath = link.indexOf(exchange.uri().getRawPath() + "?");
         return MirrorLinks.resolve(page, link)
                 .flatMap(url -> links.mirrorUrlOf(host(), url))

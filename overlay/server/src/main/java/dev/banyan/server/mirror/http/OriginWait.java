@@ -44,7 +44,7 @@ final class OriginWait {
     private final Executor threads;
     private final AtomicInteger overdueCount = new AtomicInteger();
     private final AtomicLong responseCount = new AtomicLong();
-    private volatile long sentNanos;
+    private volatile long lastSentNanos;
 
     /** When a request last timed out or found the origin silent, unless the origin has responded since. */
     private volatile OptionalLong failedNanos = OptionalLong.empty();
@@ -56,11 +56,11 @@ final class OriginWait {
     /** Returns the origin's response; empty if {@code copy} has served the stored response instead. */
     Optional<OriginResponse> await(Call call, OutageCopy copy) throws IOException {
         boolean isAtLimit =
-                overdueCount.get() >= OVERDUE_MAX && System.nanoTime() - sentNanos < RETRY_INTERVAL.toNanos();
-        if (isAtLimit && serveCopyIfAllowed(copy)) {
+                overdueCount.get() >= OVERDUE_MAX && System.nanoTime() - lastSentNanos < RETRY_INTERVAL.toNanos();
+        if (isAtLimit && serveStoredIfAllowed(copy)) {
             return Optional.empty();
         }
-        sentNanos = System.nanoTime();
+        lastSentNanos = System.nanoTime();
         long responsesBefore = responseCount.get();
         CompletableFuture<OriginResponse> answer = new CompletableFuture<>();
         try {
@@ -68,13 +68,13 @@ final class OriginWait {
         } catch (RejectedExecutionException e) {
             run(call, answer);
         }
-        boolean isTaken = false;
+        boolean isResponseUsed = false;
         try {
             boolean isPrompt = arrivesWithin(answer, isDown() ? TIMEOUT_IN_OUTAGE : TIMEOUT);
             if (!isPrompt && !isAtLimit) {
                 overdueCount.incrementAndGet();
                 var _ = answer.whenComplete((_, _) -> overdueCount.decrementAndGet());
-                if (serveCopyIfAllowed(copy)) {
+                if (serveStoredIfAllowed(copy)) {
                     return Optional.empty();
                 }
             }
@@ -84,15 +84,15 @@ final class OriginWait {
                     return Optional.empty();
                 }
             }
-            isTaken = true;
+            isResponseUsed = true;
             return Optional.of(answer.join());
         } catch (CompletionException e) {
             throw OriginException.findIn(e).orElseThrow(() -> e);
         } finally {
-            if (!isTaken) {
+            if (!isResponseUsed) {
                 var _ = answer.thenAccept(late -> {
                     late.close();
-                    copy.withdrawIfOutdated(late);
+                    copy.invalidateIfOutdated(late);
                 });
             }
         }
@@ -104,7 +104,7 @@ final class OriginWait {
                 .join();
     }
 
-    private boolean serveCopyIfAllowed(OutageCopy copy) throws IOException {
+    private boolean serveStoredIfAllowed(OutageCopy copy) throws IOException {
         return isDown() ? copy.serve() : copy.serveFresh();
     }
 

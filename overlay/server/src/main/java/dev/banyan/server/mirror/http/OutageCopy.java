@@ -51,7 +51,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         boolean isAnonymous = request.url().query().stream().allMatch(LISTING_FLAGS.asMatchPredicate())
                 && request.headers().keySet().stream().allMatch("Accept"::equalsIgnoreCase)
                 && !mirror.resources().hasClientCertificate(request.url());
-        return isAnonymous && mirror.resources().store().isPresent()
+        return isAnonymous && mirror.resources().contentCache().isPresent()
                 ? Optional.of(new OutageCopy(request, response, mirror))
                 : Optional.empty();
     }
@@ -61,35 +61,35 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     }
 
     /** Whether the stored response's body is a file that the group shares, rather than stored inline. */
-    boolean isOfSharedFile() {
-        return readStored().filter(known -> !known.contentKey().isEmpty()).isPresent();
+    boolean hasSharedBody() {
+        return readStored().filter(stored -> !stored.contentKey().isEmpty()).isPresent();
     }
 
     /** Invalidates the stored response, unless {@code answer} confirms it or is inconclusive. Thread-safe. */
-    void withdrawIfOutdated(OriginResponse answer) {
+    void invalidateIfOutdated(OriginResponse answer) {
         int status = answer.status();
         if (ResponseHead.isTransient(status) || REQUEST_ERRORS.contains(status)) {
             return;
         }
         long now = System.currentTimeMillis();
-        boolean isAllowed = (STORED_STATUSES.contains(status) || CONFIRMING_STATUSES.contains(status))
+        boolean isStorable = (STORED_STATUSES.contains(status) || CONFIRMING_STATUSES.contains(status))
                 && freshness(answer, now).isUsableAt(now);
-        boolean withdraws = readStored()
-                .map(known -> known.freshness().isUsableAt(now)
-                        && !(isAllowed && known.isConfirmedBy(MirroredHeaders.ofResponse(answer))))
-                .orElse(!isAllowed);
-        if (withdraws) {
+        boolean invalidates = readStored()
+                .map(stored -> stored.freshness().isUsableAt(now)
+                        && !(isStorable && stored.isConfirmedBy(MirroredHeaders.ofResponse(answer))))
+                .orElse(!isStorable);
+        if (invalidates) {
             mirror.stored().withdraw(request, now);
         }
     }
 
-    /** Like {@link #withdrawIfOutdated}, for a {@link HubRedirect} that was not followed. */
-    void withdrawIfLinkChanged(OriginResponse redirect) {
+    /** Like {@link #invalidateIfOutdated}, for a {@link HubRedirect} that was not followed. */
+    void invalidateIfLinkChanged(OriginResponse redirect) {
         if (readStored()
-                .filter(known ->
-                        !redirect.headers("X-Linked-Etag").equals(known.fields().get("X-Linked-Etag")))
+                .filter(stored -> !redirect.headers("X-Linked-Etag")
+                        .equals(stored.fields().get("X-Linked-Etag")))
                 .isPresent()) {
-            withdrawIfOutdated(redirect);
+            invalidateIfOutdated(redirect);
         }
     }
 
@@ -111,19 +111,19 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     /** Returns the body of a relayed response, which is stored as it is read. */
     InputStream storeWhileRelaying(OriginResponse answer, InputStream body) {
         // If only the closing of the connection ends the body, truncation cannot be detected.
-        boolean hasEnd = answer.contentLength().isPresent()
+        boolean hasFraming = answer.contentLength().isPresent()
                 || answer.header("Transfer-Encoding").isPresent();
         // Some servers send a range with the status 200 and no Content-Range.
         boolean mayBePart = response.exchange().header("Range").isPresent();
         return prepareUpdate(answer, answer.status(), "")
-                .filter(_ -> hasEnd && !mayBePart && !response.exchange().isHead())
+                .filter(_ -> hasFraming && !mayBePart && !response.exchange().isHead())
                 .map(update -> mirror.stored().putWhenRead(request, update, body, Relay.length(answer)))
                 .orElse(body);
     }
 
     /** Invalidates an outdated response, and returns the one to store; empty if none may or need be stored. */
     private Optional<StoredResponse> prepareUpdate(OriginResponse answer, int status, String contentKey) {
-        withdrawIfOutdated(answer);
+        invalidateIfOutdated(answer);
         long now = System.currentTimeMillis();
         Freshness freshness = freshness(answer, now);
         if (!STORED_STATUSES.contains(status) || !freshness.isUsableAt(now) || clientDemands("no-store")) {
@@ -133,9 +133,9 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         // Only a cache key proves that the body is unchanged.
         boolean isCurrent = !contentKey.isEmpty()
                 && readStored()
-                        .filter(known -> known.contentKey().equals(contentKey)
-                                && known.freshness().isUsableAt(now + REFRESH_INTERVAL.toMillis())
-                                && now - known.receivedMillis() < REFRESH_INTERVAL.toMillis())
+                        .filter(stored -> stored.contentKey().equals(contentKey)
+                                && stored.freshness().isUsableAt(now + REFRESH_INTERVAL.toMillis())
+                                && now - stored.receivedMillis() < REFRESH_INTERVAL.toMillis())
                         .isPresent();
         return isCurrent ? Optional.empty() : Optional.of(StoredResponse.of(head, now, freshness, contentKey));
     }
@@ -149,7 +149,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         return !clientDemands("max-age")
                 && !clientDemands("min-fresh")
                 && readStored()
-                        .filter(known -> known.freshness().isFreshAt(System.currentTimeMillis()))
+                        .filter(stored -> stored.freshness().isFreshAt(System.currentTimeMillis()))
                         .isPresent()
                 && serve();
     }
@@ -175,15 +175,15 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     }
 
     private FetchedContent cached(String key) {
-        return mirror.group().get().cached(key).toCompletableFuture().join();
+        return mirror.group().get().fetchCached(key).toCompletableFuture().join();
     }
 
     private boolean send(FetchedContent entry, Map<String, String> conditions) throws IOException {
-        byte[] start;
+        byte[] firstBytes;
         try (InputStream in = entry.stream(0)) {
-            start = in.readNBytes(StoredResponse.LINE_BYTES_MAX);
+            firstBytes = in.readNBytes(StoredResponse.LINE_BYTES_MAX);
         }
-        StoredResponse stored = StoredResponse.parse(start);
+        StoredResponse stored = StoredResponse.parse(firstBytes);
         long now = System.currentTimeMillis();
         if (!stored.freshness().isUsableAt(now) || mirror.stored().isWithdrawn(request, stored)) {
             return false;
@@ -201,7 +201,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
             response.send(
                     head.withStatus(Status.NOT_MODIFIED), HttpExchange.UNKNOWN_LENGTH, InputStream.nullInputStream());
         } else if (isInline) {
-            response.send(head, entry, StoredResponse.bodyOffset(start));
+            response.send(head, entry, StoredResponse.bodyOffset(firstBytes));
         } else {
             FetchedContent body = cached(stored.contentKey());
             if (body.bytes() == 0) {

@@ -34,7 +34,7 @@ enum PackageIndex {
     private static final Pattern NPM_AGENT = Pattern.compile("(?i)\\b(p?npm|yarn|bun)/");
     private static final Pattern NPM_7_OR_LATER = Pattern.compile("npm/([7-9]|\\d{2,})\\.");
     private static final Pattern NPM_FILE = Pattern.compile("\\.tgz$|/-/(?!packages/npm/)");
-    private static final Pattern JSON_LINK = Pattern.compile("/files/\\d+/url|(/versions/[^/]+)?/dist/tarball");
+    private static final Pattern LINK_JSON_POINTER = Pattern.compile("/files/\\d+/url|(/versions/[^/]+)?/dist/tarball");
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
@@ -46,7 +46,7 @@ enum PackageIndex {
     static Optional<PackageIndex> requestedBy(HttpExchange exchange, HttpUrl url) {
         String accept = String.join(",", exchange.headers("Accept"));
         String agent = exchange.header("User-Agent").orElse("");
-        if (HubListing.isListingPath(exchange.uri().getRawPath())) {
+        if (HubListing.needsXetHashRemoval(exchange.uri().getRawPath())) {
             return Optional.of(HUB);
         }
         if (accept.contains("application/vnd.pypi.simple.")
@@ -75,25 +75,29 @@ enum PackageIndex {
     }
 
     /** Copies the decoded body with translated links, and closes neither stream. */
-    void rewrite(ResponseHead response, InputStream body, OutputStream out, BiFunction<HttpUrl, String, String> links)
+    void rewrite(
+            ResponseHead response,
+            InputStream body,
+            OutputStream out,
+            BiFunction<HttpUrl, String, String> translateLink)
             throws IOException {
         if (this == HUB) {
             out.write(HubListing.withoutXetHashes(body));
         } else if (hasType(response, "json")) {
-            rewriteJson(body, out, link -> links.apply(response.url(), link));
+            rewriteJson(body, out, link -> translateLink.apply(response.url(), link));
         } else {
-            new HtmlIndex(response.url(), links).rewrite(body, out);
+            new HtmlIndex(response.url(), translateLink).rewrite(body, out);
         }
     }
 
     /** Rewrites links while streaming, because the metadata of some packages has tens of megabytes. */
-    private static void rewriteJson(InputStream body, OutputStream out, UnaryOperator<String> links)
+    private static void rewriteJson(InputStream body, OutputStream out, UnaryOperator<String> translateLink)
             throws IOException {
         try (JsonParser parser = JSON.createParser(body);
                 JsonGenerator generator = JSON.createGenerator(out)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.VALUE_STRING && isAtLink(parser)) {
-                    generator.writeString(links.apply(parser.getText()));
+                    generator.writeString(translateLink.apply(parser.getText()));
                 } else if (token.isNumeric()) {
                     generator.writeNumber(parser.getText());
                 } else {
@@ -105,7 +109,7 @@ enum PackageIndex {
 
     private static boolean isAtLink(JsonParser parser) throws IOException {
         return ("url".equals(parser.currentName()) || "tarball".equals(parser.currentName()))
-                && JSON_LINK
+                && LINK_JSON_POINTER
                         .matcher(parser.getParsingContext().pathAsPointer().toString())
                         .matches();
     }

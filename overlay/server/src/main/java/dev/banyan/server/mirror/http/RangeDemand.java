@@ -49,12 +49,12 @@ final class RangeDemand {
     static final class FileRequests {
         private final long thresholdBytes;
         private final long createdNanos;
-        private final CountDownLatch whole = new CountDownLatch(1);
+        private final CountDownLatch wholeFileWanted = new CountDownLatch(1);
 
         /** The ends of the ranges after the first gap, by offset. */
         private final NavigableMap<Long, Long> afterGap = new TreeMap<>();
 
-        private long coveredBytes;
+        private long coveredPrefixBytes;
 
         /** Guarded by the enclosing RangeDemand. */
         private long usedNanos;
@@ -66,11 +66,12 @@ final class RangeDemand {
 
         synchronized void add(ByteRange range) {
             afterGap.merge(range.from(), range.to(), Math::max);
-            while (!afterGap.isEmpty() && afterGap.firstKey() <= coveredBytes) {
-                coveredBytes = Math.max(coveredBytes, afterGap.pollFirstEntry().getValue());
+            while (!afterGap.isEmpty() && afterGap.firstKey() <= coveredPrefixBytes) {
+                coveredPrefixBytes =
+                        Math.max(coveredPrefixBytes, afterGap.pollFirstEntry().getValue());
             }
-            if (coveredBytes >= thresholdBytes) {
-                whole.countDown();
+            if (coveredPrefixBytes >= thresholdBytes) {
+                wholeFileWanted.countDown();
                 afterGap.clear();
             } else if (afterGap.size() > RANGES_AFTER_GAP_MAX) {
                 afterGap.pollLastEntry();
@@ -78,12 +79,12 @@ final class RangeDemand {
         }
 
         boolean wantsWholeFile() {
-            return whole.getCount() == 0;
+            return wholeFileWanted.getCount() == 0;
         }
 
         /** Like {@link #wantsWholeFile}, but waits for the requests that were sent together with the first. */
         boolean awaitWantsWholeFile(long nowNanos) throws InterruptedException {
-            return whole.await(createdNanos + ARRIVAL_SPREAD.toNanos() - nowNanos, TimeUnit.NANOSECONDS);
+            return wholeFileWanted.await(createdNanos + ARRIVAL_SPREAD.toNanos() - nowNanos, TimeUnit.NANOSECONDS);
         }
     }
 }

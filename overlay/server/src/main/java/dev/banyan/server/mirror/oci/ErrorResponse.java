@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Error responses in the format of the OCI distribution specification. */
 public final class ErrorResponse {
-    private static final Map<Integer, String> CODES = Map.of(
+    private static final Map<Integer, String> CODES_BY_STATUS = Map.of(
             Status.UNAUTHORIZED, "UNAUTHORIZED",
             Status.FORBIDDEN, "DENIED",
             Status.RANGE_NOT_SATISFIABLE, "SIZE_INVALID",
@@ -34,10 +34,14 @@ public final class ErrorResponse {
     /** Sends an error with the usual code for its status. */
     public static void send(Exchange exchange, int status, String message) throws IOException {
         boolean isManifest = exchange.uri().getPath().matches(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
-        String missing = isManifest ? "MANIFEST_UNKNOWN" : "BLOB_UNKNOWN";
+        String notFoundCode = isManifest ? "MANIFEST_UNKNOWN" : "BLOB_UNKNOWN";
         // Below status 500, the specification allows only its own codes, which do not include UNKNOWN.
-        String other = status < Status.INTERNAL_SERVER_ERROR ? "UNSUPPORTED" : "UNKNOWN";
-        send(exchange, status, status == Status.NOT_FOUND ? missing : CODES.getOrDefault(status, other), message);
+        String fallbackCode = status < Status.INTERNAL_SERVER_ERROR ? "UNSUPPORTED" : "UNKNOWN";
+        send(
+                exchange,
+                status,
+                status == Status.NOT_FOUND ? notFoundCode : CODES_BY_STATUS.getOrDefault(status, fallbackCode),
+                message);
     }
 
     /**

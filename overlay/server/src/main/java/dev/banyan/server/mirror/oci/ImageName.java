@@ -22,17 +22,18 @@ public record ImageName(String registry, String repository, String reference) {
      */
     public static ImageName parse(String text) {
         int slash = text.indexOf('/');
-        String first = text.substring(0, Math.max(0, slash));
-        boolean hasRegistry = first.contains(".") || first.contains(":") || first.equals("localhost");
-        String registry = hasRegistry && !first.equalsIgnoreCase(LEGACY_REGISTRY)
-                ? first.toLowerCase(Locale.ROOT)
+        String firstSegment = text.substring(0, Math.max(0, slash));
+        boolean hasRegistry =
+                firstSegment.contains(".") || firstSegment.contains(":") || firstSegment.equals("localhost");
+        String registry = hasRegistry && !firstSegment.equalsIgnoreCase(LEGACY_REGISTRY)
+                ? firstSegment.toLowerCase(Locale.ROOT)
                 : DEFAULT_REGISTRY;
         String rest = hasRegistry ? text.substring(slash + 1) : text;
         int at = rest.indexOf('@');
-        String named = at < 0 ? rest : rest.substring(0, at);
-        int colon = named.lastIndexOf(':');
-        String tag = colon < 0 ? DEFAULT_TAG : named.substring(colon + 1);
-        String repository = colon < 0 ? named : named.substring(0, colon);
+        String repositoryAndTag = at < 0 ? rest : rest.substring(0, at);
+        int colon = repositoryAndTag.lastIndexOf(':');
+        String tag = colon < 0 ? DEFAULT_TAG : repositoryAndTag.substring(colon + 1);
+        String repository = colon < 0 ? repositoryAndTag : repositoryAndTag.substring(0, colon);
         boolean isOfficial = registry.equals(DEFAULT_REGISTRY) && !repository.contains("/");
         ImageName name = new ImageName(
                 registry, isOfficial ? "library/" + repository : repository, at < 0 ? tag : rest.substring(at + 1));

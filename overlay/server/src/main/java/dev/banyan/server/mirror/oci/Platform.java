@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
  * @param variant such as {@code v7}; empty for the architecture's baseline
  */
 public record Platform(String os, String osVersion, String architecture, String variant) {
-    private static final Pattern FORM =
+    private static final Pattern SYNTAX =
             Pattern.compile("(?:([\\w-]+)(?:\\(([\\w.-]+)\\))?/)?([\\w-]+)(?:/([\\w.-]+))?");
-    private static final Pattern LEVEL = Pattern.compile("(?:v|power|rva)(\\d{1,3})(?:\\.(\\d{1,2})|u64)?");
+    private static final Pattern VARIANT_LEVEL = Pattern.compile("(?:v|power|rva)(\\d{1,3})(?:\\.(\\d{1,2})|u64)?");
     private static final int MINORS_PER_MAJOR = 100;
-    private static final int LAST_RESORT = 1_000_000;
+    private static final int LAST_RESORT_DISTANCE = 1_000_000;
 
     public Platform {
         os = os.toLowerCase(Locale.ROOT).replaceFirst("^macos$", "darwin");
@@ -50,19 +50,19 @@ public record Platform(String os, String osVersion, String architecture, String 
      * @throws IllegalArgumentException if it is not a valid platform
      */
     public static Platform parse(String text) {
-        Matcher form = FORM.matcher(
+        Matcher matcher = SYNTAX.matcher(
                 text.matches("linux|windows|darwin|freebsd")
                         ? text + "/" + ofThisMachine().architecture()
                         : text);
-        if (!form.matches()) {
+        if (!matcher.matches()) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a valid platform; write it as linux/amd64 or linux/arm/v7");
         }
         return new Platform(
-                Objects.requireNonNullElse(form.group(1), "linux"),
-                Objects.requireNonNullElse(form.group(2), ""),
-                form.group(3),
-                Objects.requireNonNullElse(form.group(4), ""));
+                Objects.requireNonNullElse(matcher.group(1), "linux"),
+                Objects.requireNonNullElse(matcher.group(2), ""),
+                matcher.group(3),
+                Objects.requireNonNullElse(matcher.group(4), ""));
     }
 
     /** Reads the {@code platform} object of an image index. */
@@ -96,13 +96,13 @@ public record Platform(String os, String osVersion, String architecture, String 
             return OptionalInt.of(distance);
         }
         return variant.isEmpty() || image.variant.isEmpty()
-                ? OptionalInt.of(LAST_RESORT + image.variantLevel())
+                ? OptionalInt.of(LAST_RESORT_DISTANCE + image.variantLevel())
                 : OptionalInt.empty();
     }
 
     /** Returns a number that is higher for later variants: 0 for the baseline, and -1 for a variant that has no known order. */
     private int variantLevel() {
-        Matcher level = LEVEL.matcher(variant);
+        Matcher level = VARIANT_LEVEL.matcher(variant);
         if (!level.matches()) {
             return variant.isEmpty() ? 0 : -1;
         }

@@ -19,22 +19,22 @@ public record RegistryPath(String name, String kind, String reference) {
     public static final String REFERRERS = "referrers";
 
     /** Anchored at the end, since a repository name may itself contain {@code blobs} or {@code manifests}. */
-    private static final Pattern FORM;
+    private static final Pattern PATH_PATTERN;
 
     static {
         String part = "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*";
-        FORM = Pattern.compile("/v2/(?<name>" + part + "(?:/" + part + ")*)"
+        PATH_PATTERN = Pattern.compile("/v2/(?<name>" + part + "(?:/" + part + ")*)"
                 + "/(?<kind>manifests|blobs|tags|referrers)/(?<ref>\\w[\\w.:+=-]*)");
     }
 
     private static final Pattern SHA_256 = Pattern.compile("sha256:[0-9a-f]{64}");
     private static final int NAME_CHARS_MAX = 255;
-    /** Prevents a stack overflow, because matching {@link #FORM} recurses for each part of a name. */
+    /** Prevents a stack overflow, because matching {@link #PATH_PATTERN} recurses for each part of a name. */
     private static final int PATH_CHARS_MAX = 1024;
 
     /** Returns empty if the path does not belong to the pull API. */
     public static Optional<RegistryPath> parse(String path) {
-        Matcher matcher = FORM.matcher(path);
+        Matcher matcher = PATH_PATTERN.matcher(path);
         return path.length() <= PATH_CHARS_MAX
                         && matcher.matches()
                         && matcher.group("name").length() <= NAME_CHARS_MAX

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Parses the query string of a registry request, in which containerd's {@code ns} names the upstream registry. */
 public final class RegistryQuery {
-    private static final String NAMESPACE = "ns=";
+    private static final String NAMESPACE_PREFIX = "ns=";
 
     private RegistryQuery() {}
 
@@ -29,7 +29,7 @@ public final class RegistryQuery {
     /** Returns the parameters other than {@code ns}, still encoded; empty if there are none. */
     public static String withoutNamespace(Exchange exchange) {
         return parameters(exchange)
-                .filter(parameter -> !parameter.startsWith(NAMESPACE))
+                .filter(parameter -> !parameter.startsWith(NAMESPACE_PREFIX))
                 .collect(Collectors.joining("&"));
     }
 

@@ -29,47 +29,49 @@ final class PendingBlob extends BlockInputStream {
     /** How many times one read may switch to another source before it fails. */
     private static final int SWITCHES_MAX = 3;
 
-    private final PendingImages images;
-    private final MemberImages member;
+    private final PendingImages pendingImages;
+    private final MemberImages memberImages;
     private final String repository;
-    private final PendingImages.Part part;
+    private final PendingImages.Part blob;
     private @Nullable InputStream source;
     private long position;
 
     /** @throws IOException if no member delivers the blob */
-    PendingBlob(PendingImages images, String repository, PendingImages.Part part) throws IOException {
-        this.images = images;
-        this.member = images.member();
+    PendingBlob(PendingImages pendingImages, String repository, PendingImages.Part blob) throws IOException {
+        this.pendingImages = pendingImages;
+        this.memberImages = pendingImages.memberImages();
         this.repository = repository;
-        this.part = part;
+        this.blob = blob;
         this.source = open();
     }
 
     /** Opens a source. Returns null if a download that may contain the blob is starting; the caller then tries again. */
     private @Nullable InputStream open() throws IOException {
-        if (part.bytes() < PendingImages.LARGE_BYTES) {
-            InputStream local = openLocal(false);
-            return local != null ? local : fromPosition(images.fetch(part.image(), part.digest()));
+        if (blob.bytes() < PendingImages.LARGE_BYTES) {
+            InputStream local = openStoredOrArriving(false);
+            return local != null ? local : fromPosition(pendingImages.fetch(blob.image(), blob.digest()));
         }
         long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
-        for (boolean waits = true; waits; LockSupport.parkNanos(waits ? POLL_INTERVAL.toNanos() : 0)) {
+        for (boolean keepWaiting = true;
+                keepWaiting;
+                LockSupport.parkNanos(keepWaiting ? POLL_INTERVAL.toNanos() : 0)) {
             // Call isExpected before isDownloadStarting: a download that starts between the two calls would
             // otherwise be missed by both.
-            waits = member.isExpected(repository, part.image()) && System.nanoTime() - deadlineNanos < 0;
-            boolean isStarting = member.isDownloadStarting(repository);
-            InputStream local = openLocal(true);
+            keepWaiting = memberImages.isExpected(repository, blob.image()) && System.nanoTime() - deadlineNanos < 0;
+            boolean isStarting = memberImages.isDownloadStarting(repository);
+            InputStream local = openStoredOrArriving(true);
             if (local != null || isStarting) {
                 return local;
             }
         }
-        Runnable resume = member.postponeDownloads(repository);
+        Runnable resumeDownloads = memberImages.postponeDownloads(repository);
         try {
             // A download may have started just before the postponement.
-            boolean isStarting = member.isDownloadStarting(repository);
-            InputStream local = openLocal(true);
-            return local != null || isStarting ? local : fromPosition(images.fetchLarge(repository, part));
+            boolean isStarting = memberImages.isDownloadStarting(repository);
+            InputStream local = openStoredOrArriving(true);
+            return local != null || isStarting ? local : fromPosition(pendingImages.fetchLarge(repository, blob));
         } finally {
-            resume.run();
+            resumeDownloads.run();
         }
     }
 
@@ -78,18 +80,20 @@ final class PendingBlob extends BlockInputStream {
         return content.stream(Math.min(position, content.bytes()));
     }
 
-    private @Nullable InputStream openLocal(boolean mayWait) throws IOException {
-        Optional<Path> stored = member.servedImages(repository).stream()
-                .flatMap(image -> image.blob(part.digest()).stream())
+    private @Nullable InputStream openStoredOrArriving(boolean mayWait) throws IOException {
+        Optional<Path> stored = memberImages.servedImages(repository).stream()
+                .flatMap(image -> image.blob(blob.digest()).stream())
                 .findFirst();
         return stored.isPresent()
                 ? Channels.newInputStream(Files.newByteChannel(stored.get()).position(position))
-                : member.openArrivingBlob(part.digest(), position, mayWait).orElse(null);
+                : memberImages
+                        .openArrivingBlob(blob.digest(), position, mayWait)
+                        .orElse(null);
     }
 
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
-        for (int changes = 0; position < part.bytes(); changes++) {
+        for (int switches = 0; position < blob.bytes(); switches++) {
             while (source == null) {
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
                 source = open();
@@ -97,13 +101,13 @@ final class PendingBlob extends BlockInputStream {
             try {
                 int count = source.read(into, offset, length);
                 if (count < 0) {
-                    throw new EOFException(part.digest() + " ended after " + position + " bytes");
+                    throw new EOFException(blob.digest() + " ended after " + position + " bytes");
                 }
                 position += count;
                 return count;
             } catch (IOException e) {
                 close();
-                if (changes == SWITCHES_MAX) {
+                if (switches == SWITCHES_MAX) {
                     throw e;
                 }
             }

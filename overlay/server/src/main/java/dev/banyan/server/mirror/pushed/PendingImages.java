@@ -51,8 +51,8 @@ public final class PendingImages {
      */
     record Part(String image, String digest, long bytes, boolean isManifest) {}
 
-    private final MemberImages member;
-    private final Supplier<FetchRequests> downloads;
+    private final MemberImages memberImages;
+    private final Supplier<FetchRequests> fetchRequests;
 
     /** The descriptors in recently read manifests, by the digest of the manifest. */
     private final Map<String, List<Part>> partsByManifest =
@@ -63,15 +63,15 @@ public final class PendingImages {
                 }
             });
 
-    /** @param blocking runs the searches for an image's large blobs, which background downloads request */
-    public PendingImages(MemberImages member, Supplier<FetchRequests> downloads, Executor blocking) {
-        this.member = member;
-        this.downloads = downloads;
-        member.setLayerFinder(image -> CompletableFuture.supplyAsync(() -> largeBlobs(image), blocking));
+    /** @param blockingExecutor runs the searches for an image's large blobs, which background downloads request */
+    public PendingImages(MemberImages memberImages, Supplier<FetchRequests> fetchRequests, Executor blockingExecutor) {
+        this.memberImages = memberImages;
+        this.fetchRequests = fetchRequests;
+        memberImages.setLayerFinder(image -> CompletableFuture.supplyAsync(() -> largeBlobs(image), blockingExecutor));
     }
 
-    MemberImages member() {
-        return member;
+    MemberImages memberImages() {
+        return memberImages;
     }
 
     private Set<String> largeBlobs(String image) {
@@ -108,12 +108,12 @@ public final class PendingImages {
     }
 
     private Optional<Part> search(List<String> images, int fetchesMax, Predicate<Part> isSought) throws IOException {
-        Deque<Part> open = new ArrayDeque<>();
-        images.forEach(image -> open.add(new Part(image, image, 0, true)));
+        Deque<Part> unvisited = new ArrayDeque<>();
+        images.forEach(image -> unvisited.add(new Part(image, image, 0, true)));
         Set<String> seen = new HashSet<>();
         IOException failure = null;
         int fetches = 0;
-        for (Part part = open.poll(); part != null; part = open.poll()) {
+        for (Part part = unvisited.poll(); part != null; part = unvisited.poll()) {
             if (isSought.test(part)) {
                 return Optional.of(part);
             }
@@ -133,7 +133,7 @@ public final class PendingImages {
                 }
             }
             for (Part child : partsByManifest.getOrDefault(part.digest(), List.of())) {
-                open.add(new Part(part.image(), child.digest(), child.bytes(), child.isManifest()));
+                unvisited.add(new Part(part.image(), child.digest(), child.bytes(), child.isManifest()));
             }
         }
         if (failure != null) {
@@ -144,7 +144,7 @@ public final class PendingImages {
 
     /** Fetches and verifies a manifest, and caches its descriptors. */
     byte[] fetchManifest(String image, String digest) throws IOException {
-        Optional<InputStream> arrived = member.openArrivingBlob(digest, 0, false);
+        Optional<InputStream> arrived = memberImages.openArrivingBlob(digest, 0, false);
         byte[] body;
         try (InputStream in = arrived.isPresent() ? arrived.get() : fetch(image, digest).stream(0)) {
             body = in.readNBytes(ManifestTypes.BYTES_MAX);
@@ -157,12 +157,13 @@ public final class PendingImages {
         partsByManifest.put(
                 digest,
                 (isIndex ? manifest.path("manifests").valueStream() : ManifestTypes.blobsOf(manifest))
-                        .filter(one -> RegistryPath.isDigest(one.path("digest").asText()))
-                        .map(one -> new Part(
+                        .filter(descriptor ->
+                                RegistryPath.isDigest(descriptor.path("digest").asText()))
+                        .map(descriptor -> new Part(
                                 digest,
-                                one.path("digest").asText(),
-                                Math.max(0, one.path("size").asLong()),
-                                isIndex && !ManifestTypes.isOther(one)))
+                                descriptor.path("digest").asText(),
+                                Math.max(0, descriptor.path("size").asLong()),
+                                isIndex && !ManifestTypes.isOther(descriptor)))
                         .toList());
         return body;
     }
@@ -170,9 +171,9 @@ public final class PendingImages {
     /** Returns a blob or manifest from the cache, or from a member that has stored it as a part of this image. */
     FetchedContent fetch(String image, String digest) throws IOException {
         try {
-            return downloads
+            return fetchRequests
                     .get()
-                    .cached(key(image, digest))
+                    .fetchCached(cacheKey(image, digest))
                     .toCompletableFuture()
                     .join();
         } catch (CompletionException | OverlayException e) {
@@ -187,14 +188,14 @@ public final class PendingImages {
     FetchedContent fetchLarge(String repository, Part blob) throws IOException {
         FetchedContent content = fetch(blob.image(), blob.digest());
         if (content.from() != FetchedContent.From.STORE) {
-            CompletionStage<?> cached = downloads.get().ensureCached(key(blob.image(), blob.digest()));
-            Runnable resume = member.postponeDownloads(repository);
+            CompletionStage<?> cached = fetchRequests.get().ensureCached(cacheKey(blob.image(), blob.digest()));
+            Runnable resume = memberImages.postponeDownloads(repository);
             var _ = cached.whenComplete((_, _) -> resume.run());
         }
         return content;
     }
 
-    private static String key(String image, String digest) {
+    private static String cacheKey(String image, String digest) {
         return CacheKeys.PUSHED_PREFIX + image + " " + digest;
     }
 }

@@ -90,19 +90,21 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                         : serveManifest(image, digest, file);
             }
         }
-        List<String> lacking = candidates.stream()
+        List<String> incompleteImages = candidates.stream()
                 .filter(image -> !image.isComplete().getAsBoolean())
                 .map(ServedImage::digest)
                 .distinct()
                 .toList();
         return group.isPresent()
-                ? serveFromGroup(group.get(), lacking, digest)
-                : lacking.contains(digest) && respondUnavailable("this node's copy of the image is being replaced");
+                ? serveFromGroup(group.get(), incompleteImages, digest)
+                : incompleteImages.contains(digest)
+                        && respondUnavailable("this node's copy of the image is being replaced");
     }
 
-    private boolean serveFromGroup(Group source, List<String> lacking, String digest) throws IOException {
+    private boolean serveFromGroup(Group source, List<String> incompleteImages, String digest) throws IOException {
         try {
-            PendingImages.Part part = source.images().find(lacking, digest).orElse(null);
+            PendingImages.Part part =
+                    source.images().find(incompleteImages, digest).orElse(null);
             if (part == null) {
                 return false;
             }
@@ -206,11 +208,11 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
     }
 
     /** Sends a range. Returns false, and withholds its last bytes, if the whole stream does not have the expected digest. */
-    private boolean sendRange(InputStream in, ByteRange range, Optional<String> expected) throws IOException {
+    private boolean sendRange(InputStream in, ByteRange range, Optional<String> expectedDigest) throws IOException {
         MessageDigest digest = Sha256.create();
-        InputStream source = expected.isPresent() ? new DigestInputStream(in, digest) : in;
+        InputStream source = expectedDigest.isPresent() ? new DigestInputStream(in, digest) : in;
         byte[] buffer = new byte[(int) Math.min(Relay.BUFFER_BYTES, range.to())];
-        long position = expected.isPresent() ? 0 : in.skip(range.from());
+        long position = expectedDigest.isPresent() ? 0 : in.skip(range.from());
         while (position < range.to()) {
             long until = position < range.from() ? range.from() : range.to();
             int count = source.read(buffer, 0, (int) Math.min(until - position, buffer.length));
@@ -218,9 +220,9 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                 return false;
             }
             position += count;
-            if (position == range.to() && expected.isPresent()) {
+            if (position == range.to() && expectedDigest.isPresent()) {
                 source.transferTo(OutputStream.nullOutputStream());
-                if (!Sha256.text(digest.digest()).equals(expected.get())) {
+                if (!Sha256.text(digest.digest()).equals(expectedDigest.get())) {
                     return false;
                 }
             }
@@ -241,15 +243,15 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
             return true;
         }
         String last = RegistryQuery.value(exchange, "last").orElse("");
-        List<String> rest = images.stream()
+        List<String> tagsAfterLast = images.stream()
                 .map(ServedImage::tag)
                 .distinct()
                 .filter(tag -> !AuxiliaryImages.isGenerated(tag) && TAG_ORDER.compare(tag, last) > 0)
                 .sorted(TAG_ORDER)
                 .toList();
-        List<String> tags = rest.subList(
-                0, Math.min(rest.size(), count.map(Integer::parseInt).orElse(rest.size())));
-        if (!tags.isEmpty() && tags.size() < rest.size()) {
+        List<String> tags = tagsAfterLast.subList(
+                0, Math.min(tagsAfterLast.size(), count.map(Integer::parseInt).orElse(tagsAfterLast.size())));
+        if (!tags.isEmpty() && tags.size() < tagsAfterLast.size()) {
             exchange.responseHeaders()
                     .set("Link", "<" + path + "?n=" + tags.size() + "&last=" + tags.getLast() + ">; rel=\"next\"");
         }

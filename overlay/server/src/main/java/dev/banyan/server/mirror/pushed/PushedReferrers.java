@@ -39,14 +39,14 @@ record PushedReferrers(
     }
 
     boolean hasReferrers() {
-        return images.stream().anyMatch(this::describesSubject);
+        return images.stream().anyMatch(this::refersToSubject);
     }
 
     private String subject() {
         return path.reference().toLowerCase(Locale.ROOT);
     }
 
-    private boolean describesSubject(ServedImage image) {
+    private boolean refersToSubject(ServedImage image) {
         return AuxiliaryImages.subjectOf(image.tag()).equals(Optional.of(subject()));
     }
 
@@ -59,35 +59,36 @@ record PushedReferrers(
         }
         // Some clients do not escape the plus sign of a media type, so it arrives as a space. Media types have no
         // spaces.
-        Optional<String> filter = RegistryQuery.value(exchange, ARTIFACT_TYPE)
+        Optional<String> typeFilter = RegistryQuery.value(exchange, ARTIFACT_TYPE)
                 .filter(type -> !type.isEmpty())
                 .map(type -> type.replace(' ', '+'));
-        String last = RegistryQuery.value(exchange, "last").orElse("");
+        String lastDigest = RegistryQuery.value(exchange, "last").orElse("");
         ObjectNode index = JSON.createObjectNode().put("schemaVersion", 2).put("mediaType", ManifestTypes.OCI_INDEX);
         ArrayNode page = index.putArray("manifests");
         int pageBytes = 0;
         for (Map.Entry<String, ServedImage> candidate :
-                candidates().tailMap(last + " ").entrySet()) {
+                candidates().tailMap(lastDigest + " ").entrySet()) {
             ObjectNode descriptor = descriptor(candidate.getValue(), candidate.getKey())
-                    .filter(one ->
-                            filter.isEmpty() || one.path(ARTIFACT_TYPE).asText().equals(filter.get()))
+                    .filter(one -> typeFilter.isEmpty()
+                            || one.path(ARTIFACT_TYPE).asText().equals(typeFilter.get()))
                     .orElse(null);
             if (descriptor != null) {
                 pageBytes += JSON.writeValueAsBytes(descriptor).length;
                 if (pageBytes > PAGE_BYTES_MAX && !page.isEmpty()) {
-                    setNextPageLink(page.get(page.size() - 1).path("digest").asText(), filter);
+                    setNextPageLink(page.get(page.size() - 1).path("digest").asText(), typeFilter);
                     break;
                 }
                 page.add(descriptor);
             }
         }
-        filter.ifPresent(_ -> exchange.responseHeaders().set("OCI-Filters-Applied", ARTIFACT_TYPE));
+        typeFilter.ifPresent(_ -> exchange.responseHeaders().set("OCI-Filters-Applied", ARTIFACT_TYPE));
         exchange.responseHeaders().set("Content-Type", ManifestTypes.OCI_INDEX);
         exchange.respond(Status.OK, JSON.writeValueAsBytes(index));
     }
 
-    private void setNextPageLink(String digest, Optional<String> filter) {
-        String query = filter.map(type -> "&" + ARTIFACT_TYPE + "=" + URLEncoder.encode(type, StandardCharsets.UTF_8))
+    private void setNextPageLink(String digest, Optional<String> typeFilter) {
+        String query = typeFilter
+                .map(type -> "&" + ARTIFACT_TYPE + "=" + URLEncoder.encode(type, StandardCharsets.UTF_8))
                 .orElse("");
         exchange.responseHeaders().set("Link", "<" + path + "?last=" + digest + query + ">; rel=\"next\"");
     }
@@ -96,7 +97,7 @@ record PushedReferrers(
     private SortedMap<String, ServedImage> candidates() throws IOException {
         SortedMap<String, ServedImage> candidates = new TreeMap<>();
         for (ServedImage image : images) {
-            if (describesSubject(image)) {
+            if (refersToSubject(image)) {
                 candidates.put(image.digest(), image);
             }
         }
@@ -104,9 +105,10 @@ record PushedReferrers(
                 .filter(image -> image.tag().equals(AuxiliaryImages.fallbackTag(subject())))
                 .findFirst()
                 .orElse(null);
-        Optional<byte[]> listed = fallback == null ? Optional.empty() : readManifest(fallback, fallback.digest());
-        if (fallback != null && listed.isPresent()) {
-            for (JsonNode entry : JSON.readTree(listed.get()).path("manifests")) {
+        Optional<byte[]> fallbackIndex =
+                fallback == null ? Optional.empty() : readManifest(fallback, fallback.digest());
+        if (fallback != null && fallbackIndex.isPresent()) {
+            for (JsonNode entry : JSON.readTree(fallbackIndex.get()).path("manifests")) {
                 candidates.putIfAbsent(entry.path("digest").asText(), fallback);
             }
         }

@@ -68,23 +68,25 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     private boolean serve(HttpExchange exchange, String registry, RegistryPath path, boolean isOverride)
             throws IOException {
         if (path.hasDigest() && !path.kind().equals(RegistryPath.REFERRERS)) {
-            PushedPull known = newPull(exchange, registry, path);
-            if (respondIfForbidden(exchange, known) || known.serve()) {
+            PushedPull digestPull = newPull(exchange, registry, path);
+            if (respondIfForbidden(exchange, digestPull) || digestPull.serve()) {
                 return true;
             }
         }
         Optional<String> staleReason;
         try {
-            staleReason = pending.member().awaitCurrent();
+            staleReason = pending.memberImages().awaitCurrent();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         }
-        PushedPull current = newPull(exchange, registry, path);
-        return respondIfForbidden(exchange, current)
+        PushedPull upToDatePull = newPull(exchange, registry, path);
+        return respondIfForbidden(exchange, upToDatePull)
                 || (staleReason.isPresent()
-                        ? current.respondUnavailable(staleReason.get())
-                        : isOverride ? serveOverride(current) : current.serve() || respondNotFound(current));
+                        ? upToDatePull.respondUnavailable(staleReason.get())
+                        : isOverride
+                                ? serveOverride(upToDatePull)
+                                : upToDatePull.serve() || respondNotFound(upToDatePull));
     }
 
     private static boolean respondNotFound(PushedPull pull) throws IOException {
@@ -144,7 +146,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
         return new PushedPull(
                 exchange,
                 path,
-                pending.member().servedImages(repository),
+                pending.memberImages().servedImages(repository),
                 Optional.of(new PushedPull.Group(pending, repository)));
     }
 }

@@ -42,30 +42,32 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
 
     @Override
     public boolean servePublic() throws IOException {
-        return pull.client().publicImages().find(path).isPresent() && sendFromGroup(true);
+        return pull.registryClient().publicImages().find(path).isPresent() && sendFromGroup(true);
     }
 
     @Override
-    public void relay(OriginResponse answer) throws IOException {
-        if (exchange().isHead() && HEAD_REFUSED.contains(answer.status()) && answerHeadWithGet()) {
+    public void relay(OriginResponse registryResponse) throws IOException {
+        if (exchange().isHead() && HEAD_REFUSED.contains(registryResponse.status()) && answerHeadWithGet()) {
             return;
         }
-        if (answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT) {
+        if (registryResponse.status() == Status.OK || registryResponse.status() == Status.PARTIAL_CONTENT) {
             // The storage server that a registry redirects to omits this header.
             exchange().responseHeaders().set(Relay.DIGEST_HEADER, path.reference());
         }
-        Relay.send(exchange(), answer);
+        Relay.send(exchange(), registryResponse);
     }
 
     /** Answers a HEAD request with the result of a GET of the first byte. Returns false, and sends nothing, if that GET is refused. */
     private boolean answerHeadWithGet() throws IOException {
         try (OriginResponse first = pull.get(uri(), new ByteRange(0, 1))) {
-            Matcher total =
+            Matcher contentRange =
                     FIRST_BYTE_RANGE.matcher(first.header("Content-Range").orElse(""));
             if (first.status() == Status.OK) {
                 respond(Status.OK, Relay.length(first));
             } else if (first.status() == Status.PARTIAL_CONTENT) {
-                respond(Status.OK, total.matches() ? Long.parseLong(total.group(1)) : HttpExchange.UNKNOWN_LENGTH);
+                respond(
+                        Status.OK,
+                        contentRange.matches() ? Long.parseLong(contentRange.group(1)) : HttpExchange.UNKNOWN_LENGTH);
             }
             return exchange().isCommitted();
         }
@@ -78,18 +80,21 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
             respond(Status.OK, content.bytes());
             return true;
         }
-        Optional<ByteRange> asked = exchange().header("Range").flatMap(text -> ByteRange.parse(text, content.bytes()));
-        if (asked.isPresent() && !asked.get().isSatisfiable()) {
+        Optional<ByteRange> requestedRange =
+                exchange().header("Range").flatMap(text -> ByteRange.parse(text, content.bytes()));
+        if (requestedRange.isPresent() && !requestedRange.get().isSatisfiable()) {
             if (!onlyCached && content.available() < content.bytes()) {
                 // Until the download is verified, the length is only the registry's claim, so let the registry judge
                 // the range.
                 return false;
             }
-            exchange().responseHeaders().set("Content-Range", asked.get().contentRangeHeader(content.bytes()));
+            exchange()
+                    .responseHeaders()
+                    .set("Content-Range", requestedRange.get().contentRangeHeader(content.bytes()));
             ErrorResponse.send(exchange(), Status.RANGE_NOT_SATISFIABLE, "the blob has " + content.bytes() + " bytes");
             return true;
         }
-        ByteRange range = asked.orElse(new ByteRange(0, content.bytes()));
+        ByteRange range = requestedRange.orElse(new ByteRange(0, content.bytes()));
         try (BlobReader reader = new BlobReader(pull, path, content, range, onlyCached)) {
             byte[] buffer = new byte[(int) Math.min(Relay.BUFFER_BYTES, range.bytes())];
             // Read before sending the status, so that the caller can still fall back to the registry on failure.
@@ -97,12 +102,12 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
             exchange()
                     .responseHeaders()
                     .set(MirroredHeaders.SOURCE, reader.source().name());
-            asked.ifPresent(part ->
+            requestedRange.ifPresent(part ->
                     exchange().responseHeaders().set("Content-Range", part.contentRangeHeader(content.bytes())));
             setHeaders();
             exchange()
                     .respond(
-                            asked.isPresent() ? Status.PARTIAL_CONTENT : Status.OK,
+                            requestedRange.isPresent() ? Status.PARTIAL_CONTENT : Status.OK,
                             range.bytes(),
                             buffer,
                             Math.max(0, count));

@@ -82,9 +82,9 @@ final class BlobReader implements Closeable {
         // would be unverified, so it must wait for the whole blob.
         boolean needsWhole = isUnverified && range.to() < content.bytes();
         long needed = needsWhole ? content.bytes() : position - WAIT_BYTES_MAX;
-        boolean isOpen = !onlyCached && !arrivesSoon(needed) && openRegistry(false);
+        boolean isRegistryOpen = !onlyCached && !arrivesSoon(needed) && openRegistry(false);
         try {
-            if (!isOpen) {
+            if (!isRegistryOpen) {
                 stream = openGroup(needsWhole);
             }
             return updateDigest(buffer, readSource(buffer));
@@ -93,8 +93,8 @@ final class BlobReader implements Closeable {
         }
     }
 
-    private InputStream openGroup(boolean whenVerified) throws IOException {
-        if (whenVerified) {
+    private InputStream openGroup(boolean awaitVerification) throws IOException {
+        if (awaitVerification) {
             try (InputStream end = content.stream(content.bytes() - 1)) {
                 end.readAllBytes();
             }
@@ -127,9 +127,9 @@ final class BlobReader implements Closeable {
                 return readSource(buffer);
             } catch (IOException e) {
                 // Without a digest, nothing would check the bytes that the group has delivered so far.
-                boolean isTrusted = isFromRegistry || !isUnverified || digest.isPresent();
+                boolean isSafeToResume = isFromRegistry || !isUnverified || digest.isPresent();
                 if (onlyCached
-                        || !isTrusted
+                        || !isSafeToResume
                         || position == resumedAt
                         || ++resumeCount > RESUMES_MAX
                         || !openRegistry(true)) {
@@ -187,25 +187,25 @@ final class BlobReader implements Closeable {
      * @return false if the registry does not deliver the range
      */
     private boolean openRegistry(boolean maySkip) throws IOException {
-        OriginResponse answer;
+        OriginResponse response;
         try {
-            answer = pull.get(pull.uri(path), new ByteRange(position, range.to()));
+            response = pull.get(pull.uri(path), new ByteRange(position, range.to()));
         } catch (OriginException e) {
             LOG.debug("the registry does not deliver a range of {}", path, e);
             return false;
         }
-        boolean isRange = answer.status() == Status.PARTIAL_CONTENT
-                && answer.header("Content-Range")
+        boolean isRange = response.status() == Status.PARTIAL_CONTENT
+                && response.header("Content-Range")
                         .orElse("")
                         .matches("bytes " + position + "-\\d+/(\\*|" + content.bytes() + ")");
         boolean isEncoded =
-                !answer.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity");
-        if (isEncoded || !(isRange || (maySkip && answer.status() == Status.OK))) {
-            answer.close();
+                !response.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity");
+        if (isEncoded || !(isRange || (maySkip && response.status() == Status.OK))) {
+            response.close();
             return false;
         }
         InputStream former = stream;
-        stream = answer.body();
+        stream = response.body();
         isFromRegistry = true;
         former.close();
         stream.skipNBytes(isRange ? 0 : position);

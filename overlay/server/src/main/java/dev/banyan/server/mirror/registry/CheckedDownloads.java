@@ -46,10 +46,10 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
         /** The {@code Retry-After} header; empty if there is none. */
         final String retryAfter;
 
-        RefusedException(OriginResponse answer) {
-            super("the registry returned " + answer.status());
-            this.status = answer.status();
-            this.retryAfter = answer.header("Retry-After").orElse("");
+        RefusedException(OriginResponse response) {
+            super("the registry returned " + response.status());
+            this.status = response.status();
+            this.retryAfter = response.header("Retry-After").orElse("");
         }
     }
 
@@ -57,20 +57,20 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
     static OriginResponse checkAccess(OriginClient origin, OriginRequest request) throws OriginException {
         boolean isManifest = MANIFEST_PATH.matcher(request.url().path()).matches();
         // Docker Hub authorizes HEAD like GET, and counts each GET of a manifest as a pull.
-        boolean isCounted = isManifest && request.url().host().endsWith("." + Registry.DOCKER_HUB);
-        OriginResponse answer = isCounted
+        boolean getCountsAsPull = isManifest && request.url().host().endsWith("." + Registry.DOCKER_HUB);
+        OriginResponse response = getCountsAsPull
                 ? origin.send(request, "HEAD", Map.of())
                 : origin.send(request, "GET", Map.of("Range", "bytes=0-0"));
-        answer.close();
-        if (RANGE_REFUSED.contains(answer.status())) {
-            answer = origin.send(request, "GET", Map.of());
-            answer.close();
+        response.close();
+        if (RANGE_REFUSED.contains(response.status())) {
+            response = origin.send(request, "GET", Map.of());
+            response.close();
         }
-        return answer;
+        return response;
     }
 
-    static boolean isGranted(OriginResponse answer) {
-        return answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT;
+    static boolean isGranted(OriginResponse response) {
+        return response.status() == Status.OK || response.status() == Status.PARTIAL_CONTENT;
     }
 
     @Override
@@ -115,19 +115,19 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
      */
     private OriginResponse checkOrDownload(OriginRequest request) throws IOException {
         Optional<Bundles> bundles = bundles();
-        Optional<Bundles.PartDownload> leased =
+        Optional<Bundles.PartDownload> assignedDownload =
                 bundles.isPresent() && request.digest().isPresent()
                         ? bundles.get().beginDownload(request.digest().get())
                         : Optional.empty();
-        if (leased.isEmpty()) {
+        if (assignedDownload.isEmpty()) {
             return checkAccess(origins.origin(), request);
         }
-        try (Bundles.PartDownload download = leased.get();
-                OriginResponse answer = origins.origin().send(request, "GET", Map.of())) {
-            if (answer.status() == Status.OK) {
-                download.store(origins.origin().toContentAndBody(request, answer));
+        try (Bundles.PartDownload download = assignedDownload.get();
+                OriginResponse response = origins.origin().send(request, "GET", Map.of())) {
+            if (response.status() == Status.OK) {
+                download.store(origins.origin().toContentAndBody(request, response));
             }
-            return answer;
+            return response;
         }
     }
 
@@ -137,13 +137,13 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
                 .thenApplyAsync(
                         request -> {
                             try {
-                                OriginResponse answer = checkOrDownload(request);
-                                publicImages.observe(request, answer);
-                                if (!isGranted(answer)) {
-                                    throw new RefusedException(answer);
+                                OriginResponse response = checkOrDownload(request);
+                                publicImages.observe(request, response);
+                                if (!isGranted(response)) {
+                                    throw new RefusedException(response);
                                 }
                                 // Distrust a length of 1: it may be that of the requested range, sent with status 200.
-                                return Optional.of(origins.origin().describe(request, answer))
+                                return Optional.of(origins.origin().describe(request, response))
                                         .filter(found -> found.restriction().isEmpty()
                                                 && found.length().orElse(0) > 1)
                                         .map(found -> new OriginContent(request, found));

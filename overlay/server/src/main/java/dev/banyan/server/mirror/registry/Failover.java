@@ -54,10 +54,10 @@ final class Failover {
     /** @throws IOException if the response must be aborted */
     void serve() throws IOException {
         try {
-            if (pull.client().health().isResponsive()) {
-                serveResponsive();
+            if (pull.registryClient().health().isResponsive()) {
+                serveWhileResponsive();
             } else {
-                serveUnresponsive();
+                serveWhileUnresponsive();
             }
         } catch (OriginException e) {
             if (exchange.isCommitted()) {
@@ -69,23 +69,23 @@ final class Failover {
         }
     }
 
-    private void serveResponsive() throws IOException {
+    private void serveWhileResponsive() throws IOException {
         pull.limitWait(serveWithoutOrigin ? Optional.of(STALLED_AFTER) : Optional.empty());
         try {
             serveFromRegistry();
         } catch (Pull.StalledException e) {
-            pull.client().health().recordStall();
-            serveUnresponsive();
+            pull.registryClient().health().recordStall();
+            serveWhileUnresponsive();
         }
     }
 
-    private void serveUnresponsive() throws IOException {
+    private void serveWhileUnresponsive() throws IOException {
         if (serveCached("the registry does not respond", 0)) {
             return;
         }
-        if (pull.client().health().isDown() && canClientFallBack()) {
+        if (pull.registryClient().health().isDown() && canClientFallBack()) {
             String message = "the registry did not respond to an earlier request, and still does not" + outageAdvice();
-            pull.client().warn(message);
+            pull.registryClient().warn(message);
             ErrorResponse.send(exchange, Status.SERVICE_UNAVAILABLE, message);
             return;
         }
@@ -102,14 +102,14 @@ final class Failover {
         if (tryServeFromGroup()) {
             return;
         }
-        try (OriginResponse answer = forward()) {
-            boolean isRegistry = OriginClient.isSameServer(resource.uri(), answer.uri());
-            if (answer.status() == Status.UNAUTHORIZED && !isRegistry) {
-                handleForeignChallenge(answer.uri());
-            } else if (!Status.isOutage(answer.status())
-                    || !serveCached("the registry returned " + answer.status(), answer.status())) {
-                exchange.responseHeaders().set("WWW-Authenticate", isRegistry ? challenges(answer) : List.of());
-                resource.relay(answer);
+        try (OriginResponse response = forward()) {
+            boolean isFromRegistry = OriginClient.isSameServer(resource.uri(), response.uri());
+            if (response.status() == Status.UNAUTHORIZED && !isFromRegistry) {
+                handleForeignChallenge(response.uri());
+            } else if (!Status.isOutage(response.status())
+                    || !serveCached("the registry returned " + response.status(), response.status())) {
+                exchange.responseHeaders().set("WWW-Authenticate", isFromRegistry ? challenges(response) : List.of());
+                resource.relay(response);
             }
         }
     }
@@ -118,11 +118,11 @@ final class Failover {
      * Returns the challenges to relay. If the registry's URL adds a prefix to repository names, podman requests a token
      * for the unprefixed name. Adding the error {@code insufficient_scope} makes it use the registry's scope instead.
      */
-    private List<String> challenges(OriginResponse answer) {
-        List<String> fields = answer.headers("WWW-Authenticate");
-        boolean lacksProject = pull.registry().hasApiPath()
+    private List<String> challenges(OriginResponse response) {
+        List<String> fields = response.headers("WWW-Authenticate");
+        boolean lacksPrefix = pull.registry().hasApiPath()
                 && RegistryQuery.namespace(exchange).isEmpty();
-        return lacksProject
+        return lacksPrefix
                 ? fields.stream().map(Challenge::withInsufficientScope).toList()
                 : fields;
     }
@@ -133,7 +133,7 @@ final class Failover {
      */
     private void handleForeignChallenge(URI target) throws IOException {
         String message = Challenge.redirectError(target) + "; mirror that registry instead";
-        pull.client().warn(message);
+        pull.registryClient().warn(message);
         if (resource instanceof Blob) {
             redirect(target);
         } else {
@@ -154,13 +154,13 @@ final class Failover {
                 throw e;
             }
             if (e.getCause() instanceof CheckedDownloads.RefusedException refusal) {
-                return honourDelay(refusal);
+                return honourRetryAfter(refusal);
             }
-            Optional<OriginException> origin = OriginException.findIn(e);
-            if (origin.isPresent() && !isWorthForwarding(origin.get())) {
-                throw origin.get();
+            Optional<OriginException> originFailure = OriginException.findIn(e);
+            if (originFailure.isPresent() && !isWorthForwarding(originFailure.get())) {
+                throw originFailure.get();
             }
-            if (origin.isEmpty()) {
+            if (originFailure.isEmpty()) {
                 LOG.warn("relaying {} without the group: {}", exchange.uri().getRawPath(), e.getMessage());
             }
             return false;
@@ -168,11 +168,11 @@ final class Failover {
     }
 
     /** If the refusal has {@code Retry-After}, responds from the cache or with that refusal, and returns true. */
-    private boolean honourDelay(CheckedDownloads.RefusedException refusal) throws IOException {
+    private boolean honourRetryAfter(CheckedDownloads.RefusedException refusal) throws IOException {
         boolean asksToWait = Status.isOutage(refusal.status) && !refusal.retryAfter.isEmpty();
         String message = String.valueOf(refusal.getMessage());
         if (asksToWait && !serveCached(message, refusal.status)) {
-            pull.client().warn(message);
+            pull.registryClient().warn(message);
             exchange.responseHeaders().set("Retry-After", refusal.retryAfter);
             ErrorResponse.send(exchange, refusal.status, message);
         }
@@ -203,14 +203,14 @@ final class Failover {
     /** Serves from the cache during an outage, if allowed, and returns whether it did. {@code status} is the registry's; 0 if none. */
     private boolean serveCached(String outage, int status) throws IOException {
         // A rate limit is no outage: it affects only this client, which may get the current tag from another host.
-        boolean isAllowed =
-                serveWithoutOrigin || (pull.client().publicImages().isEnabled() && status != Status.TOO_MANY_REQUESTS);
+        boolean isAllowed = serveWithoutOrigin
+                || (pull.registryClient().publicImages().isEnabled() && status != Status.TOO_MANY_REQUESTS);
         if (!isAllowed || hasTriedCache || MirroredHeaders.hasCacheDirective(exchange, "no-cache")) {
             return false;
         }
         hasTriedCache = true;
         pull.limitWait(Optional.empty());
-        pull.client()
+        pull.registryClient()
                 .warn(outage
                         + (serveWithoutOrigin
                                 ? "; serving cached content without authorization"
@@ -229,10 +229,10 @@ final class Failover {
     private void fail(OriginException failure) throws IOException {
         String message = failure.getMessage() + advice(failure);
         if (redirect.isPresent()) {
-            pull.client().warn(message + "; redirecting the client there");
+            pull.registryClient().warn(message + "; redirecting the client there");
             redirect(redirect.get());
         } else {
-            pull.client().warn(message);
+            pull.registryClient().warn(message);
             ErrorResponse.send(exchange, failure, message);
         }
     }

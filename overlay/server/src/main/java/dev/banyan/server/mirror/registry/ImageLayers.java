@@ -47,10 +47,11 @@ final class ImageLayers {
         final Map<RegistryPath, Integer> indexes = new HashMap<>();
         /** The indexes of the layers that were requested or considered for read-ahead. */
         final BitSet requested = new BitSet();
+
         final long servedNanos;
 
         /** A hash of the credentials with which the client obtained the manifest. */
-        final String client;
+        final String credentialsHash;
 
         /** Each bundle's layer indexes until it starts. All nodes derive the same bundles from a manifest. */
         final Deque<BitSet> bundles = new ArrayDeque<>();
@@ -60,8 +61,8 @@ final class ImageLayers {
 
         private long lastBundleBytes;
 
-        Image(long servedNanos, String client) {
-            this.client = client;
+        Image(long servedNanos, String credentialsHash) {
+            this.credentialsHash = credentialsHash;
             this.servedNanos = servedNanos;
         }
 
@@ -133,13 +134,13 @@ final class ImageLayers {
     }
 
     /** Records an unchecked request. Calls {@link #onGranted} if the manifest was served for the same credentials. */
-    synchronized List<Layer> requested(RegistryPath blob, String credentials) {
+    synchronized List<Layer> onRequested(RegistryPath blob, String credentials) {
         Image image = imageOf(blob).orElse(null);
         if (image == null) {
             return List.of();
         }
         image.requested.set(image.indexOf(blob));
-        return image.client.equals(Sha256.hex(credentials)) ? onGranted(blob) : List.of();
+        return image.credentialsHash.equals(Sha256.hex(credentials)) ? onGranted(blob) : List.of();
     }
 
     /** Starts the bundles after an authorized blob. Returns the layers to read ahead, each once per {@link Image}. */
@@ -152,22 +153,22 @@ final class ImageLayers {
         if (readsAhead) {
             int end = Math.min(image.layers.size(), current + 1 + READ_AHEAD_LAYERS);
             startBundles(image, current + 1, end);
-            List<Layer> following = new ArrayList<>();
-            image.config.ifPresent(following::add);
+            List<Layer> toReadAhead = new ArrayList<>();
+            image.config.ifPresent(toReadAhead::add);
             image.config = Optional.empty();
             for (int index = current + 1; index < end; index++) {
                 Layer layer = image.layers.get(index);
                 if (!image.requested.get(index) && layer.bytes() <= READ_AHEAD_LAYER_BYTES) {
-                    following.add(layer);
+                    toReadAhead.add(layer);
                 }
             }
             image.requested.set(current, end);
-            return List.copyOf(following);
+            return List.copyOf(toReadAhead);
         }
         int next = image.requested.nextClearBit(current);
-        int run = next - image.requested.previousClearBit(current) - 1;
-        if (run >= CONSECUTIVE_MIN) {
-            startBundles(image, next, next + Math.min(run, BUNDLE_LEAD_LAYERS));
+        int consecutiveCount = next - image.requested.previousClearBit(current) - 1;
+        if (consecutiveCount >= CONSECUTIVE_MIN) {
+            startBundles(image, next, next + Math.min(consecutiveCount, BUNDLE_LEAD_LAYERS));
         }
         return List.of();
     }

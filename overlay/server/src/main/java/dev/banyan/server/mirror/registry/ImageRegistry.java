@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 
 /** Lists the manifests and blobs of an image, as a client that pulls it would. Blocking; used by one thread. */
 public final class ImageRegistry {
-    private static final int NESTED_MAX = 64;
+    private static final int NESTED_INDEXES_MAX = 64;
 
     private static final String ATTESTATION_OS = "unknown";
 
@@ -68,22 +68,23 @@ public final class ImageRegistry {
      * Creates a client for the registry of an image: at the URL in the mirror's settings, or else over HTTPS.
      *
      * @param headers for the registry, such as credentials
-     * @param stored consulted if the registry asks for credentials and the headers have no password
+     * @param storedCredentials consulted if the registry asks for credentials and the headers have no password
      */
     public static ImageRegistry of(
             OriginClient origin,
             ImageName image,
             MirrorSettings settings,
             Map<String, String> headers,
-            StoredCredentials stored) {
+            StoredCredentials storedCredentials) {
         Registry registry = settings.registry(image.registry()).orElseGet(() -> Registry.parse(image.registry()));
-        Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        all.putAll(headers);
-        all.put("Accept", ManifestTypes.ACCEPT);
+        Map<String, String> allHeaders = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        allHeaders.putAll(headers);
+        allHeaders.put("Accept", ManifestTypes.ACCEPT);
         return new ImageRegistry(
                 image,
                 registry,
-                new RegistrySession(origin, registry, all, host -> stored.find(host, image.repository())));
+                new RegistrySession(
+                        origin, registry, allHeaders, host -> storedCredentials.find(host, image.repository())));
     }
 
     /**
@@ -94,9 +95,9 @@ public final class ImageRegistry {
      * @throws OverlayException if it refuses the image, or has no image for one of the platforms
      */
     public Contents contents(List<Platform> platforms) throws OriginException {
-        Map<RegistryPath, Optional<Long>> files = new LinkedHashMap<>();
-        Document root = addManifest(image.manifestPath(), files);
-        List<JsonNode> entries = entriesOf(root, files);
+        Map<RegistryPath, Optional<Long>> partSizes = new LinkedHashMap<>();
+        Document root = fetchAndAddManifest(image.manifestPath(), partSizes);
+        List<JsonNode> entries = entriesOf(root, partSizes);
         List<JsonNode> chosen = platforms.isEmpty() || !root.json().has("manifests")
                 ? entries
                 : platforms.stream()
@@ -104,29 +105,30 @@ public final class ImageRegistry {
                         .distinct()
                         .toList();
         if (!root.json().has("manifests")) {
-            addBlobs(root, files);
+            addBlobs(root, partSizes);
         }
         for (JsonNode entry : chosen) {
             if (!ManifestTypes.isOther(entry)) {
                 addBlobs(
-                        addManifest(
+                        fetchAndAddManifest(
                                 path(
                                         RegistryPath.MANIFESTS,
                                         entry.path("digest").asText()),
-                                files),
-                        files);
+                                partSizes),
+                        partSizes);
             } else {
-                addBlob(entry, files);
+                addBlob(entry, partSizes);
             }
         }
         List<Platform> included = platformsOf(chosen);
         return new Contents(
                 root.digest(),
-                files.entrySet().stream()
-                        .map(file -> new Part(
-                                registry.apiUrl(file.getKey().toString()),
-                                session.options().withDigest(file.getKey().reference()),
-                                file.getValue()))
+                partSizes.entrySet().stream()
+                        .map(pathAndSize -> new Part(
+                                registry.apiUrl(pathAndSize.getKey().toString()),
+                                session.options()
+                                        .withDigest(pathAndSize.getKey().reference()),
+                                pathAndSize.getValue()))
                         .toList(),
                 platformsOf(entries).stream()
                         .filter(platform -> !included.contains(platform))
@@ -134,7 +136,8 @@ public final class ImageRegistry {
     }
 
     /** Returns the flattened descriptors of an index. Fetches its nested indexes, and adds them to the map. */
-    private List<JsonNode> entriesOf(Document index, Map<RegistryPath, Optional<Long>> files) throws OriginException {
+    private List<JsonNode> entriesOf(Document index, Map<RegistryPath, Optional<Long>> partSizes)
+            throws OriginException {
         List<JsonNode> entries = new ArrayList<>();
         for (JsonNode entry : index.json().path("manifests")) {
             if (!ManifestTypes.isIndex(entry)) {
@@ -143,11 +146,11 @@ public final class ImageRegistry {
             }
             RegistryPath nested =
                     path(RegistryPath.MANIFESTS, entry.path("digest").asText());
-            if (files.size() > NESTED_MAX) {
-                throw new OverlayException(image + " has more than " + NESTED_MAX + " nested indexes");
+            if (partSizes.size() > NESTED_INDEXES_MAX) {
+                throw new OverlayException(image + " has more than " + NESTED_INDEXES_MAX + " nested indexes");
             }
-            if (!files.containsKey(nested)) {
-                entries.addAll(entriesOf(addManifest(nested, files), files));
+            if (!partSizes.containsKey(nested)) {
+                entries.addAll(entriesOf(fetchAndAddManifest(nested, partSizes), partSizes));
             }
         }
         return entries;
@@ -183,24 +186,24 @@ public final class ImageRegistry {
                 .toList();
     }
 
-    private Document addManifest(RegistryPath manifest, Map<RegistryPath, Optional<Long>> files)
+    private Document fetchAndAddManifest(RegistryPath manifest, Map<RegistryPath, Optional<Long>> partSizes)
             throws OriginException {
         Document document = fetchManifest(manifest);
-        files.put(path(RegistryPath.MANIFESTS, document.digest()), Optional.of(document.bytes()));
+        partSizes.put(path(RegistryPath.MANIFESTS, document.digest()), Optional.of(document.bytes()));
         return document;
     }
 
-    private void addBlobs(Document manifest, Map<RegistryPath, Optional<Long>> files) {
+    private void addBlobs(Document manifest, Map<RegistryPath, Optional<Long>> partSizes) {
         if (!manifest.json().path("config").has("digest")) {
             throw new OverlayException(image + " has an unsupported manifest; OCI and Docker schema 2 are supported");
         }
-        ManifestTypes.blobsOf(manifest.json()).forEach(blob -> addBlob(blob, files));
+        ManifestTypes.blobsOf(manifest.json()).forEach(blob -> addBlob(blob, partSizes));
     }
 
-    private void addBlob(JsonNode descriptor, Map<RegistryPath, Optional<Long>> files) {
+    private void addBlob(JsonNode descriptor, Map<RegistryPath, Optional<Long>> partSizes) {
         // Clients download foreign layers from their URLs, not from the registry.
         if (descriptor.path("urls").isEmpty()) {
-            files.putIfAbsent(
+            partSizes.putIfAbsent(
                     path(RegistryPath.BLOBS, descriptor.path("digest").asText()),
                     Optional.of(descriptor.path("size").asLong(-1)).filter(bytes -> bytes >= 0));
         }
@@ -222,12 +225,12 @@ public final class ImageRegistry {
     }
 
     private Document fetchManifest(RegistryPath path) throws OriginException {
-        try (OriginResponse answer = session.ask(registry.apiUrl(path.toString()), "GET")) {
-            if (answer.status() != Status.OK) {
-                throw new OverlayException("the registry returned status " + answer.status() + " for " + image
-                        + (Status.isOutage(answer.status()) ? "; try again later" : "; check the name and the tag"));
+        try (OriginResponse response = session.ask(registry.apiUrl(path.toString()), "GET")) {
+            if (response.status() != Status.OK) {
+                throw new OverlayException("the registry returned status " + response.status() + " for " + image
+                        + (Status.isOutage(response.status()) ? "; try again later" : "; check the name and the tag"));
             }
-            byte[] body = answer.body().readNBytes(ManifestTypes.BYTES_MAX + 1);
+            byte[] body = response.body().readNBytes(ManifestTypes.BYTES_MAX + 1);
             if (body.length > ManifestTypes.BYTES_MAX) {
                 throw new OverlayException(
                         image + " has a manifest of more than " + ManifestTypes.BYTES_MAX + " bytes");

@@ -28,15 +28,15 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         if (pull.exchange().isHead()) {
             return false;
         }
-        OriginResponse answer = pull.check(path);
-        Optional<Tags.Resolution> resolution = resolve(answer);
-        if (!CheckedDownloads.isGranted(answer)) {
-            throw new GroupException(new CheckedDownloads.RefusedException(answer));
+        OriginResponse response = pull.check(path);
+        Optional<Tags.Resolution> resolution = resolve(response);
+        if (!CheckedDownloads.isGranted(response)) {
+            throw new GroupException(new CheckedDownloads.RefusedException(response));
         }
         if (resolution.isPresent()) {
             return send(
                     resolution.get(),
-                    pull.fetchGranted(byDigest(resolution.get().digest()), answer),
+                    pull.fetchGranted(byDigest(resolution.get().digest()), response),
                     false);
         }
         // Some registries state the digest only in response to HEAD.
@@ -47,9 +47,9 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     }
 
     @Override
-    public void relay(OriginResponse answer) throws IOException {
-        resolve(answer);
-        Relay.send(pull.exchange(), answer);
+    public void relay(OriginResponse response) throws IOException {
+        resolve(response);
+        Relay.send(pull.exchange(), response);
     }
 
     @Override
@@ -61,9 +61,10 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
 
     @Override
     public boolean servePublic() throws IOException {
-        PublicImages known = pull.client().publicImages();
+        PublicImages publicImages = pull.registryClient().publicImages();
         // A tag may count as public after a mere HEAD, which proves no read access, so check its digest too.
-        Optional<Tags.Resolution> resolution = known.find(path).flatMap(found -> known.find(byDigest(found.digest())));
+        Optional<Tags.Resolution> resolution =
+                publicImages.find(path).flatMap(found -> publicImages.find(byDigest(found.digest())));
         return resolution.isPresent()
                 && (RegistryQuery.namespace(pull.exchange()).isPresent() || hasOnlyPublicBlobs(resolution.get()))
                 && send(resolution.get(), true);
@@ -81,19 +82,19 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
                 .map(blob -> new RegistryPath(
                         path.name(), RegistryPath.BLOBS, blob.path("digest").asText()))
                 .allMatch(blob -> blob.hasDigest()
-                        && pull.client().publicImages().find(blob).isPresent());
+                        && pull.registryClient().publicImages().find(blob).isPresent());
     }
 
     /** Returns the digest and media type if both are certain. Updates {@link #tags} and {@link PublicImages}. */
-    private Optional<Tags.Resolution> resolve(OriginResponse answer) {
-        if (!path.hasDigest() || !CheckedDownloads.isGranted(answer)) {
-            pull.reportToPublicImages(path, answer);
+    private Optional<Tags.Resolution> resolve(OriginResponse response) {
+        if (!path.hasDigest() || !CheckedDownloads.isGranted(response)) {
+            pull.reportToPublicImages(path, response);
         }
         String digest = path.hasDigest()
                 ? path.reference()
-                : answer.header(Relay.DIGEST_HEADER).orElse("");
-        String type = answer.header("Content-Type").orElse("");
-        if (!CheckedDownloads.isGranted(answer) || !byDigest(digest).hasDigest()) {
+                : response.header(Relay.DIGEST_HEADER).orElse("");
+        String type = response.header("Content-Type").orElse("");
+        if (!CheckedDownloads.isGranted(response) || !byDigest(digest).hasDigest()) {
             return Optional.empty();
         }
         // A generic type may be the default of a server that sets the real one only for GET.
@@ -141,7 +142,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
 
     private void recordLayers(byte[] body) {
         try {
-            pull.client().layers().add(path.name(), JSON.readTree(body), pull.credentials());
+            pull.registryClient().layers().add(path.name(), JSON.readTree(body), pull.credentials());
         } catch (IOException e) {
             // Leave the invalid manifest to the client. Its layers are then requested and authorized one by one.
         }

@@ -48,7 +48,9 @@ public record MirrorProbe(String registry, Optional<String> failure, boolean isU
                 connection.setReadTimeout(TIMEOUT_MILLIS);
                 connection.setRequestProperty("Cache-Control", "no-cache");
                 return new MirrorProbe(
-                        registry, failure(connection), "0".equals(connection.getHeaderField(Ping.REQUEST_COUNT)));
+                        registry,
+                        failure(connection),
+                        "0".equals(connection.getHeaderField(Ping.REQUEST_COUNT_HEADER)));
             } finally {
                 connection.disconnect();
             }
@@ -64,17 +66,20 @@ public record MirrorProbe(String registry, Optional<String> failure, boolean isU
     private static Optional<String> failure(HttpURLConnection connection) throws IOException {
         int status = connection.getResponseCode();
         // A 404 from the mirror is harmless: some registries have no version check, and containerd needs none.
-        boolean lacksCheck = status == Status.NOT_FOUND && connection.getHeaderField(Ping.REQUEST_COUNT) != null;
-        if (status == Status.OK || status == Status.UNAUTHORIZED || lacksCheck) {
+        boolean lacksVersionCheck =
+                status == Status.NOT_FOUND && connection.getHeaderField(Ping.REQUEST_COUNT_HEADER) != null;
+        if (status == Status.OK || status == Status.UNAUTHORIZED || lacksVersionCheck) {
             return Optional.empty();
         }
-        String plain = "the registry returned status " + status + " to the node; check its access rules";
+        String defaultMessage = "the registry returned status " + status + " to the node; check its access rules";
         try (InputStream body = connection.getErrorStream()) {
             byte[] json = body == null ? new byte[0] : body.readNBytes(ERROR_BYTES_MAX);
-            return Optional.of(
-                    JSON.readTree(json).at("/errors/0/message").asText(plain).replaceAll("\\p{Cc}", " "));
+            return Optional.of(JSON.readTree(json)
+                    .at("/errors/0/message")
+                    .asText(defaultMessage)
+                    .replaceAll("\\p{Cc}", " "));
         } catch (IOException notJson) {
-            return Optional.of(plain);
+            return Optional.of(defaultMessage);
         }
     }
 }

@@ -7,7 +7,7 @@ import java.net.URI;
 /** Serves a registry's API version check at {@code /v2/}, from which clients learn how to authenticate. */
 record Ping(Pull pull) implements Resource {
     /** Reports the number of requests for this registry since the node started, excluding version checks. */
-    static final String REQUEST_COUNT = "Banyan-Request-Count";
+    static final String REQUEST_COUNT_HEADER = "Banyan-Request-Count";
 
     @Override
     public URI uri() {

@@ -52,12 +52,12 @@ final class PublicImages {
     private static final int REFRESH_DIVISOR = 24;
 
     /** Checks beyond this limit are dropped. */
-    private static final int QUEUED_MAX = 256;
+    private static final int QUEUED_CHECKS_MAX = 256;
 
     private static final int REPOSITORIES_MAX = 256;
 
     /** A fake header that no client can send. It keeps record keys apart from an HTTP mirror's for the same URL. */
-    private static final Map<String, String> VARIANT = Map.of("Accept", "\npublic image");
+    private static final Map<String, String> KEY_HEADERS = Map.of("Accept", "\npublic image");
 
     private final Registry registry;
     private final long lifetimeMillis;
@@ -70,15 +70,15 @@ final class PublicImages {
             1,
             1,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(QUEUED_MAX),
+            new ArrayBlockingQueue<>(QUEUED_CHECKS_MAX),
             new DefaultThreadFactory("banyan-mirror-public", true),
             new ThreadPoolExecutor.DiscardPolicy());
 
     /** The last result of an anonymous check, by the URL of the repository. Used only on the thread of {@link #checker}. */
-    private final Map<String, AnonymousAccess> access = new LinkedHashMap<>();
+    private final Map<String, AnonymousAccess> accessByRepository = new LinkedHashMap<>();
 
-    /** @param token the headers of an anonymous client; empty if the registry has refused anonymous access */
-    private record AnonymousAccess(long sinceMillis, Optional<Map<String, String>> token) {}
+    /** @param tokenHeaders the headers of an anonymous client; empty if the registry has refused anonymous access */
+    private record AnonymousAccess(long sinceMillis, Optional<Map<String, String>> tokenHeaders) {}
 
     /** Content to which the registry has granted access. {@code length} is its required size; empty if the digest was confirmed. */
     private record Grant(String digest, String type, String length) {}
@@ -110,26 +110,26 @@ final class PublicImages {
      * Records the registry's response to a client. For a request by digest, a successful response must come from
      * {@link CheckedDownloads#checkAccess}.
      */
-    void observe(OriginRequest request, OriginResponse answer) {
+    void observe(OriginRequest request, OriginResponse response) {
         if (!isEnabled()
-                || Status.isOutage(answer.status())
+                || Status.isOutage(response.status())
                 || request.url().query().isPresent()) {
             return;
         }
-        String login = request.headers().getOrDefault("Authorization", "");
-        Optional<Grant> granted = grantInResponse(request, answer);
+        String authorization = request.headers().getOrDefault("Authorization", "");
+        Optional<Grant> granted = grantInResponse(request, response);
         // Any forwarded header except Accept may be a credential, so the request may not be anonymous.
         if (request.headers().keySet().stream().anyMatch(name -> !name.equalsIgnoreCase("Accept"))) {
-            boolean isChanged =
+            boolean needsUpdate =
                     !isLatestTag(request) && recentRecord(request, granted).isEmpty();
-            if (isChanged && stored.readLocal(key(request.url())).isPresent()) {
+            if (needsUpdate && stored.readLocal(key(request.url())).isPresent()) {
                 withdraw(request);
             }
-            if (isRefusal(answer) || (isChanged && granted.isPresent() && login.matches("(?i)bearer .*"))) {
+            if (isRefusal(response) || (needsUpdate && granted.isPresent() && authorization.matches("(?i)bearer .*"))) {
                 checker.execute(() -> checkAnonymously(request));
             }
-        } else if (!offersToken(answer)) {
-            recordAnonymous(request, answer);
+        } else if (!hasBearerChallenge(response)) {
+            recordAnonymous(request, response);
         } else if (isDueForRenewal(request.url())) {
             // Check now, because the node sees no further request if the token server refuses the client.
             checker.execute(() -> checkAnonymously(request));
@@ -167,13 +167,13 @@ final class PublicImages {
         return request.url().lastSegment().equals("latest");
     }
 
-    private static boolean isRefusal(OriginResponse answer) {
-        return answer.status() == Status.UNAUTHORIZED || answer.status() == Status.FORBIDDEN;
+    private static boolean isRefusal(OriginResponse response) {
+        return response.status() == Status.UNAUTHORIZED || response.status() == Status.FORBIDDEN;
     }
 
-    private static boolean offersToken(OriginResponse answer) {
-        return answer.status() == Status.UNAUTHORIZED
-                && Challenge.parse(answer.headers("WWW-Authenticate")).stream()
+    private static boolean hasBearerChallenge(OriginResponse response) {
+        return response.status() == Status.UNAUTHORIZED
+                && Challenge.parse(response.headers("WWW-Authenticate")).stream()
                         .anyMatch(one -> one.scheme().equals("bearer"));
     }
 
@@ -182,7 +182,7 @@ final class PublicImages {
     }
 
     private static OriginRequest key(HttpUrl url) {
-        return new OriginRequest(url, VARIANT, Optional.empty());
+        return new OriginRequest(url, KEY_HEADERS, Optional.empty());
     }
 
     /** Uses the absolute difference, because the clock of another member may be ahead. */
@@ -210,20 +210,20 @@ final class PublicImages {
         return String.join("", known.fields().getOrDefault(name, List.of()));
     }
 
-    private Optional<Grant> grantInResponse(OriginRequest request, OriginResponse answer) {
-        Optional<String> confirmed = answer.header(Relay.DIGEST_HEADER);
-        Optional<String> digest = request.digest().or(() -> confirmed).filter(RegistryPath::isDigest);
+    private Optional<Grant> grantInResponse(OriginRequest request, OriginResponse response) {
+        Optional<String> digestHeader = response.header(Relay.DIGEST_HEADER);
+        Optional<String> digest = request.digest().or(() -> digestHeader).filter(RegistryPath::isDigest);
         if (digest.isEmpty()
-                || !CheckedDownloads.isGranted(answer)
-                || answer.responses().stream().anyMatch(this::mayNeedCertificate)) {
+                || !CheckedDownloads.isGranted(response)
+                || response.responses().stream().anyMatch(this::mayNeedCertificate)) {
             return Optional.empty();
         }
-        String type = answer.header("Content-Type")
+        String type = response.header("Content-Type")
                 .filter(text -> text.startsWith("application/vnd."))
                 .orElse("");
-        return digest.equals(confirmed)
+        return digest.equals(digestHeader)
                 ? Optional.of(new Grant(digest.get(), type, ""))
-                : origins.origin().describe(request, answer).length().stream()
+                : origins.origin().describe(request, response).length().stream()
                         .mapToObj(bytes -> new Grant(digest.get(), type, Long.toString(bytes)))
                         .findAny();
     }
@@ -252,19 +252,19 @@ final class PublicImages {
     }
 
     /** Records the response to an anonymous request. */
-    private void recordAnonymous(OriginRequest request, OriginResponse answer) {
+    private void recordAnonymous(OriginRequest request, OriginResponse response) {
         long now = System.currentTimeMillis();
-        if (isRefusal(answer)) {
+        if (isRefusal(response)) {
             stored.withdraw(key(repository(request.url())), now);
         }
         // For the expiry, treat the registry's redirect as a 200 response: the content is the same at any location.
-        List<ResponseHead> ofRegistry = answer.responses().stream()
+        List<ResponseHead> registryResponses = response.responses().stream()
                 .filter(head -> request.url().sharesCredentialsWith(head.url()))
                 .map(head -> head.withStatus(Status.OK))
                 .toList();
-        long expiry =
-                Math.min(now + lifetimeMillis, Freshness.of(ofRegistry, now).expiryMillis());
-        Optional<Grant> granted = grantInResponse(request, answer);
+        long expiry = Math.min(
+                now + lifetimeMillis, Freshness.of(registryResponses, now).expiryMillis());
+        Optional<Grant> granted = grantInResponse(request, response);
         if (granted.isEmpty() || expiry <= now || isLatestTag(request)) {
             withdraw(request);
         } else if (recentRecord(request, granted)
@@ -289,25 +289,25 @@ final class PublicImages {
 
     private void checkAnonymously(OriginRequest request) {
         String repository = repository(request.url()).toString();
-        AnonymousAccess known = access.get(repository);
-        if (known != null && known.token().isEmpty() && isRecent(known.sinceMillis())) {
+        AnonymousAccess known = accessByRepository.get(repository);
+        if (known != null && known.tokenHeaders().isEmpty() && isRecent(known.sinceMillis())) {
             withdraw(request);
             return;
         }
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        Optional.ofNullable(known).flatMap(AnonymousAccess::token).ifPresent(headers::putAll);
+        Optional.ofNullable(known).flatMap(AnonymousAccess::tokenHeaders).ifPresent(headers::putAll);
         headers.put("Accept", request.headers().getOrDefault("Accept", "*/*"));
         try {
-            OriginResponse answer = checkWithToken(request, headers);
-            access.put(
+            OriginResponse response = checkWithToken(request, headers);
+            accessByRepository.put(
                     repository,
                     new AnonymousAccess(
-                            System.currentTimeMillis(), isRefusal(answer) ? Optional.empty() : Optional.of(headers)));
-            if (access.size() > REPOSITORIES_MAX) {
-                access.remove(access.keySet().iterator().next());
+                            System.currentTimeMillis(), isRefusal(response) ? Optional.empty() : Optional.of(headers)));
+            if (accessByRepository.size() > REPOSITORIES_MAX) {
+                accessByRepository.remove(accessByRepository.keySet().iterator().next());
             }
-            if (!Status.isOutage(answer.status())) {
-                recordAnonymous(request, answer);
+            if (!Status.isOutage(response.status())) {
+                recordAnonymous(request, response);
             }
         } catch (OriginException | OverlayException e) {
             LOG.debug("cannot check whether {} is public", request, e);
@@ -316,19 +316,19 @@ final class PublicImages {
 
     /** Checks access. If the registry refuses, puts a new anonymous token into {@code headers}, and checks again. */
     private OriginResponse checkWithToken(OriginRequest request, Map<String, String> headers) throws OriginException {
-        OriginResponse answer = check(request, headers);
+        OriginResponse response = check(request, headers);
         // A registry may answer an expired token with 403 and no challenge, so retry without the token.
-        if (answer.status() == Status.FORBIDDEN && headers.remove("Authorization") != null) {
-            answer = check(request, headers);
+        if (response.status() == Status.FORBIDDEN && headers.remove("Authorization") != null) {
+            response = check(request, headers);
         }
-        if (offersToken(answer) && OriginClient.isSameServer(registry.base(), answer.uri())) {
-            Optional<String> token = RegistrySession.anonymousToken(origins, registry, answer);
+        if (hasBearerChallenge(response) && OriginClient.isSameServer(registry.base(), response.uri())) {
+            Optional<String> token = RegistrySession.anonymousToken(origins, registry, response);
             if (token.isPresent()) {
                 headers.put("Authorization", token.get());
                 return check(request, headers);
             }
         }
-        return answer;
+        return response;
     }
 
     private OriginResponse check(OriginRequest request, Map<String, String> headers) throws OriginException {

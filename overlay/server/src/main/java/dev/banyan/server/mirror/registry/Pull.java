@@ -36,12 +36,12 @@ final class Pull {
     }
 
     private final HttpExchange exchange;
-    private final RegistryClient client;
+    private final RegistryClient registryClient;
     private Optional<Duration> waitLimit = Optional.empty();
 
-    Pull(HttpExchange exchange, RegistryClient client) {
+    Pull(HttpExchange exchange, RegistryClient registryClient) {
         this.exchange = exchange;
-        this.client = client;
+        this.registryClient = registryClient;
     }
 
     HttpExchange exchange() {
@@ -49,12 +49,12 @@ final class Pull {
     }
 
     /** Returns the mirror's own client for the registry, not the requesting client. */
-    RegistryClient client() {
-        return client;
+    RegistryClient registryClient() {
+        return registryClient;
     }
 
     Registry registry() {
-        return client.registry();
+        return registryClient.registry();
     }
 
     /** The URL of a path at the registry, with the client's query. */
@@ -69,38 +69,45 @@ final class Pull {
     }
 
     /** Reports the registry's response for a tag, or its refusal, to {@link PublicImages}. */
-    void reportToPublicImages(RegistryPath path, OriginResponse answer) {
-        client.publicImages()
-                .observe(OriginClient.request(uri(path), FetchOptions.defaults().withHeaders(headers())), answer);
+    void reportToPublicImages(RegistryPath path, OriginResponse response) {
+        registryClient
+                .publicImages()
+                .observe(
+                        OriginClient.request(uri(path), FetchOptions.defaults().withHeaders(forwardedHeaders())),
+                        response);
     }
 
     /** Sends the client's own request to the registry. */
     OriginResponse forward(URI uri) throws IOException {
-        return ask(uri, exchange.method(), headers("Range", "If-None-Match"));
+        return sendToRegistry(uri, exchange.method(), forwardedHeaders("Range", "If-None-Match"));
     }
 
     OriginResponse head(URI uri) throws IOException {
-        return ask(uri, "HEAD", headers());
+        return sendToRegistry(uri, "HEAD", forwardedHeaders());
     }
 
     /** Asks the registry whether the client may read a path. The returned response is already closed. */
     OriginResponse check(RegistryPath path) throws IOException {
-        return await(client.check(uri(path), FetchOptions.defaults().withHeaders(headers())), _ -> {});
+        return await(
+                registryClient.checkAccess(uri(path), FetchOptions.defaults().withHeaders(forwardedHeaders())),
+                _ -> {});
     }
 
     /** Gets a manifest through the group, after a successful {@link #check} of its digest or its tag. */
-    FetchedContent fetchGranted(RegistryPath path, OriginResponse grant) throws IOException {
-        return awaitShared(client.fetchGranted(uri(path), options(path), grant));
+    FetchedContent fetchGranted(RegistryPath path, OriginResponse checkResponse) throws IOException {
+        return awaitUnlessBypassed(registryClient.fetchGranted(uri(path), fetchOptions(path), checkResponse));
     }
 
     OriginResponse get(URI uri, ByteRange range) throws IOException {
-        Map<String, String> headers = headers();
+        Map<String, String> headers = forwardedHeaders();
         headers.put("Range", range.rangeHeader());
-        return ask(uri, "GET", headers);
+        return sendToRegistry(uri, "GET", headers);
     }
 
-    private OriginResponse ask(URI uri, String method, Map<String, String> headers) throws IOException {
-        return await(client.ask(uri, FetchOptions.defaults().withHeaders(headers), method), OriginResponse::close);
+    private OriginResponse sendToRegistry(URI uri, String method, Map<String, String> headers) throws IOException {
+        return await(
+                registryClient.sendDirect(uri, FetchOptions.defaults().withHeaders(headers), method),
+                OriginResponse::close);
     }
 
     /**
@@ -110,43 +117,48 @@ final class Pull {
      * @throws GroupException if the group cannot deliver it, or the registry refuses it
      */
     FetchedContent fetch(RegistryPath path, boolean onlyCached) throws IOException {
-        return awaitShared(client.fetch(uri(path), onlyCached ? options(path).withoutOrigin() : options(path)));
+        return awaitUnlessBypassed(
+                registryClient.fetch(uri(path), onlyCached ? fetchOptions(path).withoutOrigin() : fetchOptions(path)));
     }
 
     /** Gets a blob through the group, and reads ahead the small layers that follow it. Each layer is authorized separately. */
     FetchedContent fetchBlob(RegistryPath path) throws IOException {
-        boolean isWhole = exchange.header("Range").isEmpty();
-        if (isWhole) {
-            client.layers().requested(path, credentials()).forEach(this::readAhead);
+        boolean wantsWholeBlob = exchange.header("Range").isEmpty();
+        if (wantsWholeBlob) {
+            registryClient.layers().onRequested(path, credentials()).forEach(this::readAhead);
         }
-        Optional<CompletableFuture<OptionalLong>> earlier =
-                client.authorizations().find(authorizationKey(path), System.nanoTime());
-        OptionalLong bytes = earlier.isPresent() ? await(earlier.get(), _ -> {}) : OptionalLong.empty();
-        FetchedContent content = awaitShared(
-                bytes.isPresent()
-                        ? client.fetchAuthorized(uri(path), options(path), bytes.getAsLong())
-                        : fetchAndCacheCheck(path, () -> client.fetch(uri(path), options(path))));
-        if (isWhole) {
-            client.layers().onGranted(path).forEach(this::readAhead);
+        Optional<CompletableFuture<OptionalLong>> cachedAuthorization =
+                registryClient.authorizations().find(authorizationKey(path), System.nanoTime());
+        OptionalLong authorizedSize =
+                cachedAuthorization.isPresent() ? await(cachedAuthorization.get(), _ -> {}) : OptionalLong.empty();
+        FetchedContent content = awaitUnlessBypassed(
+                authorizedSize.isPresent()
+                        ? registryClient.fetchAuthorized(uri(path), fetchOptions(path), authorizedSize.getAsLong())
+                        : fetchAndCacheAuthorization(path, () -> registryClient.fetch(uri(path), fetchOptions(path))));
+        if (wantsWholeBlob) {
+            registryClient.layers().onGranted(path).forEach(this::readAhead);
         }
         return content;
     }
 
     private void readAhead(ImageLayers.Layer layer) {
         RegistryPath path = layer.path();
-        if (client.authorizations()
+        if (registryClient
+                .authorizations()
                 .find(authorizationKey(path), System.nanoTime())
                 .isEmpty()) {
-            var _ = fetchAndCacheCheck(path, () -> client.fetchOfLength(uri(path), options(path), layer.bytes()));
+            var _ = fetchAndCacheAuthorization(
+                    path, () -> registryClient.fetchOfLength(uri(path), fetchOptions(path), layer.bytes()));
         }
     }
 
     /** Caches the blob's size as the client's authorization, or empty if the fetch fails or bypasses the cache. */
-    private CompletableFuture<FetchedContent> fetchAndCacheCheck(
+    private CompletableFuture<FetchedContent> fetchAndCacheAuthorization(
             RegistryPath path, Supplier<CompletableFuture<FetchedContent>> request) {
         long startNanos = System.nanoTime();
         CompletableFuture<FetchedContent> content = request.get();
-        client.authorizations()
+        registryClient
+                .authorizations()
                 .add(
                         authorizationKey(path),
                         startNanos,
@@ -165,11 +177,11 @@ final class Pull {
         return MirroredHeaders.credentials(exchange).toString();
     }
 
-    private FetchOptions options(RegistryPath path) {
-        return FetchOptions.defaults().withHeaders(headers()).withDigest(path.reference());
+    private FetchOptions fetchOptions(RegistryPath path) {
+        return FetchOptions.defaults().withHeaders(forwardedHeaders()).withDigest(path.reference());
     }
 
-    private FetchedContent awaitShared(CompletableFuture<FetchedContent> request) throws IOException {
+    private FetchedContent awaitUnlessBypassed(CompletableFuture<FetchedContent> request) throws IOException {
         FetchedContent content = await(request, _ -> {});
         if (content.bypassReason().isPresent()) {
             // Content that bypasses the cache is always read from byte 0. The exception makes the caller relay the
@@ -179,10 +191,11 @@ final class Pull {
         return content;
     }
 
-    private Map<String, String> headers(String... more) {
+    private Map<String, String> forwardedHeaders(String... extraNames) {
         Map<String, String> headers = MirroredHeaders.credentials(exchange);
         headers.putAll(MirroredHeaders.ofRequest(
-                exchange, Stream.concat(Stream.of("Accept"), Stream.of(more)).toList()));
+                exchange,
+                Stream.concat(Stream.of("Accept"), Stream.of(extraNames)).toList()));
         return headers;
     }
 
@@ -193,26 +206,26 @@ final class Pull {
                 .filter(_ -> !exchange.isCommitted())
                 .map(Duration::toNanos)
                 .orElse(Long.MAX_VALUE);
-        IOException abandoned;
+        IOException reasonToStop;
         try {
             CompletableFuture.anyOf(result, exchange.disconnected().toCompletableFuture())
                     .get(limitNanos, TimeUnit.NANOSECONDS);
             if (result.isDone()) {
                 return result.get();
             }
-            abandoned = new IOException("the client has disconnected");
+            reasonToStop = new IOException("the client has disconnected");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof IOException failure) {
                 throw failure;
             }
             throw new IllegalStateException("the request to " + registry().name() + " failed", e);
         } catch (TimeoutException e) {
-            abandoned = new StalledException();
+            reasonToStop = new StalledException();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            abandoned = new InterruptedIOException();
+            reasonToStop = new InterruptedIOException();
         }
         result.thenAccept(discard);
-        throw abandoned;
+        throw reasonToStop;
     }
 }

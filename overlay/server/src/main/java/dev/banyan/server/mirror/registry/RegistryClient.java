@@ -43,13 +43,13 @@ final class RegistryClient {
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
 
     private final Registry registry;
-    private final FetchResources origins;
+    private final FetchResources resources;
     private final GroupDownloads group;
     private final AuthorizationCache authorizations;
     private final PublicImages publicImages;
     private final ImageLayers layers;
     private final RegistryHealth health = new RegistryHealth(System::nanoTime, this::probe);
-    private final Semaphore pending = new Semaphore(PENDING_MAX);
+    private final Semaphore pendingPermits = new Semaphore(PENDING_MAX);
 
     private final AtomicLong requestCount = new AtomicLong();
     private long nextWarningNanos = System.nanoTime();
@@ -57,14 +57,14 @@ final class RegistryClient {
     /** @param reuseTime how long the registry's permission to read a blob is reused */
     RegistryClient(
             Registry registry,
-            FetchResources origins,
+            FetchResources resources,
             GroupDownloads group,
             PublicImages publicImages,
             Duration reuseTime) {
         this.publicImages = publicImages;
         this.authorizations = new AuthorizationCache(reuseTime);
         this.registry = registry;
-        this.origins = origins;
+        this.resources = resources;
         this.group = group;
         this.layers = new ImageLayers(
                 System::nanoTime,
@@ -74,7 +74,7 @@ final class RegistryClient {
 
     /** Whether the node may authenticate to the registry with a certificate of its own. Blocking. */
     boolean hasClientCertificate() {
-        return origins.hasClientCertificate(HttpUrl.of(registry.base()));
+        return resources.hasClientCertificate(HttpUrl.of(registry.base()));
     }
 
     Registry registry() {
@@ -103,13 +103,13 @@ final class RegistryClient {
     }
 
     /** Sends a request to the registry. The future fails with an {@link OriginException} if there is no response. */
-    CompletableFuture<OriginResponse> ask(URI uri, FetchOptions options, String method) {
-        return send(() -> origins.origin().sendToUri(uri, options, method));
+    CompletableFuture<OriginResponse> sendDirect(URI uri, FetchOptions options, String method) {
+        return send(() -> resources.origin().sendToUri(uri, options, method));
     }
 
-    /** Like {@link #ask}, but only checks read access, with {@link CheckedDownloads#checkAccess}. */
-    CompletableFuture<OriginResponse> check(URI uri, FetchOptions options) {
-        return send(() -> CheckedDownloads.checkAccess(origins.origin(), OriginClient.request(uri, options)));
+    /** Like {@link #sendDirect}, but only checks read access, with {@link CheckedDownloads#checkAccess}. */
+    CompletableFuture<OriginResponse> checkAccess(URI uri, FetchOptions options) {
+        return send(() -> CheckedDownloads.checkAccess(resources.origin(), OriginClient.request(uri, options)));
     }
 
     private interface Request {
@@ -125,19 +125,19 @@ final class RegistryClient {
                         throw new CompletionException(e);
                     }
                 },
-                origins.clientPool()));
+                resources.clientPool()));
     }
 
     /** Like {@link #fetch}, for a manifest whose digest or tag has just passed the access check {@code grant}. */
     CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginResponse grant) {
         OriginRequest request = OriginClient.request(uri, options);
-        Representation found = origins.origin().describe(request, grant);
+        Representation manifest = resources.origin().describe(request, grant);
         // The access check requests one byte, and may get it with status 200, so a length of 1 is unreliable.
-        if (found.restriction().isPresent() || found.length().orElse(0) <= 1) {
+        if (manifest.restriction().isPresent() || manifest.length().orElse(0) <= 1) {
             return fetch(uri, options);
         }
         publicImages.observe(request, grant);
-        return fetchAuthorized(uri, options, found.length().getAsLong());
+        return fetchAuthorized(uri, options, manifest.length().getAsLong());
     }
 
     /** Gets content through the group. The future fails with a {@link GroupException}. */
@@ -169,11 +169,11 @@ final class RegistryClient {
     }
 
     private CompletableFuture<?> probe() {
-        return ask(registry.pingUrl(), FetchOptions.defaults(), "GET").thenAccept(OriginResponse::close);
+        return sendDirect(registry.pingUrl(), FetchOptions.defaults(), "GET").thenAccept(OriginResponse::close);
     }
 
     private <T> CompletableFuture<T> limitAndTrack(Supplier<CompletableFuture<T>> request) {
-        if (!pending.tryAcquire()) {
+        if (!pendingPermits.tryAcquire()) {
             return CompletableFuture.failedFuture(
                     new IOException(registry.name() + " has not responded to " + PENDING_MAX + " requests"));
         }
@@ -182,7 +182,7 @@ final class RegistryClient {
         return CompletableFuture.completedFuture(request)
                 .thenCompose(Supplier::get)
                 .whenComplete((_, fault) -> {
-                    pending.release();
+                    pendingPermits.release();
                     recordOutcome(fault, startNanos);
                 });
     }

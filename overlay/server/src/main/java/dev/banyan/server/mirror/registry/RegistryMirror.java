@@ -49,19 +49,25 @@ public final class RegistryMirror {
     public static RegistryMirror of(
             MirrorSettings settings,
             Supplier<FetchRequests> group,
-            FetchResources origins,
+            FetchResources fetchResources,
             StoredResponses stored,
             PushedRegistry pushed) {
         Function<String, CompletionStage<FetchedContent>> cached =
-                key -> group.get().cached(key);
+                key -> group.get().fetchCached(key);
         Function<Registry, RegistryClient> newClient = registry -> {
             Duration lifetime = settings.withoutOrigin() ? Duration.ZERO : settings.publicMaxAge();
-            PublicImages images = new PublicImages(registry, lifetime, settings.publicTags(), origins, stored, cached);
-            GroupDownloads checked = new CheckedDownloads(group, origins, images);
+            PublicImages images =
+                    new PublicImages(registry, lifetime, settings.publicTags(), fetchResources, stored, cached);
+            GroupDownloads downloads = new CheckedDownloads(group, fetchResources, images);
             return new RegistryClient(
-                    registry, origins, checked, images, origins.settings().reuseAuthorization());
+                    registry,
+                    fetchResources,
+                    downloads,
+                    images,
+                    fetchResources.settings().reuseAuthorization());
         };
-        return new RegistryMirror(settings, newClient, new Tags(settings.withoutOrigin(), cached, origins), pushed);
+        return new RegistryMirror(
+                settings, newClient, new Tags(settings.withoutOrigin(), cached, fetchResources), pushed);
     }
 
     /** Returns the handler for one of the configured ports. */
@@ -127,7 +133,7 @@ public final class RegistryMirror {
     private void route(Pull pull) throws IOException {
         Optional<Resource> resource = resource(pull);
         MirrorUsers users = new MirrorUsers(settings.users());
-        Optional<String> refusal = pull.client().hasClientCertificate()
+        Optional<String> refusal = pull.registryClient().hasClientCertificate()
                 ? users.refusal(pull.exchange(), "a registry for which the node has a client certificate is")
                 : Optional.empty();
         if (refusal.isPresent()) {
@@ -148,10 +154,12 @@ public final class RegistryMirror {
         if (target.equals("/v2/") || target.equals("/v2")) {
             pull.exchange()
                     .responseHeaders()
-                    .set(Ping.REQUEST_COUNT, pull.client().requestCount().get());
+                    .set(
+                            Ping.REQUEST_COUNT_HEADER,
+                            pull.registryClient().requestCount().get());
             return Optional.of(new Ping(pull));
         }
-        pull.client().requestCount().incrementAndGet();
+        pull.registryClient().requestCount().incrementAndGet();
         Optional<Resource> signatures = Signatures.parse(pull, target);
         return signatures.isPresent() ? signatures : RegistryPath.parse(target).map(path -> resource(pull, path));
     }

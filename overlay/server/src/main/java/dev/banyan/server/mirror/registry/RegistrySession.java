@@ -39,9 +39,9 @@ final class RegistrySession {
     /** The {@code Authorization} header that the user gave. */
     private final Optional<String> userAuthorization;
 
-    private Optional<String> password = Optional.empty();
+    private Optional<String> loginHeader = Optional.empty();
     /** The lookup waits until the registry asks for a login, as a credential helper may be slow or interactive. */
-    private boolean isPasswordLookedUp;
+    private boolean isLoginLookedUp;
 
     /**
      * @param headers sent with every request to the registry
@@ -63,13 +63,13 @@ final class RegistrySession {
      * Returns the {@code Authorization} header that a client without credentials gets for a challenge.
      * Empty if the node would present a client certificate to the token server, because that is a credential too.
      */
-    static Optional<String> anonymousToken(FetchResources origins, Registry registry, OriginResponse refusal)
+    static Optional<String> anonymousToken(FetchResources origins, Registry registry, OriginResponse challengeResponse)
             throws OriginException {
         RegistrySession session = new RegistrySession(origins.origin(), registry, Map.of(), _ -> Optional.empty());
-        boolean hasCertificate = Challenge.parse(refusal.headers("WWW-Authenticate")).stream()
+        boolean hasCertificate = Challenge.parse(challengeResponse.headers("WWW-Authenticate")).stream()
                 .filter(challenge -> challenge.scheme().equals("bearer"))
                 .anyMatch(challenge -> origins.hasClientCertificate(HttpUrl.of(session.tokenServer(challenge))));
-        return hasCertificate ? Optional.empty() : session.answerChallenge(refusal);
+        return hasCertificate ? Optional.empty() : session.answerChallenge(challengeResponse);
     }
 
     /** The headers of the last request, including its token. */
@@ -126,13 +126,14 @@ final class RegistrySession {
 
     private OverlayException accessDenied() {
         boolean isToken = userAuthorization.isPresent() && !isBasic(userAuthorization.get());
-        String login = "run 'docker login " + host() + "' or 'podman login " + host() + "'";
+        String loginAdvice = "run 'docker login " + host() + "' or 'podman login " + host() + "'";
         if (isToken) {
-            return new OverlayException(registry.name() + " rejected the token of -H, which may have expired; " + login
-                    + " and omit -H, so that tokens can be renewed");
+            return new OverlayException(registry.name() + " rejected the token of -H, which may have expired; "
+                    + loginAdvice + " and omit -H, so that tokens can be renewed");
         }
         return new OverlayException(registry.name() + " denies access"
-                + (password().isPresent() ? " with your credentials" : "") + "; check the image name, and " + login
+                + (loginHeader().isPresent() ? " with your credentials" : "") + "; check the image name, and "
+                + loginAdvice
                 + ", or give a token with -H 'Authorization: Bearer TOKEN'");
     }
 
@@ -144,16 +145,16 @@ final class RegistrySession {
         return authorization.matches("(?i)basic .*");
     }
 
-    private Optional<String> password() {
-        if (!isPasswordLookedUp) {
-            isPasswordLookedUp = true;
-            password = userAuthorization.filter(RegistrySession::isBasic).or(() -> storedLogins.apply(host()));
+    private Optional<String> loginHeader() {
+        if (!isLoginLookedUp) {
+            isLoginLookedUp = true;
+            loginHeader = userAuthorization.filter(RegistrySession::isBasic).or(() -> storedLogins.apply(host()));
         }
-        return password;
+        return loginHeader;
     }
 
-    private Optional<String> answerChallenge(OriginResponse refusal) throws OriginException {
-        List<Challenge> challenges = Challenge.parse(refusal.headers("WWW-Authenticate"));
+    private Optional<String> answerChallenge(OriginResponse challengeResponse) throws OriginException {
+        List<Challenge> challenges = Challenge.parse(challengeResponse.headers("WWW-Authenticate"));
         for (Challenge challenge : challenges) {
             if (challenge.scheme().equals("bearer") && challenge.parameters().containsKey("realm")) {
                 URI server = tokenServer(challenge);
@@ -161,14 +162,16 @@ final class RegistrySession {
                 // the challenge or read the password.
                 boolean isTrusted = OriginClient.isSameServer(registry.base(), server)
                         || (registry.usesTls() && server.getScheme().equalsIgnoreCase("https"));
-                Optional<String> login = isTrusted ? password() : Optional.empty();
-                Optional<String> token = requestToken(refusal, server, login);
+                Optional<String> login = isTrusted ? loginHeader() : Optional.empty();
+                Optional<String> token = requestToken(challengeResponse, server, login);
                 // An outdated login must not block a public image.
-                return token.isEmpty() && login.isPresent() ? requestToken(refusal, server, Optional.empty()) : token;
+                return token.isEmpty() && login.isPresent()
+                        ? requestToken(challengeResponse, server, Optional.empty())
+                        : token;
             }
         }
         return challenges.stream().anyMatch(challenge -> challenge.scheme().equals("basic"))
-                ? password()
+                ? loginHeader()
                 : Optional.empty();
     }
 
@@ -187,12 +190,12 @@ final class RegistrySession {
     }
 
     /** Requests a token, and returns it as an {@code Authorization} header; empty if the server refuses these credentials. */
-    private Optional<String> requestToken(OriginResponse refusal, URI uri, Optional<String> login)
+    private Optional<String> requestToken(OriginResponse challengeResponse, URI uri, Optional<String> login)
             throws OriginException {
         FetchOptions options = FetchOptions.defaults()
                 .withHeaders(login.map(value -> Map.of(AUTHORIZATION, value)).orElse(Map.of()));
         String name = "the token server of " + registry.name();
-        try (OriginResponse answer = origin.getUriNamedBy(refusal, uri, options)) {
+        try (OriginResponse answer = origin.getUriNamedBy(challengeResponse, uri, options)) {
             if (Status.isOutage(answer.status())) {
                 throw new OverlayException(name + " returned status " + answer.status() + "; try again later");
             }

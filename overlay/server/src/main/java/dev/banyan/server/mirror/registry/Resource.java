@@ -23,8 +23,8 @@ interface Resource {
     }
 
     /** Sends the client the response that the registry gave to the forwarded request. */
-    default void relay(OriginResponse answer) throws IOException {
-        Relay.send(pull().exchange(), answer);
+    default void relay(OriginResponse response) throws IOException {
+        Relay.send(pull().exchange(), response);
     }
 
     /**

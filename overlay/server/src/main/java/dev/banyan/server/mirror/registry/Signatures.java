@@ -10,17 +10,18 @@ import java.util.Optional;
  */
 record Signatures(Pull pull, URI uri) implements Resource {
     private static final String PREFIX = "/extensions";
-    private static final String KIND = "/signatures/";
+    private static final String SIGNATURES_SEGMENT = "/signatures/";
 
     /** Returns empty unless the path is {@code /extensions/v2/NAME/signatures/DIGEST}. */
     static Optional<Resource> parse(Pull pull, String path) {
-        int kind = path.lastIndexOf(KIND);
-        if (!path.startsWith(PREFIX + "/v2/") || kind < 0) {
+        int segmentAt = path.lastIndexOf(SIGNATURES_SEGMENT);
+        if (!path.startsWith(PREFIX + "/v2/") || segmentAt < 0) {
             return Optional.empty();
         }
         // The name and the digest have the same syntax as in the path of a manifest.
-        String manifest = path.substring(PREFIX.length(), kind) + "/manifests/" + path.substring(kind + KIND.length());
-        return RegistryPath.parse(manifest)
+        String manifestPath = path.substring(PREFIX.length(), segmentAt) + "/manifests/"
+                + path.substring(segmentAt + SIGNATURES_SEGMENT.length());
+        return RegistryPath.parse(manifestPath)
                 .filter(RegistryPath::hasDigest)
                 .map(_ -> new Signatures(pull, pull.registry().extensionUrl(path.substring(PREFIX.length()))));
     }

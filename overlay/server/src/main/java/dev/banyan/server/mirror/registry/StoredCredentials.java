@@ -93,7 +93,8 @@ public final class StoredCredentials {
                             host + "/" + repository,
                             key -> !key.isEmpty(),
                             key -> key.substring(0, Math.max(0, key.lastIndexOf('/'))))
-                    .flatMap(key -> entry(config.path("auths"), key).flatMap(StoredCredentials::header).stream())
+                    .flatMap(key ->
+                            entry(config.path("auths"), key).flatMap(StoredCredentials::authorizationHeader).stream())
                     .findFirst());
         } catch (JsonProcessingException e) {
             // Omit Jackson's message, which quotes the input and so could reveal a secret.
@@ -117,7 +118,7 @@ public final class StoredCredentials {
         return DOCKER_HUB_HOSTS.contains(host) ? Registry.DOCKER_HUB : host;
     }
 
-    private static Optional<String> header(JsonNode login) {
+    private static Optional<String> authorizationHeader(JsonNode login) {
         String encoded = login.path("auth").asText().strip();
         return basic(IDENTITY_TOKEN_USER, login.path("identitytoken").asText())
                 .or(() -> Optional.of("Basic " + encoded).filter(_ -> encoded.matches("[\\w+/=-]+")))

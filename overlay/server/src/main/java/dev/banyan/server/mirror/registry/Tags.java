@@ -42,12 +42,12 @@ record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>>
 
     /** Stores the registry's latest resolution of a tag. */
     void remember(Registry registry, RegistryPath tag, Resolution resolution) {
-        Optional<ContentCache> store = origins.store();
-        if (!isEnabled || store.isEmpty()) {
+        Optional<ContentCache> localCache = origins.contentCache();
+        if (!isEnabled || localCache.isEmpty()) {
             return;
         }
         try {
-            store.get().put(key(registry, tag), JSON.writeValueAsBytes(resolution));
+            localCache.get().put(key(registry, tag), JSON.writeValueAsBytes(resolution));
         } catch (IOException e) {
             LOG.warn("cannot store the digest of {} for an outage of {}", tag, registry.name(), e);
         }

@@ -17,17 +17,18 @@ record Uncached(Pull pull, RegistryPath path) implements Resource {
     }
 
     @Override
-    public void relay(OriginResponse answer) throws IOException {
-        answer.headers("Link").forEach(link -> pull.exchange().responseHeaders().add("Link", rewriteLink(link)));
-        Relay.send(pull.exchange(), answer);
+    public void relay(OriginResponse response) throws IOException {
+        response.headers("Link")
+                .forEach(link -> pull.exchange().responseHeaders().add("Link", rewriteLink(link)));
+        Relay.send(pull.exchange(), response);
     }
 
     /** Rewrites the link to the next page so that it leads to the mirror, without the registry's host and path prefix. */
     private String rewriteLink(String link) {
-        String samePath = "<[^>?]*/" + Pattern.quote(path.kind() + "/" + path.reference()) + "\\?";
+        String linkToSamePath = "<[^>?]*/" + Pattern.quote(path.kind() + "/" + path.reference()) + "\\?";
         String namespace = RegistryQuery.namespace(pull.exchange()).isPresent()
                 ? "ns=" + pull.registry().name() + "&"
                 : "";
-        return link.replaceAll(samePath, Matcher.quoteReplacement("<" + path + "?" + namespace));
+        return link.replaceAll(linkToSamePath, Matcher.quoteReplacement("<" + path + "?" + namespace));
     }
 }

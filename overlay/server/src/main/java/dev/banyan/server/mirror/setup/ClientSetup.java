@@ -67,8 +67,8 @@ public final class ClientSetup {
         return List.copyOf(setup.lines);
     }
 
-    private void add(String... more) {
-        lines.addAll(List.of(more));
+    private void add(String... newLines) {
+        lines.addAll(List.of(newLines));
     }
 
     private void addForEachOrigin(Function<HttpClientSetup, List<String>> snippet) {
@@ -149,24 +149,24 @@ public final class ClientSetup {
         }
     }
 
-    private void podman(PodmanRegistries present) {
-        Map<PodmanRegistries.Entry, Integer> changed = new LinkedHashMap<>();
+    private void podman(PodmanRegistries existingConfig) {
+        Map<PodmanRegistries.Entry, Integer> mirrorPortByEntry = new LinkedHashMap<>();
         settings.ports().forEach((port, registry) -> {
-            for (PodmanRegistries.Entry entry : present.entriesFor(registry)) {
+            for (PodmanRegistries.Entry entry : existingConfig.entriesFor(registry)) {
                 if (entry.startsWithMirror(port)) {
                     add("# The mirror of " + entry.prefix() + " is already in " + entry.file());
                 } else if (entry.excludes(registry)) {
                     add("# No entry for " + entry.prefix() + ", which is blocked or remapped in " + entry.file());
                 } else {
-                    changed.putIfAbsent(entry, port);
+                    mirrorPortByEntry.putIfAbsent(entry, port);
                 }
             }
         });
-        if (changed.isEmpty()) {
+        if (mirrorPortByEntry.isEmpty()) {
             return;
         }
-        add("# " + present.fileAfter(List.copyOf(changed.keySet())));
-        changed.forEach((entry, port) -> add(entry.withMirror(port).split("\n", -1)));
+        add("# " + existingConfig.fileAfter(List.copyOf(mirrorPortByEntry.keySet())));
+        mirrorPortByEntry.forEach((entry, port) -> add(entry.withMirror(port).split("\n", -1)));
         add(
                 "# The node always verifies TLS, and does not read podman's certs.d unless banyan.origin.certificates-directory names it.");
         add(

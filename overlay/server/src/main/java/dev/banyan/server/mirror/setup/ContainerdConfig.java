@@ -31,25 +31,26 @@ record ContainerdConfig(boolean hasCri, String configPath, boolean discardsLayer
         for (JsonNode pattern : main.path("imports")) {
             String text = pattern.asText();
             for (Path imported :
-                    matching(text.startsWith("/") ? root.resolve(text.substring(1)) : file.resolveSibling(text))) {
+                    expandGlob(text.startsWith("/") ? root.resolve(text.substring(1)) : file.resolveSibling(text))) {
                 parts.add(parse(imported));
             }
         }
         boolean hasCri = true;
-        boolean isCurrent = main.path("version").asInt() >= VERSION_WITH_DEFAULT;
-        String configPath = isCurrent ? DEFAULT_PATH : "";
+        boolean isContainerd2Format = main.path("version").asInt() >= VERSION_WITH_DEFAULT;
+        String configPath = isContainerd2Format ? DEFAULT_PATH : "";
         for (JsonNode part : parts) {
             hasCri &= part.path("disabled_plugins")
                     .valueStream()
                     .noneMatch(name -> name.asText().endsWith("cri"));
             for (Map.Entry<String, JsonNode> plugin : part.path("plugins").properties()) {
-                String named = plugin.getValue().at("/registry/config_path").asText();
+                String pluginConfigPath =
+                        plugin.getValue().at("/registry/config_path").asText();
                 // In containerd 1, an import replaces the whole section of a plugin, even if it only adds a runtime.
-                boolean replaces = !isCurrent && plugin.getKey().endsWith("cri");
+                boolean replaces = !isContainerd2Format && plugin.getKey().endsWith("cri");
                 if (replaces
-                        || !named.isEmpty()
+                        || !pluginConfigPath.isEmpty()
                         || !plugin.getValue().at("/registry/mirrors").isEmpty()) {
-                    configPath = named;
+                    configPath = pluginConfigPath;
                 }
             }
         }
@@ -70,7 +71,7 @@ record ContainerdConfig(boolean hasCri, String configPath, boolean discardsLayer
         return Toml.parse(file, Toml.readIfExists(file).orElse(""));
     }
 
-    private static NavigableSet<Path> matching(Path pattern) throws IOException {
+    private static NavigableSet<Path> expandGlob(Path pattern) throws IOException {
         NavigableSet<Path> files = new TreeSet<>();
         Path directory = pattern.getParent();
         if (directory != null && Files.isDirectory(directory)) {

@@ -54,11 +54,11 @@ public final class ContainerdSetup {
     public void write(MirrorSettings settings, Optional<Path> caFile) throws IOException {
         writer.createRoot();
         HostsLock.run(directory.root(), () -> {
-            Set<Path> used = new HashSet<>();
+            Set<Path> foldersInUse = new HashSet<>();
             settings.containerdPorts()
                     .forEach((registry, port) ->
-                            setUp(settings, registry, port, caFile).ifPresent(used::add));
-            restoreExcept(used);
+                            setUp(settings, registry, port, caFile).ifPresent(foldersInUse::add));
+            removeMirrorExcept(foldersInUse);
         });
         throwFailures();
     }
@@ -91,7 +91,7 @@ public final class ContainerdSetup {
                         directory.root(),
                         () -> outdatedFolder(registry, port).ifPresent(folder -> {
                             if (!setUp(settings, registry, port, caFile).equals(Optional.of(folder))) {
-                                restore(folder);
+                                removeMirror(folder);
                             }
                         }));
             }
@@ -101,16 +101,17 @@ public final class ContainerdSetup {
 
     private Optional<Path> outdatedFolder(Registry registry, int port) {
         return directory.current(registry).filter(path -> {
-            boolean isOwn = false;
+            boolean isGeneratedForPort = false;
             try {
                 HostsFolder folder = HostsFolder.read(path);
-                isOwn = folder.isGenerated()
+                isGeneratedForPort = folder.isGenerated()
                         && !folder.isLinked()
                         && folder.text().orElse("").contains(":" + port + "\"]" + HostsEntry.MARK)
                         && !directory.isMountedElsewhere(registry, folder);
-                return isOwn && !HostsPlan.of(directory, registry, port).isUpToDateIn(folder);
+                return isGeneratedForPort
+                        && !HostsPlan.of(directory, registry, port).isUpToDateIn(folder);
             } catch (IOException e) {
-                return isOwn;
+                return isGeneratedForPort;
             }
         });
     }
@@ -122,7 +123,7 @@ public final class ContainerdSetup {
      */
     public void undo() throws IOException {
         HostsLock.run(directory.root(), () -> {
-            boolean hasChanged = restoreExcept(Set.of());
+            boolean hasChanged = removeMirrorExcept(Set.of());
             throwFailures();
             directory.folders().forEach(this::checkUndone);
             throwFailures();
@@ -163,30 +164,33 @@ public final class ContainerdSetup {
 
     private void writeEntry(HostsPlan plan, Optional<Path> caFile) throws IOException {
         HostsFolder target = plan.target();
-        Path copy = target.path().resolve(HostsFolder.CA_COPY);
-        Set<String> authorities =
-                new LinkedHashSet<>(caFile.map(this::certificates).orElse(List.of()));
-        HostsFile fallback = plan.fallbackFile(authorities.isEmpty() ? Optional.empty() : Optional.of(copy));
-        List<Path> named = new ArrayList<>();
+        Path caCopy = target.path().resolve(HostsFolder.CA_COPY);
+        Set<String> certificatesToCopy =
+                new LinkedHashSet<>(caFile.map(this::readPemBlocks).orElse(List.of()));
+        HostsFile fallback = plan.fallbackFile(certificatesToCopy.isEmpty() ? Optional.empty() : Optional.of(caCopy));
+        List<Path> referencedCaFiles = new ArrayList<>();
         if (plan.isGenerated()) {
             // Refer to the operator's CA files directly: the route to the registry itself does so anyway, and a copy
             // would go stale when they are renewed.
-            named.addAll(plan.tls().authorities());
+            referencedCaFiles.addAll(plan.tls().authorities());
         } else {
-            plan.tls().authorities().forEach(file -> authorities.addAll(certificates(file)));
+            plan.tls().authorities().forEach(file -> certificatesToCopy.addAll(readPemBlocks(file)));
         }
-        if (!authorities.isEmpty()) {
-            named.add(copy);
+        if (!certificatesToCopy.isEmpty()) {
+            referencedCaFiles.add(caCopy);
         }
         String text = (plan.isGenerated() ? target.createdMark(fallback.text()) : "")
-                + fallback.withFirstHost(plan.mirrorTable(HostsEntry.MARK, named));
+                + fallback.withFirstHost(plan.mirrorTable(HostsEntry.MARK, referencedCaFiles));
         try {
             if (writer.write(
-                    target, text, String.join("", authorities), plan.source().file())) {
+                    target,
+                    text,
+                    String.join("", certificatesToCopy),
+                    plan.source().file())) {
                 changes.accept("wrote " + target.file() + ": " + plan.mirrorUrl() + " is the first host of "
                         + plan.registry().name());
-                if (!authorities.isEmpty()) {
-                    changes.accept("  its CA certificates are copied to " + copy);
+                if (!certificatesToCopy.isEmpty()) {
+                    changes.accept("  its CA certificates are copied to " + caCopy);
                 }
             } else {
                 changes.accept(target.file() + " is up to date");
@@ -198,7 +202,7 @@ public final class ContainerdSetup {
     }
 
     /** Returns the certificates as new PEM blocks, because the file may also hold a key, or have a form that containerd rejects. */
-    private List<String> certificates(Path file) {
+    private List<String> readPemBlocks(Path file) {
         List<String> blocks = new ArrayList<>();
         try {
             for (X509Certificate certificate : PemFile.readCertificates(file)) {
@@ -211,18 +215,18 @@ public final class ContainerdSetup {
         return blocks;
     }
 
-    private boolean restoreExcept(Set<Path> used) throws IOException {
+    private boolean removeMirrorExcept(Set<Path> foldersInUse) throws IOException {
         writer.discardStaging();
         boolean hasChanged = false;
         for (Path path : directory.folders()) {
-            if (!used.contains(path)) {
-                hasChanged |= restore(path);
+            if (!foldersInUse.contains(path)) {
+                hasChanged |= removeMirror(path);
             }
         }
         return hasChanged;
     }
 
-    private boolean restore(Path path) {
+    private boolean removeMirror(Path path) {
         HostsFolder folder;
         try {
             folder = HostsFolder.read(path);
@@ -235,7 +239,7 @@ public final class ContainerdSetup {
                 return false;
             }
             changes.accept((folder.original().isPresent() ? "removed the mirror from " : "removed ")
-                    + (folder.isCreated() ? path : folder.file()));
+                    + (folder.isCreatedByBanyan() ? path : folder.file()));
             return true;
         } catch (IOException e) {
             failures.add("cannot remove the mirror from " + folder.file() + ": " + describeFailure(e));

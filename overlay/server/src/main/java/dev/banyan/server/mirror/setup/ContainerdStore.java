@@ -17,11 +17,11 @@ public record ContainerdStore(Path directory) implements StorageArea {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerdStore.class);
 
     /** Offers the configured store to the group, and trusts the mirrored registries to authorize reads from it. */
-    public static void share(MirrorSettings settings, FetchResources origins) {
-        origins.trustRegistries(settings::isRegistryUrl);
+    public static void share(MirrorSettings settings, FetchResources resources) {
+        resources.trustRegistries(settings::isRegistryUrl);
         settings.contentStore().map(ContainerdStore::new).ifPresent(store -> {
             store.problem().ifPresent(LOG::info);
-            origins.addBlobSource(store);
+            resources.addBlobSource(store);
         });
     }
 

@@ -36,7 +36,7 @@ record HostsDirectory(Path root) {
     Optional<HostsFolder> original(Registry registry) throws IOException {
         for (Path path : candidates(registry)) {
             HostsFolder folder = HostsFolder.read(path);
-            if (!folder.isCreated()) {
+            if (!folder.isCreatedByBanyan()) {
                 return Optional.of(folder);
             }
         }
@@ -45,10 +45,10 @@ record HostsDirectory(Path root) {
 
     /** The folder to add the mirror to; never {@code _default}, which other registries share. It need not exist. */
     HostsFolder target(Registry registry) throws IOException {
-        Optional<HostsFolder> own =
+        Optional<HostsFolder> registryFolder =
                 original(registry).filter(folder -> !folder.path().endsWith(DEFAULT));
-        return own.isPresent()
-                ? own.get()
+        return registryFolder.isPresent()
+                ? registryFolder.get()
                 : HostsFolder.read(candidates(registry).getFirst());
     }
 
@@ -63,7 +63,8 @@ record HostsDirectory(Path root) {
                 .anyMatch(parent -> parent != null
                         && !parent.startsWith(root)
                         && Files.notExists(parent)
-                        && candidates(registry).stream().anyMatch(own -> parent.endsWith(root.relativize(own))));
+                        && candidates(registry).stream()
+                                .anyMatch(registryFolder -> parent.endsWith(root.relativize(registryFolder))));
     }
 
     List<Path> folders() throws IOException {

@@ -15,8 +15,10 @@ final class HostsEntry {
     private static final Pattern HEADER = Pattern.compile("\\s*(\\[host\\.[^]]*)]\\s*" + Pattern.quote(COMMENT));
     /** Matches the start of a line of the mirror's table: any indented line, or a key that Banyan writes. */
     private static final Pattern OWN_KEY = Pattern.compile("[ \\t]|(capabilities|dial_timeout)\\b");
+
     private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*'|#.*");
-    private static final Pattern UNMARKED = Pattern.compile("(?m)^[ \\t]*\\[host\\..http://127\\.0\\.0\\.1:\\d+.]");
+    private static final Pattern LOOPBACK_HOST_HEADER =
+            Pattern.compile("(?m)^[ \\t]*\\[host\\..http://127\\.0\\.0\\.1:\\d+.]");
 
     private HostsEntry() {}
 
@@ -26,7 +28,8 @@ final class HostsEntry {
 
     /** Whether the text has a table that could be the mirror's: pasted by the operator, or stripped of its comment. */
     static boolean mayBeUnmarkedIn(String text) {
-        return text.contains("dial_timeout") && UNMARKED.matcher(text).find();
+        return text.contains("dial_timeout")
+                && LOOPBACK_HOST_HEADER.matcher(text).find();
     }
 
     /**
@@ -45,7 +48,7 @@ final class HostsEntry {
         return String.join("\n", lines);
     }
 
-    private static int tableEnd(List<String> lines, int headerIndex, String subtable) {
+    private static int tableEnd(List<String> lines, int headerIndex, String subtablePrefix) {
         int end = headerIndex + 1;
         int openArrays = 0;
         boolean isInSubtable = false;
@@ -57,7 +60,7 @@ final class HostsEntry {
                 continue;
             }
             if (openArrays == 0) {
-                if (syntax.startsWith("[") && !line.strip().startsWith(subtable)) {
+                if (syntax.startsWith("[") && !line.strip().startsWith(subtablePrefix)) {
                     break;
                 }
                 isInSubtable |= syntax.startsWith("[");

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
  *
  * @param text the content of {@code hosts.toml}; empty if there is no such file
  * @param original the content without Banyan's changes; empty if the file would not exist
- * @param isCreated whether the folder exists only because of Banyan
+ * @param isCreatedByBanyan whether the folder exists only because of Banyan
  */
-record HostsFolder(Path path, Optional<String> text, Optional<String> original, boolean isCreated) {
+record HostsFolder(Path path, Optional<String> text, Optional<String> original, boolean isCreatedByBanyan) {
     /** Banyan's copy of CA certificates. containerd loads a .pem file only if {@code hosts.toml} names it. */
     static final String CA_COPY = "banyan-ca.pem";
 
@@ -33,13 +33,13 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
 
     private static final String CREATED_MARK = "# 'banyan mirror setup' (format 1) created this ";
     private static final int CHECKSUM_CHARS = 16;
-    private static final Pattern CREATED =
+    private static final Pattern CREATED_MARK_PATTERN =
             Pattern.compile(Pattern.quote(CREATED_MARK) + "(directory|file|content); checksum (\\w+)\\R");
 
     /** Earlier releases wrote whole files, which had neither a format number nor a checksum. */
     private static final String UNVERSIONED_MARK = "# Written by 'banyan mirror setup', which replaces this file.\n";
 
-    private static final Pattern UNVERSIONED_ENTRY = Pattern.compile(
+    private static final Pattern UNVERSIONED_MIRROR_TABLE = Pattern.compile(
             "(?m)^\\[host\\.\"http://127\\.0\\.0\\.1:\\d+\"]\\R.*\\R  dial_timeout.*(?:\\R  \\w.*)*+\\R?");
     /** An earlier release's unedited file, without its mark and the mirror's table. */
     private static final Pattern UNVERSIONED_REST =
@@ -56,15 +56,15 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
             return new HostsFolder(path, text, text, Files.notExists(path, LinkOption.NOFOLLOW_LINKS));
         }
         String rest = HostsEntry.removeFrom(text.get());
-        Matcher created = CREATED.matcher(rest);
-        String kind = "directory";
+        Matcher created = CREATED_MARK_PATTERN.matcher(rest);
+        String createdPart = "directory";
         boolean isEdited;
         if (created.find()) {
-            kind = created.group(1);
+            createdPart = created.group(1);
             rest = rest.substring(0, created.start()) + rest.substring(created.end());
             isEdited = !checksum(rest).equals(created.group(2));
         } else if (rest.startsWith(UNVERSIONED_MARK)) {
-            rest = UNVERSIONED_ENTRY
+            rest = UNVERSIONED_MIRROR_TABLE
                     .matcher(rest.substring(UNVERSIONED_MARK.length()))
                     .replaceFirst("");
             isEdited = !UNVERSIONED_REST.matcher(rest).matches();
@@ -73,14 +73,14 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
         }
         if (isEdited) {
             // containerd 1 ignores a file without a host table, so add an empty one if none remains.
-            String table = HostsFile.parse(path, rest).hasHostTable() ? "" : "\n[host]\n";
-            return new HostsFolder(path, text, Optional.of(rest + table), false);
+            String addedHostTable = HostsFile.parse(path, rest).hasHostTable() ? "" : "\n[host]\n";
+            return new HostsFolder(path, text, Optional.of(rest + addedHostTable), false);
         }
         return new HostsFolder(
                 path,
                 text,
-                kind.equals("content") ? Optional.of("") : Optional.empty(),
-                kind.equals("directory") && hasOnlyOwnFiles(path));
+                createdPart.equals("content") ? Optional.of("") : Optional.empty(),
+                createdPart.equals("directory") && hasOnlyOwnFiles(path));
     }
 
     private static boolean hasOnlyOwnFiles(Path path) throws IOException {
@@ -111,7 +111,8 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
 
     /** A generated file's first line: what Banyan created, and a checksum of the text without the mirror's table. */
     String createdMark(String generated) {
-        String kind = original.isPresent() ? "content" : "file";
-        return CREATED_MARK + (isCreated ? "directory" : kind) + "; checksum " + checksum(generated) + "\n";
+        String createdPart = original.isPresent() ? "content" : "file";
+        return CREATED_MARK + (isCreatedByBanyan ? "directory" : createdPart) + "; checksum " + checksum(generated)
+                + "\n";
     }
 }

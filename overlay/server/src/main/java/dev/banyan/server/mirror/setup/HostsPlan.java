@@ -45,11 +45,11 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         if (target.isLinked()) {
             throw new IOException(target.file() + " or its directory is a symbolic link; add the mirror at its source");
         }
-        if (!source.isCreated() && !Files.isReadable(source.path())) {
+        if (!source.isCreatedByBanyan() && !Files.isReadable(source.path())) {
             throw new IOException("cannot list " + source.path());
         }
         if (registry.isCanonicalServer() && configured.routeTo(registry).isEmpty()) {
-            throw new IOException(source.file() + " does not permit pulls from " + registry.base() + advice());
+            throw new IOException(source.file() + " does not permit pulls from " + registry.base() + upstreamAdvice());
         }
         if (configured
                 .routeTo(registry)
@@ -60,14 +60,14 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                     source.file() + " reaches " + registry.base()
                             + " through dial_addr, which the node cannot; configure a TCP address as NAME=URL in banyan.mirror");
         }
-        List<Path> named = firstRoute().tls().paths();
+        List<Path> namedTlsFiles = firstRoute().tls().paths();
         if (!configured.text().isEmpty()
                 && !configured.hasHostTable()
-                && !named.containsAll(TlsFiles.findIn(source.path()).paths())) {
+                && !namedTlsFiles.containsAll(TlsFiles.findIn(source.path()).paths())) {
             throw new IOException(source.file() + " has no [host] table, so some versions of containerd use the"
                     + " certificates beside it; name them in the file with 'ca' and 'client'");
         }
-        for (Path path : named) {
+        for (Path path : namedTlsFiles) {
             if (!configured.hasHostTable() && Files.notExists(path)) {
                 throw new IOException(source.file() + " names " + path + ", which does not exist here; some versions of"
                         + " containerd ignore the file only until it has a [host] table");
@@ -79,7 +79,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         return configured.routes(registry).getFirst();
     }
 
-    private String advice() {
+    private String upstreamAdvice() {
         return "; to download through " + firstRoute().url() + ", write \"" + registry.name() + "="
                 + firstRoute().url() + "\" in banyan.mirror";
     }
@@ -108,37 +108,38 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
     /** Whether the routes in a file that Banyan generated earlier still match the operator's settings. */
     boolean isUpToDateIn(HostsFolder generated) throws IOException {
         String text = generated.text().orElse("");
-        List<HostsFile.Route> all = HostsFile.parse(generated.path(), text).routes(registry);
+        List<HostsFile.Route> allRoutes =
+                HostsFile.parse(generated.path(), text).routes(registry);
         if (!HostsEntry.isPresentIn(text) && configured.text().isEmpty()) {
             // An earlier release wrote this file, with different routes, so compare only the certificates.
-            return all.getLast().tls().paths().containsAll(tls().paths());
+            return allRoutes.getLast().tls().paths().containsAll(tls().paths());
         }
-        List<HostsFile.Route> routes = all.subList(1, all.size());
-        Path copy = target.path().resolve(HostsFolder.CA_COPY);
+        List<HostsFile.Route> routes = allRoutes.subList(1, allRoutes.size());
+        Path caCopy = target.path().resolve(HostsFolder.CA_COPY);
         return routes.equals(fallbackFile(Optional.empty()).routes(registry))
-                || routes.equals(fallbackFile(Optional.of(copy)).routes(registry));
+                || routes.equals(fallbackFile(Optional.of(caCopy)).routes(registry));
     }
 
     /** Describes settings that containerd has for the registry but the node lacks. If the registry needs them, pulls bypass the mirror. */
     List<String> sharingWarnings(MirrorSettings settings) {
-        List<String> found = new ArrayList<>();
-        Optional<HostsFile.Route> direct = configured.routeTo(registry);
-        String start = "images of " + registry.name() + " are not shared ";
+        List<String> warnings = new ArrayList<>();
+        Optional<HostsFile.Route> upstreamRoute = configured.routeTo(registry);
+        String prefix = "images of " + registry.name() + " are not shared ";
         if (registry.usesTls()
-                && direct.filter(HostsFile.Route::skipsVerification).isPresent()) {
-            found.add(start + "unless the node trusts its certificate: skip_verify in " + source.file()
+                && upstreamRoute.filter(HostsFile.Route::skipsVerification).isPresent()) {
+            warnings.add(prefix + "unless the node trusts its certificate: skip_verify in " + source.file()
                     + " does not apply to the node; add the registry's CA to banyan.origin.ca-file");
         }
         if (!tls().paths().isEmpty() && settings.hostsDirectory().isEmpty()) {
-            found.add(start + "unless the node has the certificates that containerd uses; set"
+            warnings.add(prefix + "unless the node has the certificates that containerd uses; set"
                     + " banyan.mirror.hosts-directory = \"" + source.path().getParent() + "\"");
         }
-        direct.stream()
+        upstreamRoute.stream()
                 .flatMap(route -> route.settings().path("header").propertyStream())
                 .filter(header -> !MirroredHeaders.isSelector(header.getKey()))
-                .forEach(header -> found.add(start + "if it requires the header " + header.getKey() + " of "
+                .forEach(header -> warnings.add(prefix + "if it requires the header " + header.getKey() + " of "
                         + source.file() + ", which the node does not send"));
-        return found;
+        return warnings;
     }
 
     /** Notes for the operator about the result. */
@@ -155,7 +156,8 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
             notes.add("it repeats the settings of " + source.file() + "; repeat the set-up after changing them");
         }
         if (registry.isCanonicalServer() && !firstRoute().leadsTo(HttpUrl.of(registry.base()))) {
-            notes.add("the other hosts remain as fallbacks, but the node downloads from " + registry.base() + advice());
+            notes.add("the other hosts remain as fallbacks, but the node downloads from " + registry.base()
+                    + upstreamAdvice());
         }
         return notes;
     }
@@ -175,19 +177,19 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
 
     /** Generates a hosts.toml. It names the certificates, because containerd then no longer searches for them. */
     private String generate(Optional<Path> caFile) {
-        TlsFiles all = registry.usesTls()
+        TlsFiles tlsWithNodeCas = registry.usesTls()
                 ? tls().mergedWith(new TlsFiles(caFile.stream().toList(), List.of()))
                 : TlsFiles.NONE;
         if (registry.isCanonicalServer() && registry.base().getRawPath().isEmpty()) {
             // Omit 'server' for a local registry: only then does containerd skip verification or TLS for it.
-            boolean isLocal = registry.usesTls() && Loopback.matches(registry.name());
+            boolean isLocal = registry.usesTls() && Loopback.isLoopbackAuthority(registry.name());
             return (isLocal ? "" : "server = " + Toml.quoted(registry.base()) + "\n")
-                    + certificates(tls().mergedWith(all), "") + "\n";
+                    + certificates(tls().mergedWith(tlsWithNodeCas), "") + "\n";
         }
         // The registry itself remains the last resort, and the destination of pushes.
         return certificates(tls(), "") + HostsFile.tableHeader(registry.base()) + "\n"
                 + (registry.hasApiPath() ? "  override_path = true\n" : "")
-                + "  capabilities = [\"pull\", \"resolve\"]\n" + certificates(all, "  ");
+                + "  capabilities = [\"pull\", \"resolve\"]\n" + certificates(tlsWithNodeCas, "  ");
     }
 
     /**
@@ -197,10 +199,11 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
      *     settings of the host that sent the challenge
      */
     String mirrorTable(String mark, List<Path> authorities) {
-        Optional<HostsFile.Route> direct = configured.routeTo(registry);
-        boolean resolves = direct.map(route -> route.hasCapability("resolve")).orElse(true);
+        Optional<HostsFile.Route> upstreamRoute = configured.routeTo(registry);
+        boolean resolves =
+                upstreamRoute.map(route -> route.hasCapability("resolve")).orElse(true);
         ObjectNode headers = configured.root().objectNode();
-        direct.stream()
+        upstreamRoute.stream()
                 .flatMap(route -> route.settings().path("header").propertyStream())
                 .filter(header -> MirroredHeaders.isSelector(header.getKey()))
                 .forEach(header -> headers.set(
@@ -214,7 +217,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         return HostsFile.tableHeader(mirrorUrl()) + mark + "\n"
                 + "  capabilities = " + Toml.array(resolves ? List.of("pull", "resolve") : List.of("pull")) + "\n"
                 + certificates(new TlsFiles(authorities, isGenerated() ? tls().clients() : List.of()), "  ")
-                + (headers.isEmpty() ? "" : "  header = " + Toml.value(headers) + "\n")
+                + (headers.isEmpty() ? "" : "  header = " + Toml.formatValue(headers) + "\n")
                 + "  dial_timeout = \"1s\"";
     }
 

@@ -27,30 +27,30 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
     /**
      * Writes a folder's files, and returns whether anything changed.
      *
-     * @param model the file whose owner and permissions are copied to {@code hosts.toml}, which may contain passwords;
+     * @param accessTemplate the file whose owner and permissions are copied to {@code hosts.toml}, which may contain passwords;
      *     need not exist
      */
-    boolean write(HostsFolder folder, String text, String authorities, Path model) throws IOException {
+    boolean write(HostsFolder folder, String text, String caCertificates, Path accessTemplate) throws IOException {
         boolean isNew = Files.notExists(folder.path());
         Path destination = isNew ? root.resolve(STAGING) : folder.path();
         if (isNew) {
             discardStaging();
             // Copy the directory's permissions too, because they may be all that protects the passwords.
-            Path modelDirectory = Objects.requireNonNull(model.getParent());
+            Path templateDirectory = Objects.requireNonNull(accessTemplate.getParent());
             atomicFile(destination)
                     .withSetup(
-                            Files.exists(model)
-                                    ? created -> Permissions.copyAccess(modelDirectory, created)
+                            Files.exists(accessTemplate)
+                                    ? created -> Permissions.copyAccess(templateDirectory, created)
                                     : Permissions::makeReadableByAll)
                     .createDirectories();
         }
-        Path copy = destination.resolve(HostsFolder.CA_COPY);
-        boolean hasNewCopy = !authorities.isEmpty()
-                && !(Files.isRegularFile(copy, LinkOption.NOFOLLOW_LINKS)
-                        && Files.size(copy) == authorities.length()
-                        && Files.readString(copy, StandardCharsets.ISO_8859_1).equals(authorities));
-        if (hasNewCopy) {
-            atomicFile(copy).withSetup(Permissions::makeReadableByAll).write(authorities);
+        Path caCopy = destination.resolve(HostsFolder.CA_COPY);
+        boolean hasNewCaCopy = !caCertificates.isEmpty()
+                && !(Files.isRegularFile(caCopy, LinkOption.NOFOLLOW_LINKS)
+                        && Files.size(caCopy) == caCertificates.length()
+                        && Files.readString(caCopy, StandardCharsets.ISO_8859_1).equals(caCertificates));
+        if (hasNewCaCopy) {
+            atomicFile(caCopy).withSetup(Permissions::makeReadableByAll).write(caCertificates);
         }
         boolean hasNewText = !folder.text().equals(Optional.of(text));
         if (hasNewText) {
@@ -58,8 +58,8 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
             atomicFile(draft)
                     .withPermissions("rw-------")
                     .withSetup(
-                            Files.exists(model)
-                                    ? created -> Permissions.copyAccess(model, created)
+                            Files.exists(accessTemplate)
+                                    ? created -> Permissions.copyAccess(accessTemplate, created)
                                     : Permissions::makeReadableByAll)
                     .write(text);
             atomicFile(destination.resolve(HostsFile.NAME)).moveFrom(draft);
@@ -68,12 +68,12 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
             atomicFile(folder.path()).moveFrom(destination);
         }
         removeUnused(folder, text);
-        return hasNewCopy || hasNewText;
+        return hasNewCaCopy || hasNewText;
     }
 
     /** Removes Banyan's changes from a folder, and returns whether there were any. */
     boolean restore(HostsFolder folder) throws IOException {
-        if (folder.isCreated()) {
+        if (folder.isCreatedByBanyan()) {
             discardStaging();
             atomicFile(root.resolve(STAGING)).moveFrom(folder.path());
             discardStaging();

@@ -28,7 +28,7 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
             this.words = Pattern.compile("(?i)\\b(" + words + ")\\b");
         }
 
-        boolean isNamedBy(MirroredOrigin origin) {
+        boolean matchesUrlOf(MirroredOrigin origin) {
             return words.matcher(origin.base()).find();
         }
     }
@@ -38,9 +38,9 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
      * of all origins keeps each variable's last value, so the client could otherwise send its token to the wrong origin.
      */
     private List<String> snippetIfApplicable(Kind kind, String variables, List<String> snippet) {
-        boolean isOther =
-                !kind.isNamedBy(origin) && Stream.of(Kind.values()).anyMatch(other -> other.isNamedBy(origin));
-        return isOther
+        boolean isForOtherClient =
+                !kind.matchesUrlOf(origin) && Stream.of(Kind.values()).anyMatch(other -> other.matchesUrlOf(origin));
+        return isForOtherClient
                 ? List.of("# " + origin.base() + " seems to be for another client. If not: export " + variables)
                 : snippet;
     }

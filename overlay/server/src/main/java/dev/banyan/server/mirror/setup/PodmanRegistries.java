@@ -136,10 +136,10 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
 
     /** Returns a drop-in file that does not exist yet, and sorts after the files of the replaced entries. */
     Path fileAfter(List<Entry> replaced) {
-        Path usual = directory.resolve(FILE);
-        boolean isUsable = !files.contains(usual)
-                && replaced.stream().allMatch(entry -> entry.file().compareTo(usual) < 0);
+        Path defaultFile = directory.resolve(FILE);
+        boolean isUsable = !files.contains(defaultFile)
+                && replaced.stream().allMatch(entry -> entry.file().compareTo(defaultFile) < 0);
         // NAME_mirror.conf sorts after NAME.conf, because an underscore sorts after a dot.
-        return isUsable ? usual : Path.of(files.getLast().toString().replaceFirst("\\.conf$", "_mirror.conf"));
+        return isUsable ? defaultFile : Path.of(files.getLast().toString().replaceFirst("\\.conf$", "_mirror.conf"));
     }
 }

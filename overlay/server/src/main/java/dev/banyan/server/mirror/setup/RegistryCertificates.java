@@ -40,8 +40,9 @@ public record RegistryCertificates(Path root, Collection<Registry> registries) i
             Path folder = found.get().path();
             String text = found.get().original().orElse("");
             HostsFile file = HostsFile.parse(folder, text);
-            TlsFiles named = file.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
-            return file.hasHostTable() ? named : named.mergedWith(TlsFiles.findIn(folder));
+            TlsFiles namedInFile =
+                    file.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
+            return file.hasHostTable() ? namedInFile : namedInFile.mergedWith(TlsFiles.findIn(folder));
         } catch (IOException e) {
             LOG.warn("connecting to {} without containerd's certificates: {}", registry.name(), e.toString());
             return TlsFiles.NONE;

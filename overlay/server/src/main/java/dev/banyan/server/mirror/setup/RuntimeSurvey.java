@@ -52,10 +52,10 @@ public final class RuntimeSurvey {
     /** Examines the machine whose file system starts at {@code root}. Returns an empty list if no runtime is found. */
     public static List<Observation> examineAll(MirrorSettings settings, Path root) {
         RuntimeSurvey survey = new RuntimeSurvey(settings, root);
-        survey.examine("Docker", survey::docker);
+        survey.examine("Docker", survey::examineDocker);
         if (!settings.containerdPorts().isEmpty()) {
-            survey.examine("containerd", survey::containerd);
-            survey.examine("podman", survey::podman);
+            survey.examine("containerd", survey::examineContainerd);
+            survey.examine("podman", survey::examinePodman);
         }
         return List.copyOf(survey.observations);
     }
@@ -65,10 +65,10 @@ public final class RuntimeSurvey {
         Path file = root.resolve(CONTAINERD_CONFIG);
         try {
             ContainerdConfig config = ContainerdConfig.read(root, file);
-            Path used = config.hostsDirectory(root);
+            Path containerdDirectory = config.hostsDirectory(root);
             if (Files.notExists(file)
                     || !config.hasCri()
-                    || (Files.exists(used) && Files.isSameFile(used, directory))) {
+                    || (Files.exists(containerdDirectory) && Files.isSameFile(containerdDirectory, directory))) {
                 return Optional.empty();
             }
             return Optional.of("Kubernetes may not read " + directory + ": config_path in " + file + " is "
@@ -78,9 +78,9 @@ public final class RuntimeSurvey {
         }
     }
 
-    private void examine(String runtime, RuntimeCheck part) {
+    private void examine(String runtime, RuntimeCheck check) {
         try {
-            part.examine();
+            check.examine();
         } catch (IOException e) {
             add(
                     Kind.UNKNOWN,
@@ -97,25 +97,25 @@ public final class RuntimeSurvey {
                 .anyMatch(path -> Files.exists(root.resolve(path).resolve(program)));
     }
 
-    private void containerd() throws IOException {
+    private void examineContainerd() throws IOException {
         Path file = root.resolve(CONTAINERD_CONFIG);
-        Optional<Path> declared = settings.hostsDirectory();
+        Optional<Path> configuredHostsDirectory = settings.hostsDirectory();
         boolean servesOnlyDocker = isInstalled("dockerd") && !isInstalled("kubelet");
-        boolean isVisible = (Files.exists(file) || isInstalled("containerd")) && !servesOnlyDocker;
+        boolean shouldReadConfig = (Files.exists(file) || isInstalled("containerd")) && !servesOnlyDocker;
         ContainerdConfig config =
-                isVisible ? ContainerdConfig.read(root, file) : new ContainerdConfig(false, "", false);
+                shouldReadConfig ? ContainerdConfig.read(root, file) : new ContainerdConfig(false, "", false);
         settings.contentStore()
                 .flatMap(store -> new ContainerdStore(store).problem())
                 .ifPresent(text -> add(Kind.UNKNOWN, text));
         if (settings.contentStore().isPresent() && config.discardsLayers()) {
             add(Kind.UNKNOWN, "containerd keeps no layers to share; set discard_unpacked_layers = false in " + file);
         }
-        Kind bypass = declared.isPresent() ? Kind.BROKEN : Kind.BYPASSES;
+        Kind bypassKind = configuredHostsDirectory.isPresent() ? Kind.BROKEN : Kind.BYPASSES;
         if (!config.hasCri()) {
-            declared.ifPresent(directory -> examineHosts(directory, bypass));
+            configuredHostsDirectory.ifPresent(directory -> examineHosts(directory, bypassKind));
         } else if (config.configPath().isEmpty()) {
             add(
-                    bypass,
+                    bypassKind,
                     "containerd may bypass the mirror: " + file
                             + " has no config_path, which containerd 1 needs; set it"
                             + " to /etc/containerd/certs.d in the registry section of the CRI plugin, move any"
@@ -127,17 +127,18 @@ public final class RuntimeSurvey {
                         "some versions of containerd 2 bypass the mirror, because config_path in " + file
                                 + " is a list, as it is by default; name one directory");
             }
-            examineHosts(config.hostsDirectory(root), bypass);
+            examineHosts(config.hostsDirectory(root), bypassKind);
         }
     }
 
-    private void examineHosts(Path path, Kind bypass) {
+    private void examineHosts(Path path, Kind bypassKind) {
         settings.containerdPorts()
-                .forEach((registry, port) ->
-                        examine("containerd", () -> examineHosts(new HostsDirectory(path), registry, port, bypass)));
+                .forEach((registry, port) -> examine(
+                        "containerd", () -> examineHosts(new HostsDirectory(path), registry, port, bypassKind)));
     }
 
-    private void examineHosts(HostsDirectory directory, Registry registry, int port, Kind bypass) throws IOException {
+    private void examineHosts(HostsDirectory directory, Registry registry, int port, Kind bypassKind)
+            throws IOException {
         Optional<Path> current = directory.current(registry);
         HostsFolder folder = current.isPresent() ? HostsFolder.read(current.get()) : directory.target(registry);
         List<HostsFile.Route> routes;
@@ -146,7 +147,7 @@ public final class RuntimeSurvey {
             file.checkValues();
             routes = file.routes(registry);
         } catch (IOException e) {
-            add(bypass, "containerd bypasses the mirror for " + registry.name() + ": " + e.getMessage());
+            add(bypassKind, "containerd bypasses the mirror for " + registry.name() + ": " + e.getMessage());
             return;
         }
         String advice = "; run 'banyan mirror setup containerd --write " + directory.root() + "'";
@@ -164,9 +165,9 @@ public final class RuntimeSurvey {
             advice += " after resolving this: " + ContainerdSetup.describeFailure(e);
         }
         if (portsOf(registry, port)
-                .noneMatch(own -> routes.getFirst().leadsTo(HttpUrl.parse("http://127.0.0.1:" + own)))) {
+                .noneMatch(mirrorPort -> routes.getFirst().leadsTo(HttpUrl.parse("http://127.0.0.1:" + mirrorPort)))) {
             add(
-                    bypass,
+                    bypassKind,
                     "containerd bypasses the mirror for " + registry.name() + ": " + folder.file()
                             + (folder.text().isEmpty()
                                     ? " does not exist"
@@ -194,13 +195,13 @@ public final class RuntimeSurvey {
         }
     }
 
-    private Stream<Integer> portsOf(Registry registry, int usual) {
+    private Stream<Integer> portsOf(Registry registry, int extraPort) {
         return settings.registryPorts().stream()
                 .filter(port ->
-                        port == usual || registry.equals(settings.ports().get(port)));
+                        port == extraPort || registry.equals(settings.ports().get(port)));
     }
 
-    private void docker() throws IOException {
+    private void examineDocker() throws IOException {
         if (!isInstalled("dockerd")) {
             return;
         }
@@ -213,13 +214,13 @@ public final class RuntimeSurvey {
                             + " to Docker and not those of Docker Hub" + advice);
         }
         HostsDirectory hosts = new HostsDirectory(root.resolve("etc/docker/certs.d"));
-        String first = daemon.mirrors().stream().findFirst().orElse("");
+        String firstMirror = daemon.mirrors().stream().findFirst().orElse("");
         for (Map.Entry<Registry, Integer> entry : settings.containerdPorts().entrySet()) {
             Registry registry = entry.getKey();
             boolean isHub = registry.name().equals(Registry.DOCKER_HUB);
             if (isHub
                     && settings.dockerPort()
-                            .filter(port -> Loopback.isLocalPort(port, first))
+                            .filter(port -> Loopback.isLocalPort(port, firstMirror))
                             .isPresent()) {
                 add(Kind.USES, "Docker");
             } else if (daemon.settings().at("/features/containerd-snapshotter").asBoolean()) {
@@ -236,13 +237,13 @@ public final class RuntimeSurvey {
         }
     }
 
-    private void podman() throws IOException {
+    private void examinePodman() throws IOException {
         if (!isInstalled("podman") && !isInstalled("crio")) {
             return;
         }
-        PodmanRegistries present = PodmanRegistries.read(root.resolve("etc"));
+        PodmanRegistries podmanConfig = PodmanRegistries.read(root.resolve("etc"));
         for (Registry registry : settings.containerdPorts().keySet()) {
-            for (PodmanRegistries.Entry entry : present.entriesFor(registry)) {
+            for (PodmanRegistries.Entry entry : podmanConfig.entriesFor(registry)) {
                 if (portsOf(registry, 0).anyMatch(entry::startsWithMirror)) {
                     add(Kind.USES, "podman");
                 } else if (!entry.excludes(registry)) {

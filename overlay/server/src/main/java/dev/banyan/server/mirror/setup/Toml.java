@@ -62,21 +62,21 @@ final class Toml {
     /** Returns one line for each key of a table. */
     static String keyValueLines(JsonNode table, String indent) {
         return table.properties().stream()
-                .map(entry -> indent + pair(entry) + "\n")
+                .map(entry -> indent + formatKeyValue(entry) + "\n")
                 .collect(Collectors.joining());
     }
 
-    private static String pair(Map.Entry<String, JsonNode> entry) {
+    private static String formatKeyValue(Map.Entry<String, JsonNode> entry) {
         String key = entry.getKey();
-        return (key.matches("[\\w-]+") ? key : quoted(key)) + " = " + value(entry.getValue());
+        return (key.matches("[\\w-]+") ? key : quoted(key)) + " = " + formatValue(entry.getValue());
     }
 
-    static String value(JsonNode value) {
+    static String formatValue(JsonNode value) {
         if (value.isObject()) {
-            return value.properties().stream().map(Toml::pair).collect(Collectors.joining(", ", "{ ", " }"));
+            return value.properties().stream().map(Toml::formatKeyValue).collect(Collectors.joining(", ", "{ ", " }"));
         }
         return value.isArray()
-                ? value.valueStream().map(Toml::value).collect(Collectors.joining(", ", "[", "]"))
+                ? value.valueStream().map(Toml::formatValue).collect(Collectors.joining(", ", "[", "]"))
                 : value.toString();
     }
 }

@@ -565,12 +565,12 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
         }
 
         @Override
-        public void failed(long id, String reason) {
+        public void sendFailure(long id, String reason) {
             questions.answers(id, List.of(new StateMessage.Answer("a", Optional.empty(), Optional.of(reason))), true);
         }
 
         @Override
-        public void answered(long id, Optional<Value> answer) {
+        public void sendResponse(long id, Optional<Value> answer) {
             questions.answers(id, List.of(new StateMessage.Answer("a", answer)), true);
         }
 

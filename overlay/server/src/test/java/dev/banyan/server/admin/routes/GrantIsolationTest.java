@@ -21,10 +21,10 @@ class GrantIsolationTest {
     @Test
     void theLoginsOfOneGrantDoNotEvictThoseOfAnother() {
         RemoteConsoles consoles = new RemoteConsoles();
-        String code = consoles.newCode(caller("person"));
+        String code = consoles.newLoginCode(caller("person"));
 
         for (int job = 0; job < 300; job++) {
-            consoles.newCode(caller("ci").withReportedJob("job " + job));
+            consoles.newLoginCode(caller("ci").withReportedJob("job " + job));
         }
 
         assertThat(consoles.open(code)).isPresent();

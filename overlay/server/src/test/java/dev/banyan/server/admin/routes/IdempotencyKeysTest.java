@@ -25,7 +25,7 @@ class IdempotencyKeysTest {
     void aRepetitionWaitsForTheFirstRequestHoweverLongItTakes() {
         CompletableFuture<String> first = new CompletableFuture<>();
         request("k", first);
-        now.set(2 * IdempotencyKeys.WINDOW.toNanos());
+        now.set(2 * IdempotencyKeys.RETENTION.toNanos());
         CompletionStage<String> second = request("k", "second");
         assertThat(second).isNotDone();
 
@@ -37,7 +37,7 @@ class IdempotencyKeysTest {
     void aFullTableRefusesNewKeysUntilTheWindowHasPassed() {
         request("a", "first");
         request("b", "first");
-        now.set(IdempotencyKeys.WINDOW.toNanos());
+        now.set(IdempotencyKeys.RETENTION.toNanos());
         assertThatThrownBy(() -> request("c", "first")).hasMessageContaining("limit of 2");
         assertThat(request("a", "second")).isCompletedWithValue("first again");
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KeyJournalTest {
-    private static final Duration AFTER_WINDOW = IdempotencyKeys.WINDOW.plusSeconds(1);
+    private static final Duration AFTER_WINDOW = IdempotencyKeys.RETENTION.plusSeconds(1);
 
     @TempDir
     Path directory;

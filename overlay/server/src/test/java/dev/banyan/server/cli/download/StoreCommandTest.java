@@ -40,7 +40,7 @@ class StoreCommandTest {
 
     private void keep(String key, String name, String content) throws IOException {
         store.put(key, content.getBytes(StandardCharsets.UTF_8));
-        store.label(key, name);
+        store.writeLabel(key, name);
     }
 
     private int run(String... arguments) {

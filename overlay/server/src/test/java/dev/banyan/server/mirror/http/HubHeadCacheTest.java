@@ -45,7 +45,7 @@ class HubHeadCacheTest {
                 checks.head(
                         request,
                         second == 0 ? first : later,
-                        () -> origin.headUntil(request, Map.of(), HubRedirect::describesFile));
+                        () -> origin.headUntil(request, Map.of(), HubRedirect::hasFileMetadata));
                 assertThat(hub.requests()).hasSize(second < expiry ? 1 : 2);
             }
         }

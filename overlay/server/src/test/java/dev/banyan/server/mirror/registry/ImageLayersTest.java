@@ -31,7 +31,7 @@ class ImageLayersTest {
         }
         layers.add("app", manifest, "owner");
         indexes.forEach(index -> {
-            layers.requested(path(index), "owner");
+            layers.onRequested(path(index), "owner");
             assertThat(layers.onGranted(path(index))).isEmpty();
         });
     }
@@ -57,7 +57,7 @@ class ImageLayersTest {
     @Test
     void otherCredentialsStartABundleOnlyOnceTheyAreAuthorized() {
         pull(1000, IntStream.empty());
-        IntStream.range(0, 6).forEach(index -> layers.requested(path(index), "other"));
+        IntStream.range(0, 6).forEach(index -> layers.onRequested(path(index), "other"));
         assertThat(bundles).isEmpty();
         layers.onGranted(path(0));
         assertThat(bundles).map(List::size).containsExactly(10);
@@ -73,7 +73,7 @@ class ImageLayersTest {
                 .put("size", 1);
         manifest.putObject("config").put("digest", path(1).reference()).put("size", 1);
         ahead.add("app", manifest, "owner");
-        assertThat(ahead.requested(path(0), "owner")).containsExactly(new ImageLayers.Layer(path(1), 1));
+        assertThat(ahead.onRequested(path(0), "owner")).containsExactly(new ImageLayers.Layer(path(1), 1));
         assertThat(ahead.onGranted(path(0))).isEmpty();
     }
 

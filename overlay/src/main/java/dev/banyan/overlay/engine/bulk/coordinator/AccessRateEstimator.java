@@ -23,8 +23,8 @@ final class AccessRateEstimator {
 
     private record Window(AccessRate rate, long nanos) {}
 
-    private final ArrayDeque<Window> windows = new ArrayDeque<>();
-    private long down;
+    private final ArrayDeque<Window> uploadWindows = new ArrayDeque<>();
+    private long highestDown;
     private long downMeasuredNanos;
     /** The configured upload limit in bits per second, which overrides the measurements; 0 for none. */
     private long upLimit;
@@ -37,13 +37,13 @@ final class AccessRateEstimator {
     void add(AccessRate window, long nowNanos) {
         AccessRate best = best(nowNanos);
         if (window.down() >= best.down()) {
-            down = window.down();
+            highestDown = window.down();
             downMeasuredNanos = nowNanos;
         }
         if (upLimit == 0 && (window.upFull() || window.up() > best.up())) {
-            windows.add(new Window(window, nowNanos));
-            if (windows.size() > WINDOWS_MAX) {
-                windows.remove();
+            uploadWindows.add(new Window(window, nowNanos));
+            if (uploadWindows.size() > WINDOWS_MAX) {
+                uploadWindows.remove();
             }
         }
     }
@@ -51,21 +51,21 @@ final class AccessRateEstimator {
     /** Discards expired measurements, and returns the current estimate. */
     AccessRate best(long nowNanos) {
         if (nowNanos - downMeasuredNanos >= EXPIRY_NANOS) {
-            down = 0;
+            highestDown = 0;
         }
-        windows.removeIf(window -> nowNanos - window.nanos() >= EXPIRY_NANOS);
+        uploadWindows.removeIf(window -> nowNanos - window.nanos() >= EXPIRY_NANOS);
         long up = 0;
         AccessRate saturated = AccessRate.UNKNOWN;
-        for (Window window : windows) {
+        for (Window window : uploadWindows) {
             AccessRate rate = window.rate();
             up = Math.max(up, rate.up());
             saturated = rate.upFull() && rate.up() >= saturated.up() ? rate : saturated;
         }
         if (upLimit > 0) {
-            return new AccessRate(down, upLimit, true);
+            return new AccessRate(highestDown, upLimit, true);
         }
         return saturated.up() > SATURATED_RATE_SHARE * up
-                ? new AccessRate(down, up, true, saturated.onlyTo())
-                : new AccessRate(down, up, false);
+                ? new AccessRate(highestDown, up, true, saturated.onlyTo())
+                : new AccessRate(highestDown, up, false);
     }
 }

@@ -11,7 +11,7 @@ final class AccessReports {
     /** The smallest relative change of a rate that is reported. A smaller one would not change the plan. */
     private static final double REPORTED_CHANGE_MIN = 0.1;
 
-    private final AccessRateEstimator estimate = new AccessRateEstimator();
+    private final AccessRateEstimator estimator = new AccessRateEstimator();
     private final Neighbourhood neighbourhood;
     private final KnownTransfers transfers;
     private final MemberTracker roster;
@@ -25,7 +25,7 @@ final class AccessReports {
 
     /** Sets this node's upload limit (0 for none), and reports its rates. */
     void setUploadLimit(long upBitsPerSecond, long nowNanos) {
-        estimate.setUpLimit(upBitsPerSecond);
+        estimator.setUpLimit(upBitsPerSecond);
         reportOwnRates(nowNanos);
     }
 
@@ -36,9 +36,9 @@ final class AccessReports {
      * @param wasCpuBound whether the transfer had to wait for a CPU during the window
      */
     void recordWindow(TransferRecord transfer, AccessRate window, boolean wasCpuBound, long nowNanos) {
-        boolean first = !transfer.firstWindowEnded;
-        transfer.firstWindowEnded = true;
-        if (first || transfer.limit.bitsPerSecond() > 0) {
+        boolean isFirstWindow = !transfer.hasFirstRateWindowEnded;
+        transfer.hasFirstRateWindowEnded = true;
+        if (isFirstWindow || transfer.limit.bitsPerSecond() > 0) {
             return;
         }
         transfer.measuredRate = window;
@@ -52,11 +52,11 @@ final class AccessReports {
         }
         if (wasCpuBound) {
             // The CPU may have limited these rates, so they are recorded as a lower bound, and trigger no report.
-            estimate.add(new AccessRate((long) down, (long) up, false), nowNanos);
+            estimator.add(new AccessRate((long) down, (long) up, false), nowNanos);
             return;
         }
-        estimate.add(new AccessRate((long) down, (long) up, window.upFull(), window.onlyTo()), nowNanos);
-        AccessRate best = estimate.best(nowNanos);
+        estimator.add(new AccessRate((long) down, (long) up, window.upFull(), window.onlyTo()), nowNanos);
+        AccessRate best = estimator.best(nowNanos);
         boolean saturationChanged =
                 best.upFull() != reported.upFull() || !best.onlyTo().equals(reported.onlyTo());
         if (saturationChanged
@@ -67,7 +67,7 @@ final class AccessReports {
     }
 
     AccessRate ownRates(long nowNanos) {
-        return estimate.best(nowNanos);
+        return estimator.best(nowNanos);
     }
 
     private static boolean differSignificantly(long rate, long reported) {
@@ -78,8 +78,8 @@ final class AccessReports {
      * Returns the fraction of an earlier window that overlaps the window ending now. The windows of different transfers
      * are not aligned.
      */
-    private static double overlap(long agoNanos) {
-        return Math.max(0, 1 - (double) agoNanos / AccessRate.WINDOW_NANOS);
+    private static double overlap(long ageNanos) {
+        return Math.max(0, 1 - (double) ageNanos / AccessRate.WINDOW_NANOS);
     }
 
     /**
@@ -87,7 +87,7 @@ final class AccessReports {
      * report had known rates.
      */
     void reportOwnRates(long nowNanos) {
-        AccessRate best = estimate.best(nowNanos);
+        AccessRate best = estimator.best(nowNanos);
         boolean staysUnknown = reported.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
         if (!staysUnknown && !transfers.readOnlyView().isEmpty()) {
             reported = best;

@@ -78,17 +78,17 @@ final class CacheLookup {
         final Set<NodeId> mayHaveParts = new TreeSet<>();
 
         /** Whether {@link CacheLookup#update} has returned a result for this lookup. */
-        boolean reported;
+        boolean hasResult;
         /** When a result without a holder is due, even if responses are outstanding. */
-        long earlyResultNanos = TreeProtocol.NEVER;
+        long earlyResultDueNanos = TreeProtocol.NEVER;
 
         /** The claimant's site; null unless this node began the lookup and may still choose a holder. */
         @Nullable
         Site claimantSite;
 
-        Optional<NodeId> nearest = Optional.empty();
-        int distance = Integer.MAX_VALUE;
-        long chooseHolderNanos = TreeProtocol.NEVER;
+        Optional<NodeId> nearestHolder = Optional.empty();
+        int nearestDistance = Integer.MAX_VALUE;
+        long holderChoiceDueNanos = TreeProtocol.NEVER;
 
         Lookup(long number, @Nullable NodeId askedBy) {
             this.number = number;
@@ -126,10 +126,10 @@ final class CacheLookup {
         lastNumber++;
         Lookup lookup = new Lookup(lastNumber, null);
         lookup.claimantSite = claimantSite;
-        lookup.earlyResultNanos = expectsHolder ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
+        lookup.earlyResultDueNanos = expectsHolder ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
         // An authorized claim may be served from a member's containerd store, which the root cannot see; wait longer.
         if (Bundle.isBundleKey(key) || (!expectsHolder && claim.authorized().isPresent())) {
-            lookup.earlyResultNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
+            lookup.earlyResultDueNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
         }
         startSearch(new TransferMessage.ContentSought(key, lookup.number, claim.authorized()), lookup, nowNanos);
     }
@@ -149,15 +149,15 @@ final class CacheLookup {
         unfinished.put(key, lookup);
         Stream.concat(Stream.of(neighbourhood.self), neighbourhood.children())
                 .filter(node -> !node.equals(lookup.askedBy) && !overdue.contains(node))
-                .forEach(node ->
-                        lookup.responseDeadlines.put(node, nowNanos + timeout().toNanos()));
+                .forEach(node -> lookup.responseDeadlines.put(
+                        node, nowNanos + responseTimeout().toNanos()));
         neighbourhood.flood(message, lookup.askedBy);
         effects.accept(
                 new CoordinatorEffect.SearchCache(key, message.authorized().orElse(false)));
     }
 
-    private Duration timeout() {
-        return neighbourhood.starved
+    private Duration responseTimeout() {
+        return neighbourhood.isCpuStarved
                 ? FetchLeases.STALL_TIMEOUT.multipliedBy(CPU_STARVED_FACTOR)
                 : FetchLeases.STALL_TIMEOUT;
     }
@@ -178,7 +178,7 @@ final class CacheLookup {
     /** Whether a lookup that this node began has no result yet. */
     boolean isRunning(String key) {
         Lookup lookup = unfinished.get(key);
-        return lookup != null && lookup.claimantSite != null && !lookup.reported;
+        return lookup != null && lookup.claimantSite != null && !lookup.hasResult;
     }
 
     /** Makes the result that was returned for the key final: a holder that is reported later causes no second result. */
@@ -237,12 +237,12 @@ final class CacheLookup {
         }
         neighbourhood.sendToParent(message);
         Site claimantSite = lookup.claimantSite;
-        if (claimantSite != null && claimantSite.distanceTo(site) < lookup.distance) {
-            lookup.nearest = Optional.of(message.member());
-            lookup.earlyResultNanos = TreeProtocol.NEVER;
-            lookup.distance = claimantSite.distanceTo(site);
-            long waitNanos = lookup.distance == 0 ? 0 : NEARER_HOLDER_TIMEOUT.toNanos();
-            lookup.chooseHolderNanos = Math.min(lookup.chooseHolderNanos, nowNanos + waitNanos);
+        if (claimantSite != null && claimantSite.distanceTo(site) < lookup.nearestDistance) {
+            lookup.nearestHolder = Optional.of(message.member());
+            lookup.earlyResultDueNanos = TreeProtocol.NEVER;
+            lookup.nearestDistance = claimantSite.distanceTo(site);
+            long waitNanos = lookup.nearestDistance == 0 ? 0 : NEARER_HOLDER_TIMEOUT.toNanos();
+            lookup.holderChoiceDueNanos = Math.min(lookup.holderChoiceDueNanos, nowNanos + waitNanos);
             unfinished.put(message.key(), lookup);
         }
         return true;
@@ -263,8 +263,8 @@ final class CacheLookup {
             lookup.responseDeadlines.values().removeIf(deadlineNanos -> nowNanos >= deadlineNanos);
             if (nowNanos >= endDueNanos(lookup)) {
                 end(key, lookup, results);
-            } else if (nowNanos >= lookup.earlyResultNanos) {
-                report(key, lookup, results);
+            } else if (nowNanos >= lookup.earlyResultDueNanos) {
+                addResult(key, lookup, results);
             }
         });
         return List.copyOf(results);
@@ -274,35 +274,35 @@ final class CacheLookup {
         unfinished.remove(key);
         NodeId askedBy = lookup.askedBy;
         if (askedBy == null) {
-            report(key, lookup, results);
+            addResult(key, lookup, results);
         } else if (neighbourhood.role(askedBy) != null) {
             Optional<Boolean> lacksAllParts = lookup.mayHaveParts.isEmpty() ? Optional.of(true) : Optional.empty();
             neighbourhood.send(askedBy, new TransferMessage.CachesSearched(key, lookup.number, lacksAllParts));
         }
     }
 
-    private static void report(String key, Lookup lookup, List<Result> results) {
-        if (!lookup.reported || lookup.nearest.isPresent()) {
-            results.add(new Result(key, lookup.nearest, lookup.mayHaveParts.isEmpty()));
+    private static void addResult(String key, Lookup lookup, List<Result> results) {
+        if (!lookup.hasResult || lookup.nearestHolder.isPresent()) {
+            results.add(new Result(key, lookup.nearestHolder, lookup.mayHaveParts.isEmpty()));
         }
-        lookup.reported = true;
-        lookup.earlyResultNanos = TreeProtocol.NEVER;
-        if (lookup.nearest.isPresent()) {
+        lookup.hasResult = true;
+        lookup.earlyResultDueNanos = TreeProtocol.NEVER;
+        if (lookup.nearestHolder.isPresent()) {
             lookup.claimantSite = null;
         }
     }
 
     private long endDueNanos(Lookup lookup) {
-        boolean mayFindNearer = lookup.nearest.isPresent() && (lookup.reported || !overdue.isEmpty());
+        boolean mayFindNearer = lookup.nearestHolder.isPresent() && (lookup.hasResult || !overdue.isEmpty());
         return lookup.responseDeadlines.isEmpty() && !mayFindNearer
                 ? Long.MIN_VALUE
-                : lookup.responseDeadlines.values().stream().reduce(lookup.chooseHolderNanos, Math::min);
+                : lookup.responseDeadlines.values().stream().reduce(lookup.holderChoiceDueNanos, Math::min);
     }
 
     long nextWakeNanos(long nowNanos) {
         long next = TreeProtocol.NEVER;
         for (Lookup lookup : unfinished.values()) {
-            next = Math.min(next, Math.min(endDueNanos(lookup), lookup.earlyResultNanos));
+            next = Math.min(next, Math.min(endDueNanos(lookup), lookup.earlyResultDueNanos));
         }
         return Math.max(nowNanos, next);
     }

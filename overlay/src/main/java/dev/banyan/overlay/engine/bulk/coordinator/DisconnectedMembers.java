@@ -28,9 +28,9 @@ final class DisconnectedMembers {
      * The unreported members: recipients that are not in the roster, and from which a source has had no report. They
      * share one deadline, which is recomputed whenever one is added.
      */
-    private final TreeSet<NodeId> missedBySource = new TreeSet<>();
+    private final TreeSet<NodeId> unreported = new TreeSet<>();
 
-    private long missedDeadlineNanos;
+    private long unreportedDeadlineNanos;
     private long rosterGrewNanos;
 
     DisconnectedMembers(long timeoutNanos) {
@@ -54,15 +54,15 @@ final class DisconnectedMembers {
      * Adds a member that is not in the roster, and from which a transfer's source has had no report for {@code lost-patience}. The
      * member's timeout counts from the last call of {@link #rosterGrew}, so it may expire immediately.
      */
-    void missedBySource(NodeId member, long nowNanos) {
-        if (!deadlineNanos.containsKey(member) && missedBySource.add(member)) {
-            missedDeadlineNanos = Math.max(nowNanos, rosterGrewNanos + timeoutNanos);
+    void addUnreported(NodeId member, long nowNanos) {
+        if (!deadlineNanos.containsKey(member) && unreported.add(member)) {
+            unreportedDeadlineNanos = Math.max(nowNanos, rosterGrewNanos + timeoutNanos);
         }
     }
 
     /** Removes a member that has reattached or is known to have departed. */
     void remove(NodeId member) {
-        missedBySource.remove(member);
+        unreported.remove(member);
         deadlineNanos.remove(member);
     }
 
@@ -72,7 +72,7 @@ final class DisconnectedMembers {
     }
 
     boolean isEmpty() {
-        return deadlineNanos.isEmpty() && missedBySource.isEmpty();
+        return deadlineNanos.isEmpty() && unreported.isEmpty();
     }
 
     /**
@@ -84,15 +84,15 @@ final class DisconnectedMembers {
 
     void clear() {
         deadlineNanos.clear();
-        missedBySource.clear();
+        unreported.clear();
     }
 
     /** Removes and returns the members whose timeout has expired. */
     List<NodeId> takeOverdue(long nowNanos) {
         List<NodeId> overdue = new ArrayList<>();
-        if (missedDeadlineNanos <= nowNanos) {
-            overdue.addAll(missedBySource);
-            missedBySource.clear();
+        if (unreportedDeadlineNanos <= nowNanos) {
+            overdue.addAll(unreported);
+            unreported.clear();
         }
         Iterator<Map.Entry<NodeId, Long>> all = deadlineNanos.entrySet().iterator();
         while (nextOverdueNanos() <= nowNanos) {
@@ -106,6 +106,6 @@ final class DisconnectedMembers {
         long next = deadlineNanos.isEmpty()
                 ? TreeProtocol.NEVER
                 : deadlineNanos.values().iterator().next();
-        return missedBySource.isEmpty() ? next : Math.min(next, missedDeadlineNanos);
+        return unreported.isEmpty() ? next : Math.min(next, unreportedDeadlineNanos);
     }
 }

@@ -14,12 +14,12 @@ final class ExpectedMembers {
     final long deadlineNanos;
 
     private final GroupView view;
-    private final List<NodeId> members;
+    private final List<NodeId> awaited;
 
     ExpectedMembers(GroupView view, long deadlineNanos) {
         this.view = view;
         this.deadlineNanos = deadlineNanos;
-        this.members = new ArrayList<>(view.recentlyJoinedMembers());
+        this.awaited = new ArrayList<>(view.recentlyJoinedMembers());
     }
 
     /**
@@ -29,12 +29,12 @@ final class ExpectedMembers {
      * the tree once, so its absence means that it was disconnected from the root before the transfer began.
      */
     boolean tryFinishWaiting(MemberResults results, long nowNanos) {
-        members.removeIf(
+        awaited.removeIf(
                 member -> results.knowsIncarnation(member) || view.presenceOf(member) == GroupView.Presence.DEPARTED);
         if (nowNanos < deadlineNanos) {
-            return members.isEmpty();
+            return awaited.isEmpty();
         }
-        for (NodeId member : members) {
+        for (NodeId member : awaited) {
             if (view.presenceOf(member) == GroupView.Presence.JOINING) {
                 results.merge(new ResultEntry(member, 0, new MemberState.Gone()), nowNanos);
             }

@@ -86,13 +86,13 @@ final class FetchLeases {
     /** The demand of this node's clients for one key. */
     private static final class LocalDemand {
         /** When the content last made progress; initially when the first client requested it. */
-        long receivedNanos;
+        long progressNanos;
         /** When this node last sent a claim or a progress report. */
         long sentNanos = NEVER_YET;
         /** The epoch of this node's lease; 0 if it has none. */
         long grant;
         /** The epoch of the last lease that this node gave up because it stalled; 0 if there is none. */
-        long lastGrant;
+        long stalledGrant;
         /** Whether this node may be chosen to download the content. */
         boolean mayFetch;
         /** Whether this is a preload: this node's download also goes to members that have not requested it. */
@@ -106,7 +106,7 @@ final class FetchLeases {
         Optional<Boolean> authorized = Optional.empty();
 
         LocalDemand(long nowNanos) {
-            receivedNanos = nowNanos;
+            progressNanos = nowNanos;
         }
     }
 
@@ -126,15 +126,15 @@ final class FetchLeases {
     /**
      * A leased download.
      *
-     * @param whole whether the leaseholder has reported the download as complete
+     * @param complete whether the leaseholder has reported the download as complete
      * @param holderLeases one entry for each of the latest consecutive leases that went to cache holders: the claimant
      *     on whose behalf that lease was granted
      */
     private record LeasedDownload(
-            NodeId member, long grant, boolean whole, List<NodeId> holderLeases, long receivedNanos) {
+            NodeId member, long grant, boolean complete, List<NodeId> holderLeases, long receivedNanos) {
         /** Whether so many leases have gone to cache holders that the claimant should get the next one itself. */
         boolean haveHoldersFailed(NodeId claimant) {
-            return holderLeases.size() >= (whole ? HOLDER_LEASES_PER_KEY_MAX : 1)
+            return holderLeases.size() >= (complete ? HOLDER_LEASES_PER_KEY_MAX : 1)
                     || Collections.frequency(holderLeases, claimant) >= HOLDER_LEASES_MAX;
         }
     }
@@ -151,13 +151,13 @@ final class FetchLeases {
     private final GroupView group;
     private final LeaseHandovers handovers;
 
-    private final TreeMap<String, LocalDemand> wants = new TreeMap<>();
+    private final TreeMap<String, LocalDemand> demands = new TreeMap<>();
     private final TreeMap<String, Claim> claims = new TreeMap<>();
-    private final TreeMap<String, LeasedDownload> fetches = new TreeMap<>();
-    /** Maps the key of each part to the key of its leased bundle, for as long as {@link #fetches} has that bundle. */
+    private final TreeMap<String, LeasedDownload> downloads = new TreeMap<>();
+    /** Maps the key of each part to the key of its leased bundle, for as long as {@link #downloads} has that bundle. */
     private final TreeMap<String, String> bundleOfPart = new TreeMap<>();
 
-    private long sweptNanos = NEVER_YET;
+    private long lastExpiryCheckNanos = NEVER_YET;
 
     FetchLeases(
             Neighbourhood neighbourhood,
@@ -185,40 +185,40 @@ final class FetchLeases {
 
     /** Registers local demand for the content. With {@code mayFetch}, this node may be chosen to download it. */
     void want(String key, boolean mayFetch, long nowNanos) {
-        registerWant(key, nowNanos).mayFetch |= mayFetch;
+        registerDemand(key, nowNanos).mayFetch |= mayFetch;
     }
 
     void authorize(String key, long nowNanos) {
-        registerWant(key, nowNanos).authorized = Optional.of(true);
+        registerDemand(key, nowNanos).authorized = Optional.of(true);
     }
 
     /** Returns the key's demand, creating it if necessary. Also retries a transfer that failed on this node. */
-    private LocalDemand registerWant(String key, long nowNanos) {
+    private LocalDemand registerDemand(String key, long nowNanos) {
         TransferRecord offer = transfers.newestDownload(key);
         if (offer != null && !offer.isSource && offer.results.hasFailedLocally()) {
             // This node has failed to store the content and now only relays it. Leave the transfer, so that the next
             // call of update() joins it again and retries.
             lifecycle.leaveDownload(offer);
         }
-        return wants.computeIfAbsent(OriginFetch.requireKey(key), _ -> new LocalDemand(nowNanos));
+        return demands.computeIfAbsent(OriginFetch.requireKey(key), _ -> new LocalDemand(nowNanos));
     }
 
     void preload(String key, long nowNanos) {
-        LocalDemand want = registerWant(key, nowNanos);
-        want.mayFetch = true;
-        want.preloads = true;
+        LocalDemand demand = registerDemand(key, nowNanos);
+        demand.mayFetch = true;
+        demand.preloads = true;
     }
 
     /** Removes the local demand, because no client waits for the content any longer or the content is complete. */
     void forget(String key) {
-        wants.remove(key);
+        demands.remove(key);
     }
 
     /** Reports to the root that this node has completed its download and now serves the content to the group. */
     void downloadCompleted(String key, long nowNanos) {
-        LocalDemand want = wants.remove(key);
+        LocalDemand demand = demands.remove(key);
         TransferRecord offer = transfers.newestDownload(key);
-        long grant = Math.max(want == null ? 0 : want.grant, offer != null && offer.isSource ? epochOf(offer) : 0);
+        long grant = Math.max(demand == null ? 0 : demand.grant, offer != null && offer.isSource ? epochOf(offer) : 0);
         if (grant > 0) {
             handovers.recordDownloadPosition(key, grant, 0);
             onProgressReport(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
@@ -231,7 +231,7 @@ final class FetchLeases {
      * and so can grant another lease without waiting for {@link #STALL_TIMEOUT}.
      */
     void returnLease(String key, long grant, long nowNanos) {
-        if (!wants.containsKey(key)) {
+        if (!demands.containsKey(key)) {
             onProgressReport(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
         }
     }
@@ -242,9 +242,9 @@ final class FetchLeases {
      * waiting for its first byte.
      */
     void progressSeen(String key, long nowNanos) {
-        LocalDemand want = wants.get(key);
-        if (want != null) {
-            want.receivedNanos = nowNanos;
+        LocalDemand demand = demands.get(key);
+        if (demand != null) {
+            demand.progressNanos = nowNanos;
         }
     }
 
@@ -254,12 +254,12 @@ final class FetchLeases {
      * @param downloadedBytes the position of the download; 0 if there is none or it is unknown
      */
     void ownProgressSeen(String key, long downloadedBytes, long nowNanos) {
-        LocalDemand want = wants.get(key);
-        if (want != null) {
-            want.receivedNanos = nowNanos;
-            want.ownActivityNanos = nowNanos;
-            if (downloadedBytes > 0 && want.grant > 0) {
-                handovers.recordDownloadPosition(key, want.grant, downloadedBytes);
+        LocalDemand demand = demands.get(key);
+        if (demand != null) {
+            demand.progressNanos = nowNanos;
+            demand.ownActivityNanos = nowNanos;
+            if (downloadedBytes > 0 && demand.grant > 0) {
+                handovers.recordDownloadPosition(key, demand.grant, downloadedBytes);
             }
         }
     }
@@ -267,60 +267,61 @@ final class FetchLeases {
     void update(long nowNanos) {
         authority.update(nowNanos);
         cacheLookup.update(nowNanos).forEach(result -> lookupEnded(result, nowNanos));
-        wants.forEach((key, want) -> update(key, want, nowNanos));
+        demands.forEach((key, demand) -> update(key, demand, nowNanos));
         claims.values().removeIf(claim -> isStale(claim, nowNanos));
-        if (nowNanos - sweptNanos >= REPEAT_INTERVAL.toNanos()) {
-            sweptNanos = nowNanos;
-            fetches.values().removeIf(fetch -> nowNanos - fetch.receivedNanos() >= RETENTION.toNanos());
-            bundleOfPart.values().removeIf(bundle -> !fetches.containsKey(bundle));
+        if (nowNanos - lastExpiryCheckNanos >= REPEAT_INTERVAL.toNanos()) {
+            lastExpiryCheckNanos = nowNanos;
+            downloads.values().removeIf(download -> nowNanos - download.receivedNanos() >= RETENTION.toNanos());
+            bundleOfPart.values().removeIf(bundle -> !downloads.containsKey(bundle));
         }
     }
 
     /** Reports progress while this node holds the lease. Otherwise joins the content's transfer, or claims a lease. */
-    private void update(String key, LocalDemand want, long nowNanos) {
+    private void update(String key, LocalDemand demand, long nowNanos) {
         TransferRecord offer = transfers.newestDownload(key);
-        boolean isOwn = offer != null && offer.isSource;
-        if (want.grant > 0 && !isOwn && isStalled(want, nowNanos)) {
+        boolean isOwnOffer = offer != null && offer.isSource;
+        if (demand.grant > 0 && !isOwnOffer && isStalled(demand, nowNanos)) {
             // Give up a lease that has made no progress and has no offer.
-            want.lastGrant = want.grant;
-            want.grant = 0;
+            demand.stalledGrant = demand.grant;
+            demand.grant = 0;
         }
-        if (want.grant > 0 && (offer == null || isOwn || epochOf(offer) < want.grant)) {
-            if (!isStalled(want, nowNanos) && isRepeatDue(want, nowNanos)) {
-                want.sentNanos = nowNanos;
+        if (demand.grant > 0 && (offer == null || isOwnOffer || epochOf(offer) < demand.grant)) {
+            if (!isStalled(demand, nowNanos) && isRepeatDue(demand, nowNanos)) {
+                demand.sentNanos = nowNanos;
                 onProgressReport(
-                        new TransferMessage.FetchProgressed(key, neighbourhood.self, want.grant, false), nowNanos);
+                        new TransferMessage.FetchProgressed(key, neighbourhood.self, demand.grant, false), nowNanos);
             }
             return;
         }
-        if (want.grant > 0 && handovers.hasOffered(key, want.grant)) {
+        if (demand.grant > 0 && handovers.hasOffered(key, demand.grant)) {
             // This node was slow and has handed its lease over. Delay joining the new leaseholder's transfer, because
             // the first recipient to join relays all stripes.
-            want.receivedNanos = nowNanos;
-            want.joinNanos = nowNanos + CLAIM_DELAY.toNanos();
+            demand.progressNanos = nowNanos;
+            demand.joinNanos = nowNanos + CLAIM_DELAY.toNanos();
         }
-        want.grant = 0;
-        if (offer != null && !offer.takesPart && nowNanos >= want.joinNanos) {
-            want.receivedNanos = nowNanos;
+        demand.grant = 0;
+        if (offer != null && !offer.takesPart && nowNanos >= demand.joinNanos) {
+            demand.progressNanos = nowNanos;
             lifecycle.joinDownload(offer);
             planning.followAfterJoining(offer, nowNanos);
         }
-        if (want.mayFetch && (offer == null || isStalled(want, nowNanos)) && isRepeatDue(want, nowNanos)) {
-            want.sentNanos = nowNanos;
-            long stalled = Math.max(want.lastGrant, offer == null ? 0 : epochOf(offer));
-            claimed(
-                    new TransferMessage.ClaimFetch(key, neighbourhood.self, stalled, want.preloads, want.authorized),
+        if (demand.mayFetch && (offer == null || isStalled(demand, nowNanos)) && isRepeatDue(demand, nowNanos)) {
+            demand.sentNanos = nowNanos;
+            long stalledGrant = Math.max(demand.stalledGrant, offer == null ? 0 : epochOf(offer));
+            onClaim(
+                    new TransferMessage.ClaimFetch(
+                            key, neighbourhood.self, stalledGrant, demand.preloads, demand.authorized),
                     null,
                     nowNanos);
         }
     }
 
-    private static boolean isStalled(LocalDemand want, long nowNanos) {
-        return nowNanos - want.receivedNanos >= (want.grant > 0 ? STALL_TIMEOUT : CLAIM_DELAY).toNanos();
+    private static boolean isStalled(LocalDemand demand, long nowNanos) {
+        return nowNanos - demand.progressNanos >= (demand.grant > 0 ? STALL_TIMEOUT : CLAIM_DELAY).toNanos();
     }
 
-    private static boolean isRepeatDue(LocalDemand want, long nowNanos) {
-        return nowNanos - want.sentNanos >= REPEAT_INTERVAL.toNanos();
+    private static boolean isRepeatDue(LocalDemand demand, long nowNanos) {
+        return nowNanos - demand.sentNanos >= REPEAT_INTERVAL.toNanos();
     }
 
     private static long epochOf(TransferRecord offer) {
@@ -328,24 +329,24 @@ final class FetchLeases {
     }
 
     /** Returns the highest lease epoch that this node knows for the key; 0 if there is none. */
-    long lastGrant(String key) {
+    long highestEpoch(String key) {
         TransferRecord offer = transfers.newestDownload(key);
-        LeasedDownload fetch = fetches.get(key);
-        return Math.max(offer == null ? 0 : epochOf(offer), fetch == null ? 0 : fetch.grant());
+        LeasedDownload download = downloads.get(key);
+        return Math.max(offer == null ? 0 : epochOf(offer), download == null ? 0 : download.grant());
     }
 
     long nextWakeNanos(long nowNanos) {
         long next = cacheLookup.nextWakeNanos(nowNanos);
-        for (Map.Entry<String, LocalDemand> entry : wants.entrySet()) {
-            LocalDemand want = entry.getValue();
-            boolean stalled = isStalled(want, nowNanos);
-            if (!want.mayFetch) {
+        for (Map.Entry<String, LocalDemand> entry : demands.entrySet()) {
+            LocalDemand demand = entry.getValue();
+            boolean stalled = isStalled(demand, nowNanos);
+            if (!demand.mayFetch) {
                 continue;
             }
-            if (want.grant == 0 && !stalled && transfers.newestDownload(entry.getKey()) != null) {
-                next = Math.min(next, want.receivedNanos + CLAIM_DELAY.toNanos());
-            } else if (want.grant == 0 || !stalled || !isSourceOfOffer(entry.getKey())) {
-                next = Math.min(next, Math.max(nowNanos, want.sentNanos + REPEAT_INTERVAL.toNanos()));
+            if (demand.grant == 0 && !stalled && transfers.newestDownload(entry.getKey()) != null) {
+                next = Math.min(next, demand.progressNanos + CLAIM_DELAY.toNanos());
+            } else if (demand.grant == 0 || !stalled || !isSourceOfOffer(entry.getKey())) {
+                next = Math.min(next, Math.max(nowNanos, demand.sentNanos + REPEAT_INTERVAL.toNanos()));
             }
         }
         return next;
@@ -365,15 +366,15 @@ final class FetchLeases {
      *
      * @param via the child that forwarded the claim; null if this node is the claimant
      */
-    void claimed(TransferMessage.ClaimFetch claim, @Nullable NodeId via, long nowNanos) {
-        Claim first = claims.get(claim.key());
-        boolean isRepeated = first != null && first.member().equals(claim.member());
-        boolean isStale = first == null || isStale(first, nowNanos);
-        boolean isFull = first == null && claims.size() >= KEYS_MAX;
+    void onClaim(TransferMessage.ClaimFetch claim, @Nullable NodeId via, long nowNanos) {
+        Claim pending = claims.get(claim.key());
+        boolean isRepeated = pending != null && pending.member().equals(claim.member());
+        boolean isStale = pending == null || isStale(pending, nowNanos);
+        boolean isFull = pending == null && claims.size() >= KEYS_MAX;
         if (isFull || (!isRepeated && !isStale)) {
             return;
         }
-        long since = first == null || isStale || !isRepeated ? nowNanos : first.sinceNanos();
+        long since = pending == null || isStale || !isRepeated ? nowNanos : pending.sinceNanos();
         claims.put(claim.key(), new Claim(claim, via, since, nowNanos));
         if (neighbourhood.hasParent()) {
             neighbourhood.sendToParent(claim);
@@ -383,7 +384,7 @@ final class FetchLeases {
     }
 
     private boolean mayDecide(String key, long claimedSinceNanos, long nowNanos) {
-        boolean isNewContent = !fetches.containsKey(key) && !transfers.mayHaveBeenOffered(key);
+        boolean isNewContent = !downloads.containsKey(key) && !transfers.mayHaveBeenOffered(key);
         return authority.mayDecide(isNewContent, claimedSinceNanos, nowNanos);
     }
 
@@ -391,13 +392,14 @@ final class FetchLeases {
      * Whether a timeout has expired. {@link #EXTENDED_TIMEOUT} replaces the usual timeout during and shortly after a repair
      * of the tree, and while this node is short of CPU time.
      */
-    private boolean hasTimedOut(long waitedNanos, Duration usual, long nowNanos) {
-        boolean isSettled = !neighbourhood.starved && nowNanos >= roster.lastRepairNanos() + STALL_TIMEOUT.toNanos();
-        return waitedNanos >= (isSettled ? usual : EXTENDED_TIMEOUT).toNanos();
+    private boolean hasTimedOut(long waitedNanos, Duration usualTimeout, long nowNanos) {
+        boolean isSettled =
+                !neighbourhood.isCpuStarved && nowNanos >= roster.lastRepairNanos() + STALL_TIMEOUT.toNanos();
+        return waitedNanos >= (isSettled ? usualTimeout : EXTENDED_TIMEOUT).toNanos();
     }
 
-    private boolean isSilent(LeasedDownload fetch, long nowNanos) {
-        return hasTimedOut(nowNanos - fetch.receivedNanos(), STALL_TIMEOUT, nowNanos);
+    private boolean isSilent(LeasedDownload download, long nowNanos) {
+        return hasTimedOut(nowNanos - download.receivedNanos(), STALL_TIMEOUT, nowNanos);
     }
 
     /** Whether the claim has expired; a member that still waits would have repeated it. */
@@ -408,16 +410,16 @@ final class FetchLeases {
     /** Grants a lease, starts a cache lookup, or leaves the claim pending. */
     private void decide(TransferMessage.ClaimFetch claim, long claimAgeNanos, long nowNanos) {
         String key = claim.key();
-        LeasedDownload fetch = fetches.get(key);
+        LeasedDownload download = downloads.get(key);
         if (cacheLookup.isRunning(key)) {
             return;
         }
-        if (fetch != null
-                && !fetch.whole()
-                && fetch.member().equals(claim.member())
-                && fetch.grant() > claim.stalledGrant()) {
+        if (download != null
+                && !download.complete()
+                && download.member().equals(claim.member())
+                && download.grant() > claim.stalledGrant()) {
             // The claimant has not received its lease, so send it again.
-            grant(key, fetch.member(), fetch.grant(), List.of(), nowNanos);
+            grantLease(key, download.member(), download.grant(), List.of(), nowNanos);
             return;
         }
         if (canExpectContent(claim, claimAgeNanos, nowNanos)) {
@@ -425,8 +427,8 @@ final class FetchLeases {
         }
         TransferRecord offer = transfers.newestDownload(key);
         boolean hasSource = offer != null && !roster.isEvicted(offer.header.source());
-        if (hasSource || (fetch != null && fetch.haveHoldersFailed(claim.member()))) {
-            grant(key, claim.member(), nextEpoch(claim), List.of(), nowNanos);
+        if (hasSource || (download != null && download.haveHoldersFailed(claim.member()))) {
+            grantLease(key, claim.member(), nextEpoch(claim), List.of(), nowNanos);
             return;
         }
         roster.holders.forget(key);
@@ -440,20 +442,25 @@ final class FetchLeases {
     /** Whether the claimant can expect the content without a new lease. */
     private boolean canExpectContent(TransferMessage.ClaimFetch claim, long claimAgeNanos, long nowNanos) {
         String key = claim.key();
-        LeasedDownload fetch = fetches.get(key);
-        boolean isWithdrawn = fetch != null && fetch.whole() && transfers.newestDownload(key) == null;
-        boolean isRunning =
-                fetch != null && !isWithdrawn && !isSilent(fetch, nowNanos) && !roster.isEvicted(fetch.member());
+        LeasedDownload download = downloads.get(key);
+        boolean isWithdrawn = download != null && download.complete() && transfers.newestDownload(key) == null;
+        boolean isRunning = download != null
+                && !isWithdrawn
+                && !isSilent(download, nowNanos)
+                && !roster.isEvicted(download.member());
         return isRunning
                 || isInLeasedBundle(key, nowNanos)
-                || (isOfferLikelyToDeliver(key, claim, fetch, nowNanos)
+                || (isOfferLikelyToDeliver(key, claim, download, nowNanos)
                         && !hasTimedOut(claimAgeNanos, SLOW_OFFER_TIMEOUT, nowNanos));
     }
 
     private boolean isInLeasedBundle(String key, long nowNanos) {
         String bundle = bundleOfPart.get(key);
-        LeasedDownload fetch = bundle == null ? null : fetches.get(bundle);
-        return fetch != null && !fetch.whole() && !isSilent(fetch, nowNanos) && !roster.isEvicted(fetch.member());
+        LeasedDownload download = bundle == null ? null : downloads.get(bundle);
+        return download != null
+                && !download.complete()
+                && !isSilent(download, nowNanos)
+                && !roster.isEvicted(download.member());
     }
 
     /** Grants or denies the lease of a bundle that no member has cached. */
@@ -463,11 +470,11 @@ final class FetchLeases {
         boolean mayDownload = lacksAllParts
                 && Bundle.partKeys(key).stream()
                         .noneMatch(part -> claims.containsKey(part)
-                                || fetches.containsKey(part)
+                                || downloads.containsKey(part)
                                 || bundleOfPart.containsKey(part));
         long grant = nextEpoch(claim);
         if (mayDownload) {
-            fetches.put(key, new LeasedDownload(claim.member(), grant, false, List.of(), nowNanos));
+            downloads.put(key, new LeasedDownload(claim.member(), grant, false, List.of(), nowNanos));
             recordLeasedParts(key);
         }
         cacheLookup.ignoreLateHolders(key);
@@ -487,14 +494,14 @@ final class FetchLeases {
     private void onBundleDenied(TransferMessage.FetchGranted denial) {
         claims.remove(denial.key());
         neighbourhood.children().forEach(child -> neighbourhood.send(child, denial));
-        if (wants.containsKey(denial.key())) {
+        if (demands.containsKey(denial.key())) {
             effects.accept(
                     new CoordinatorEffect.FetchOrigin(denial.key(), denial.grant(), denial.mayDownloadParts(), 0));
         }
     }
 
     private long nextEpoch(TransferMessage.ClaimFetch claim) {
-        return Math.max(claim.stalledGrant(), lastGrant(claim.key())) + 1;
+        return Math.max(claim.stalledGrant(), highestEpoch(claim.key())) + 1;
     }
 
     private void lookupEnded(CacheLookup.Result result, long nowNanos) {
@@ -503,7 +510,7 @@ final class FetchLeases {
         }
         String key = result.key();
         Claim claim = claims.get(key);
-        LeasedDownload fetch = fetches.get(key);
+        LeasedDownload download = downloads.get(key);
         Optional<NodeId> holder = result.holder();
 
         if (claim != null && !canExpectContent(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
@@ -516,20 +523,20 @@ final class FetchLeases {
                 decideBundle(claim.message(), result.lacksAllParts(), nowNanos);
                 return;
             }
-            List<NodeId> holderLeases = holder.isEmpty() ? List.of() : withHolderLease(fetch, claim.member());
+            List<NodeId> holderLeases = holder.isEmpty() ? List.of() : withHolderLease(download, claim.member());
             if (claim.message().preloads()) {
                 // Ignore cache holders that respond to the lookup late, so that none of them takes over the lease. A
                 // cache holder would send the content only to members that request it, not to all recipients of the
                 // preload.
                 cacheLookup.ignoreLateHolders(key);
             }
-            grant(key, holder.orElse(claim.member()), nextEpoch(claim.message()), holderLeases, nowNanos);
+            grantLease(key, holder.orElse(claim.member()), nextEpoch(claim.message()), holderLeases, nowNanos);
         } else if (holder.isPresent()
-                && fetch != null
-                && !fetch.whole()
-                && !fetch.member().equals(holder.get())) {
+                && download != null
+                && !download.complete()
+                && !download.member().equals(holder.get())) {
             // The holder takes over the running download. Recipients keep the bytes that they have received.
-            grant(key, holder.get(), fetch.grant() + 1, withHolderLease(fetch, fetch.member()), nowNanos);
+            grantLease(key, holder.get(), download.grant() + 1, withHolderLease(download, download.member()), nowNanos);
         }
     }
 
@@ -555,7 +562,7 @@ final class FetchLeases {
 
     /** Whether an existing offer is likely to deliver the content to the claimant. */
     private boolean isOfferLikelyToDeliver(
-            String key, TransferMessage.ClaimFetch claim, @Nullable LeasedDownload fetch, long nowNanos) {
+            String key, TransferMessage.ClaimFetch claim, @Nullable LeasedDownload download, long nowNanos) {
         TransferRecord offer = transfers.newestDownload(key);
         if (offer == null) {
             return false;
@@ -563,12 +570,12 @@ final class FetchLeases {
         if (epochOf(offer) > claim.stalledGrant()) {
             return true;
         }
-        boolean hasStalled = fetch != null && !fetch.whole() && isSilent(fetch, nowNanos);
+        boolean hasStalled = download != null && !download.complete() && isSilent(download, nowNanos);
         return !hasStalled && !roster.isEvicted(offer.header.source());
     }
 
-    private void grant(String key, NodeId member, long grant, List<NodeId> holderLeases, long nowNanos) {
-        fetches.put(key, new LeasedDownload(member, grant, false, holderLeases, nowNanos));
+    private void grantLease(String key, NodeId member, long grant, List<NodeId> holderLeases, long nowNanos) {
+        downloads.put(key, new LeasedDownload(member, grant, false, holderLeases, nowNanos));
         onLeaseGranted(new TransferMessage.FetchGranted(key, member, grant), nowNanos);
     }
 
@@ -579,13 +586,13 @@ final class FetchLeases {
             return;
         }
         if (message.member().equals(neighbourhood.self)) {
-            LocalDemand want = wants.get(message.key());
-            boolean isNewer = want != null && want.grant < message.grant();
-            if (want != null && isNewer) {
-                want.grant = message.grant();
-                want.receivedNanos = nowNanos;
+            LocalDemand demand = demands.get(message.key());
+            boolean isNewer = demand != null && demand.grant < message.grant();
+            if (demand != null && isNewer) {
+                demand.grant = message.grant();
+                demand.progressNanos = nowNanos;
             }
-            if (isNewer || (want == null && cacheLookup.isSelfHolder(message.key()))) {
+            if (isNewer || (demand == null && cacheLookup.isSelfHolder(message.key()))) {
                 effects.accept(new CoordinatorEffect.FetchOrigin(
                         message.key(), message.grant(), message.mayDownloadParts(), 0));
             } else if (message.mayDownloadParts().isPresent()) {
@@ -594,8 +601,9 @@ final class FetchLeases {
             return;
         }
         Claim claim = claims.get(message.key());
-        NodeId claimed = claim != null && claim.member().equals(message.member()) ? claim.via() : null;
-        NodeId nextHop = claimed != null ? claimed : cacheLookup.childTowards(message.key(), message.member());
+        NodeId towardsClaimant = claim != null && claim.member().equals(message.member()) ? claim.via() : null;
+        NodeId nextHop =
+                towardsClaimant != null ? towardsClaimant : cacheLookup.childTowards(message.key(), message.member());
         if (nextHop != null) {
             neighbourhood.send(nextHop, message);
         }
@@ -606,23 +614,23 @@ final class FetchLeases {
      *
      * @param mayAscend false if the message came from the parent, so that the message cannot loop while the tree changes
      */
-    void onLeaseOffered(TransferMessage.LeaseOffered offer, boolean mayAscend, long nowNanos) {
-        LocalDemand want = wants.get(offer.key());
-        Optional<NodeId> child = group.childTowards(offer.member());
-        if (offer.member().equals(neighbourhood.self)) {
-            if (mayAcceptOfferedLease(offer.key(), offer.grant())
-                    && want != null
-                    && nowNanos - want.ownActivityNanos >= CLAIM_DELAY.toNanos()
-                    && handovers.admitOffer(offer, nowNanos)) {
+    void onLeaseOffered(TransferMessage.LeaseOffered leaseOffer, boolean mayAscend, long nowNanos) {
+        LocalDemand demand = demands.get(leaseOffer.key());
+        Optional<NodeId> child = group.childTowards(leaseOffer.member());
+        if (leaseOffer.member().equals(neighbourhood.self)) {
+            if (mayAcceptOfferedLease(leaseOffer.key(), leaseOffer.grant())
+                    && demand != null
+                    && nowNanos - demand.ownActivityNanos >= CLAIM_DELAY.toNanos()
+                    && handovers.admitOffer(leaseOffer, nowNanos)) {
                 // Rate-limit probes: any member can offer a lease, and each probe uses the client's credentials.
-                want.ownActivityNanos = nowNanos;
+                demand.ownActivityNanos = nowNanos;
                 effects.accept(new CoordinatorEffect.FetchOrigin(
-                        offer.key(), offer.grant(), Optional.empty(), offer.probeBytes()));
+                        leaseOffer.key(), leaseOffer.grant(), Optional.empty(), leaseOffer.probeBytes()));
             }
         } else if (child.isPresent()) {
-            neighbourhood.send(child.get(), offer);
+            neighbourhood.send(child.get(), leaseOffer);
         } else if (mayAscend) {
-            neighbourhood.sendToParent(offer);
+            neighbourhood.sendToParent(leaseOffer);
         }
     }
 
@@ -634,17 +642,20 @@ final class FetchLeases {
     }
 
     private boolean mayAcceptOfferedLease(String key, long grant) {
-        LocalDemand want = wants.get(key);
-        return want != null && want.mayFetch && transfers.newestDownload(key) != null && lastGrant(key) == grant - 1;
+        LocalDemand demand = demands.get(key);
+        return demand != null
+                && demand.mayFetch
+                && transfers.newestDownload(key) != null
+                && highestEpoch(key) == grant - 1;
     }
 
     /** Records the progress of a download and forwards the report toward the root. */
     void onProgressReport(TransferMessage.FetchProgressed message, long nowNanos) {
-        LeasedDownload known = fetches.get(message.key());
+        LeasedDownload known = downloads.get(message.key());
         boolean isNewest = known == null || message.grant() >= known.grant();
-        if (isNewest && (known != null || fetches.size() < KEYS_MAX)) {
+        if (isNewest && (known != null || downloads.size() < KEYS_MAX)) {
             List<NodeId> holderLeases = known == null ? List.of() : known.holderLeases();
-            fetches.put(
+            downloads.put(
                     message.key(),
                     new LeasedDownload(message.member(), message.grant(), message.whole(), holderLeases, nowNanos));
             if (known == null && !message.whole() && Bundle.isBundleKey(message.key())) {

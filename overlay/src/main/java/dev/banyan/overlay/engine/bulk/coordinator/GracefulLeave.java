@@ -11,7 +11,7 @@ final class GracefulLeave {
     private final long timeoutNanos;
     private final Consumer<CoordinatorEffect> effects;
     private boolean begun;
-    private long untilNanos = TreeProtocol.NEVER;
+    private long deadlineNanos = TreeProtocol.NEVER;
 
     GracefulLeave(KnownTransfers transfers, CoordinatorSettings settings, Consumer<CoordinatorEffect> effects) {
         this.transfers = transfers;
@@ -26,26 +26,26 @@ final class GracefulLeave {
     void begin(long nowNanos) {
         if (!begun) {
             begun = true;
-            untilNanos = nowNanos + timeoutNanos;
+            deadlineNanos = nowNanos + timeoutNanos;
         }
     }
 
     /** Lets the node leave once all its results are acknowledged or the timeout has expired. */
     void update(long nowNanos) {
-        if (untilNanos == TreeProtocol.NEVER) {
+        if (deadlineNanos == TreeProtocol.NEVER) {
             return;
         }
-        List<TransferId> unanswered = transfers.allForUpdate().stream()
+        List<TransferId> unacknowledged = transfers.allForUpdate().stream()
                 .filter(transfer -> transfer.results.awaitsLeaveAcknowledgement())
                 .map(transfer -> transfer.header.id())
                 .toList();
-        if (unanswered.isEmpty() || nowNanos >= untilNanos) {
-            untilNanos = TreeProtocol.NEVER;
-            effects.accept(new CoordinatorEffect.ReadyToLeave(unanswered));
+        if (unacknowledged.isEmpty() || nowNanos >= deadlineNanos) {
+            deadlineNanos = TreeProtocol.NEVER;
+            effects.accept(new CoordinatorEffect.ReadyToLeave(unacknowledged));
         }
     }
 
     long nextWakeNanos() {
-        return untilNanos;
+        return deadlineNanos;
     }
 }

@@ -36,7 +36,7 @@ final class JoiningMembers {
     private final TreeMap<TransferId, Long> aloneUntilNanos = new TreeMap<>();
 
     private List<NodeId> groupMembers = List.of();
-    private long rootUntilNanos;
+    private long newRootWaitUntilNanos;
     /** The first member that was found missing, cached so that most checks need no scan. */
     private @Nullable NodeId missing;
 
@@ -46,21 +46,21 @@ final class JoiningMembers {
      */
     private @Nullable NodeId lastExited;
 
-    private boolean hasDelayedTransfer;
+    private boolean isTransferInNewRootWait;
 
     JoiningMembers(Duration timeout) {
         this.timeoutNanos = timeout.toNanos();
     }
 
     /** Sets the members that the membership service lists, which may include dead ones. */
-    void groupMembers(List<NodeId> members) {
+    void setGroupMembers(List<NodeId> members) {
         groupMembers = members;
         missing = null;
     }
 
     /** Starts the wait of a node that has just become the root. */
     void becameRoot(long nowNanos) {
-        rootUntilNanos = nowNanos + Math.min(timeoutNanos, NEW_ROOT_WAIT.toNanos());
+        newRootWaitUntilNanos = nowNanos + Math.min(timeoutNanos, NEW_ROOT_WAIT.toNanos());
     }
 
     /** Starts the wait for the recipients of a new transfer that lists its recipients by name. */
@@ -93,8 +93,8 @@ final class JoiningMembers {
             return nowNanos < aloneUntilNanos.computeIfAbsent(id, _ -> nowNanos + timeoutNanos);
         }
         aloneUntilNanos.remove(id);
-        boolean awaited = nowNanos < rootUntilNanos && isAnyMissing(attached);
-        hasDelayedTransfer |= awaited;
+        boolean awaited = nowNanos < newRootWaitUntilNanos && isAnyMissing(attached);
+        isTransferInNewRootWait |= awaited;
         return awaited;
     }
 
@@ -138,7 +138,7 @@ final class JoiningMembers {
     }
 
     long nextWakeNanos() {
-        long next = hasDelayedTransfer ? rootUntilNanos : TreeProtocol.NEVER;
+        long next = isTransferInNewRootWait ? newRootWaitUntilNanos : TreeProtocol.NEVER;
         for (long until : aloneUntilNanos.values()) {
             next = Math.min(next, until);
         }
@@ -150,7 +150,7 @@ final class JoiningMembers {
 
     /** Discards the expired waits. Call after all transfers have been checked. */
     void discardExpired(long nowNanos) {
-        hasDelayedTransfer &= nowNanos < rootUntilNanos;
+        isTransferInNewRootWait &= nowNanos < newRootWaitUntilNanos;
         aloneUntilNanos.values().removeIf(until -> until <= nowNanos);
         namedUntilNanos.values().removeIf(until -> until <= nowNanos);
     }
@@ -159,6 +159,6 @@ final class JoiningMembers {
     void clear() {
         aloneUntilNanos.clear();
         namedUntilNanos.clear();
-        hasDelayedTransfer = false;
+        isTransferInNewRootWait = false;
     }
 }

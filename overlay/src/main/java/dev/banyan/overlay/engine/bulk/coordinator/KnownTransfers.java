@@ -59,7 +59,7 @@ final class KnownTransfers {
     /** The active downloads, oldest first. */
     private final LinkedHashMap<TransferId, TransferRecord> downloads = new LinkedHashMap<>();
 
-    private final TreeMap<String, List<TransferRecord>> byKey = new TreeMap<>();
+    private final TreeMap<String, List<TransferRecord>> downloadsByKey = new TreeMap<>();
     private final LinkedHashMap<TransferId, EndedTransfer> ended = new LinkedHashMap<>();
     private final TreeSet<TransferId> withChangedResults = new TreeSet<>();
 
@@ -142,7 +142,7 @@ final class KnownTransfers {
     @Nullable
     TransferRecord newestDownload(String key) {
         TransferRecord newest = null;
-        for (TransferRecord transfer : byKey.getOrDefault(key, List.of())) {
+        for (TransferRecord transfer : downloadsByKey.getOrDefault(key, List.of())) {
             if (newest == null || transfer.header.supersedes(newest.header)) {
                 newest = transfer;
             }
@@ -198,17 +198,17 @@ final class KnownTransfers {
      */
     Optional<String> quotaRejection(TransferHeader header) {
         Quota quota = quotaOf(header);
-        int known = count(quota);
+        int activeCount = count(quota);
         Predicate<TransferHeader> isUrgent =
                 other -> other.bandwidthWeight() > 1 && quotaOf(other).equals(quota);
-        return known < quota.max()
+        return activeCount < quota.max()
                         || (isUrgent.test(header)
                                 && active.values().stream()
                                                 .filter(other -> isUrgent.test(other.header))
                                                 .count()
                                         < quota.max() / 4)
                 ? Optional.empty()
-                : Optional.of("this node already has " + known + " concurrent transfers (" + quota.name() + ")");
+                : Optional.of("this node already has " + activeCount + " concurrent transfers (" + quota.name() + ")");
     }
 
     TransferRecord add(TransferHeader header, TransferLimit limit) {
@@ -219,7 +219,7 @@ final class KnownTransfers {
         header.kind().cacheKey().ifPresent(key -> {
             downloads.put(id, transfer);
             markOffered(key);
-            byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(transfer);
+            downloadsByKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(transfer);
         });
         return transfer;
     }
@@ -249,7 +249,7 @@ final class KnownTransfers {
         }
         TransferRecord download = downloads.remove(message.id());
         if (download != null) {
-            byKey.computeIfPresent(download.header.kind().cacheKey().orElseThrow(), (_, known) -> {
+            downloadsByKey.computeIfPresent(download.header.kind().cacheKey().orElseThrow(), (_, known) -> {
                 known.remove(download);
                 return known.isEmpty() ? null : known;
             });

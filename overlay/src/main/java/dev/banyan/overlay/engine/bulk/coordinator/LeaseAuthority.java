@@ -47,7 +47,7 @@ final class LeaseAuthority {
     void update(long nowNanos) {
         parentlessSinceNanos =
                 neighbourhood.hasParent() ? TreeProtocol.NEVER : Math.min(parentlessSinceNanos, nowNanos);
-        if (neighbourhood.starved) {
+        if (neighbourhood.isCpuStarved) {
             extendedUntilNanos = nowNanos + CPU_STARVED_FACTOR * timeoutNanos;
         }
     }

@@ -26,7 +26,7 @@ final class LeaseHandovers {
     private static final long SLOW_RATE = 18_750_000;
 
     /** Replaces {@link #SLOW_RATE} while this node is short of CPU time: 10 Mbit/s, which even a busy machine exceeds. */
-    private static final long BUSY_SLOW_RATE = 1_250_000;
+    private static final long SLOW_RATE_IF_CPU_STARVED = 1_250_000;
 
     private static final long SECOND_NANOS = 1_000_000_000;
 
@@ -74,7 +74,7 @@ final class LeaseHandovers {
 
         long downloadedBytes;
 
-        Optional<Sample> start = Optional.empty();
+        Optional<Sample> periodStart = Optional.empty();
 
         Lease(long leaseEpoch) {
             this.leaseEpoch = leaseEpoch;
@@ -96,7 +96,7 @@ final class LeaseHandovers {
         this.accessReports = accessReports;
     }
 
-    private Lease lease(String key, long leaseEpoch) {
+    private Lease getOrCreateLease(String key, long leaseEpoch) {
         if (!leases.containsKey(key)) {
             leases.keySet().removeIf(known -> transfers.newestDownload(known) == null);
         }
@@ -105,7 +105,7 @@ final class LeaseHandovers {
 
     /** Records how many bytes this node has downloaded. The caller passes 0 once the download is complete. */
     void recordDownloadPosition(String key, long leaseEpoch, long bytes) {
-        Lease lease = lease(key, leaseEpoch);
+        Lease lease = getOrCreateLease(key, leaseEpoch);
         if (bytes == 0 && lease.downloadedBytes > 0) {
             // The download is complete, so recipients that were too slow to catch up with it may now accept an offer.
             lease.probeCount = 0;
@@ -125,9 +125,9 @@ final class LeaseHandovers {
             return Optional.empty();
         }
         var fetch = TransferKind.Fetched.of(transfer.header).fetch();
-        Lease lease = lease(fetch.key(), fetch.grant());
+        Lease lease = getOrCreateLease(fetch.key(), fetch.grant());
         lease.reliability += isReliable ? 1 : -1;
-        Optional<Sample> start = lease.start;
+        Optional<Sample> start = lease.periodStart;
         if (start.isPresent() && nowNanos < Math.max(start.get().nanos() + PERIOD_NANOS, nextOfferNanos)) {
             return Optional.empty();
         }
@@ -141,8 +141,8 @@ final class LeaseHandovers {
         // content. No offer is needed once a recipient has the whole file, because that recipient can supply the
         // others.
         boolean mayOffer = !fetch.preloaded() && transfer.limit.bitsPerSecond() == 0 && outcome.verifiedCount() == 0;
-        long rateMax = lease.reliability > 0 ? SLOW_RATE : BUSY_SLOW_RATE;
-        lease.start = Optional.of(end);
+        long rateMax = lease.reliability > 0 ? SLOW_RATE : SLOW_RATE_IF_CPU_STARVED;
+        lease.periodStart = Optional.of(end);
         lease.reliability = 0;
         return start.filter(first -> mayOffer && verified > first.verifiedBytes())
                 .map(end::rateSince)
@@ -172,8 +172,8 @@ final class LeaseHandovers {
     }
 
     private boolean isWorthProbing(Lease lease, long rate, long remainingBytes, long nowNanos) {
-        AccessRate own = accessReports.ownRates(nowNanos);
-        boolean isKnownToBeFast = Math.min(own.up(), own.down()) / Byte.SIZE >= REQUIRED_SPEEDUP * rate;
+        AccessRate ownRates = accessReports.ownRates(nowNanos);
+        boolean isKnownToBeFast = Math.min(ownRates.up(), ownRates.down()) / Byte.SIZE >= REQUIRED_SPEEDUP * rate;
         return rate >= 2 * lease.formerRate
                 && !isKnownToBeFast
                 && lease.probeCount < Math.min(PROBES_MAX, remainingBytes / rate / SECONDS_PER_PROBE);
@@ -194,11 +194,13 @@ final class LeaseHandovers {
      * is known to be less than twice as fast as that rate.
      */
     boolean admitOffer(TransferMessage.LeaseOffered offer, long nowNanos) {
-        AccessRate own = accessReports.ownRates(nowNanos);
-        if (own.upFull() && own.onlyTo().isEmpty() && own.up() / Byte.SIZE / 2 < offer.bytesPerSecond()) {
+        AccessRate ownRates = accessReports.ownRates(nowNanos);
+        if (ownRates.upFull()
+                && ownRates.onlyTo().isEmpty()
+                && ownRates.up() / Byte.SIZE / 2 < offer.bytesPerSecond()) {
             return false;
         }
-        lease(offer.key(), offer.grant()).formerRate = offer.bytesPerSecond();
+        getOrCreateLease(offer.key(), offer.grant()).formerRate = offer.bytesPerSecond();
         return true;
     }
 }

@@ -42,7 +42,7 @@ final class LeaveAcknowledgements {
     }
 
     /** Records that the source has acknowledged the member's result. */
-    void acknowledgedBySource(NodeId member) {
+    void recordSourceAcknowledgement(NodeId member) {
         acknowledgedBySource.put(member.name(), member);
     }
 
@@ -63,23 +63,23 @@ final class LeaveAcknowledgements {
      * Removes and returns the acknowledgements that can be sent. Call repeatedly until the result is empty.
      *
      * @param acknowledgesAll whether this node acknowledges all entries itself, because it is the source or the source is gone
-     * @param atMost the maximum number of entries for each neighbour
+     * @param entriesMax the maximum number of entries for each neighbour
      * @return the entries to echo, by waiting node
      */
-    SortedMap<NodeId, List<ResultEntry>> takeAcknowledgements(boolean acknowledgesAll, int atMost) {
-        SortedMap<NodeId, List<ResultEntry>> answers = new TreeMap<>();
+    SortedMap<NodeId, List<ResultEntry>> takeAcknowledgements(boolean acknowledgesAll, int entriesMax) {
+        SortedMap<NodeId, List<ResultEntry>> entriesByWaiter = new TreeMap<>();
         pending.values().removeIf(leave -> {
             NodeId member = leave.member();
             if (!acknowledgesAll && !member.equals(acknowledgedBySource.get(member.name()))) {
                 return false;
             }
             leave.waiters().removeIf(waiting -> {
-                List<ResultEntry> toOne = answers.computeIfAbsent(waiting, _ -> new ArrayList<>());
-                return toOne.size() < atMost && toOne.add(leftEntryOf(member));
+                List<ResultEntry> entries = entriesByWaiter.computeIfAbsent(waiting, _ -> new ArrayList<>());
+                return entries.size() < entriesMax && entries.add(leftEntryOf(member));
             });
             return leave.waiters().isEmpty();
         });
-        return answers;
+        return entriesByWaiter;
     }
 
     static ResultEntry leftEntryOf(NodeId member) {

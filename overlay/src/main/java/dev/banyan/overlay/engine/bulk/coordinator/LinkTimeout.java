@@ -33,7 +33,7 @@ final class LinkTimeout {
             + " s; open the link ports, or correct banyan.link.advertised-host");
 
     private final long fileBytes;
-    private final Set<NodeId> linked = new TreeSet<>();
+    private final Set<NodeId> linkedPeers = new TreeSet<>();
     private boolean hasEverHadLink;
     private long waitedNanos;
     private long updatedNanos;
@@ -43,12 +43,12 @@ final class LinkTimeout {
     }
 
     void linkOpened(NodeId peer) {
-        linked.add(peer);
+        linkedPeers.add(peer);
         hasEverHadLink = true;
     }
 
     void linkClosed(NodeId peer) {
-        linked.remove(peer);
+        linkedPeers.remove(peer);
     }
 
     void restart() {
@@ -70,7 +70,8 @@ final class LinkTimeout {
      */
     boolean advance(long nowNanos, boolean isWaiting, Predicate<NodeId> isUnfinishedRecipient) {
         long elapsedNanos = Math.clamp(nowNanos - updatedNanos, 0, GAP_MAX.toNanos());
-        waitedNanos = isWaiting && linked.stream().noneMatch(isUnfinishedRecipient) ? waitedNanos + elapsedNanos : 0;
+        waitedNanos =
+                isWaiting && linkedPeers.stream().noneMatch(isUnfinishedRecipient) ? waitedNanos + elapsedNanos : 0;
         updatedNanos = nowNanos;
         return waitedNanos >= TIMEOUT.toNanos();
     }
@@ -87,18 +88,19 @@ final class LinkTimeout {
     List<ResultEntry> expire(TransferOutcome outcome, boolean wentInline, Set<NodeId> undialable) {
         restart();
         List<ResultEntry> lacking = outcome.unverified().stream()
-                .filter(entry -> entry.state() instanceof MemberState.Receiving at && at.verifiedBytes() < fileBytes)
+                .filter(entry -> entry.state() instanceof MemberState.Receiving receiving
+                        && receiving.verifiedBytes() < fileBytes)
                 .toList();
         // Relays that are not recipients do not report that they are cut off. It therefore also counts as evidence if
         // the transfer has never had a link or any progress, unless its announcement carried the content.
         boolean neverStarted = !hasEverHadLink
                 && outcome.verifiedCount() == 0
                 && outcome.unverified().stream()
-                        .noneMatch(
-                                entry -> entry.state() instanceof MemberState.Receiving at && at.verifiedBytes() > 0);
+                        .noneMatch(entry -> entry.state() instanceof MemberState.Receiving receiving
+                                && receiving.verifiedBytes() > 0);
         boolean isCutOff = lacking.stream()
-                .anyMatch(entry -> (entry.state() instanceof MemberState.Receiving at
-                                && at.cutOff().orElse(false))
+                .anyMatch(entry -> (entry.state() instanceof MemberState.Receiving receiving
+                                && receiving.cutOff().orElse(false))
                         || (!wentInline && (neverStarted || undialable.contains(entry.node()))));
         return isCutOff
                 ? lacking.stream()

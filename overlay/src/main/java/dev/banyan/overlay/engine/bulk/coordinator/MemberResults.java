@@ -50,8 +50,8 @@ final class MemberResults {
     /** Whether the table has an entry for every recipient in the roster. */
     private boolean rosterCovered;
 
-    private boolean coverageUnsent;
-    private boolean settledUnsent;
+    private boolean rosterCoveredUnsent;
+    private boolean hasUnsentSettled;
     private boolean overflowWarningPending;
     private boolean hasOverflowed;
 
@@ -67,7 +67,7 @@ final class MemberResults {
 
         boolean unsettled;
         /** When the member's state last changed, or {@link MemberResults#takeSilent} last returned the member. */
-        long receivedNanos;
+        long silentSinceNanos;
 
         MemberEntries(NodeId node) {
             this.node = node;
@@ -174,17 +174,17 @@ final class MemberResults {
         if (!known.merge(entry)) {
             return false;
         }
-        known.receivedNanos = nowNanos;
-        long keepNanos =
+        known.silentSinceNanos = nowNanos;
+        long reportTtlNanos =
                 known.isEvicted() ? evictedReportTtlNanos : known.rosterEntry == null ? unlistedReportTtlNanos : 0;
         if (!entry.ownReport()) {
             reportExpiries.remove(name);
-        } else if (!entry.state().isSettled() && keepNanos > 0) {
-            trustReportUntil(name, nowNanos + keepNanos);
+        } else if (!entry.state().isSettled() && reportTtlNanos > 0) {
+            trustReportUntil(name, nowNanos + reportTtlNanos);
         }
         updateUnsettledCount(name, known);
         unsent.add(name);
-        settledUnsent |= !known.unsettled;
+        hasUnsentSettled |= !known.unsettled;
         return true;
     }
 
@@ -265,7 +265,7 @@ final class MemberResults {
             return false;
         }
         rosterCovered = true;
-        coverageUnsent = true;
+        rosterCoveredUnsent = true;
         members.forEach(this::updateUnsettledCount);
         return true;
     }
@@ -287,8 +287,8 @@ final class MemberResults {
     List<NodeId> takeSilent(long nowNanos, long silenceNanos, int atMost) {
         List<NodeId> silent = new ArrayList<>();
         for (MemberEntries known : members.values()) {
-            if (known.unsettled && nowNanos - known.receivedNanos >= silenceNanos && silent.size() < atMost) {
-                known.receivedNanos = nowNanos;
+            if (known.unsettled && nowNanos - known.silentSinceNanos >= silenceNanos && silent.size() < atMost) {
+                known.silentSinceNanos = nowNanos;
                 silent.add(known.node);
             }
         }
@@ -336,16 +336,16 @@ final class MemberResults {
     /** Marks all entries as unsent, because the path to the source now leads through another neighbour. */
     void markAllUnsent() {
         unsent.addAll(members.keySet());
-        coverageUnsent = rosterCovered;
+        rosterCoveredUnsent = rosterCovered;
     }
 
     boolean hasUnsent() {
-        return !unsent.isEmpty() || coverageUnsent;
+        return !unsent.isEmpty() || rosterCoveredUnsent;
     }
 
     /** Whether the source needs some of the unsent changes to complete the transfer. */
     boolean hasDecisiveUnsent() {
-        return settledUnsent || coverageUnsent;
+        return hasUnsentSettled || rosterCoveredUnsent;
     }
 
     /** Returns the next unsent entries in a message of bounded size, and marks them as sent. More may remain. */
@@ -364,8 +364,8 @@ final class MemberResults {
             entries.addAll(more);
             unsent.pollFirst();
         }
-        coverageUnsent = false;
-        settledUnsent = false;
+        rosterCoveredUnsent = false;
+        hasUnsentSettled = false;
         return new TransferMessage.Results(id, entries, rosterCovered);
     }
 

@@ -36,7 +36,7 @@ final class MemberTracker {
     private final GroupView view;
     private final CoordinatorSettings settings;
     private final KnownTransfers transfers;
-    private final DisconnectedMembers lost;
+    private final DisconnectedMembers disconnected;
     final JoiningMembers joiningMembers;
     private final FailedDials failedDials = new FailedDials();
     private final IncrementalWork work = new IncrementalWork();
@@ -58,7 +58,7 @@ final class MemberTracker {
         this.ownEntry = new RosterMember(self, Optional.empty());
         this.settings = settings;
         this.transfers = transfers;
-        this.lost = new DisconnectedMembers(settings.lostPatience().toNanos());
+        this.disconnected = new DisconnectedMembers(settings.lostPatience().toNanos());
         this.joiningMembers = new JoiningMembers(settings.lostPatience());
     }
 
@@ -70,9 +70,9 @@ final class MemberTracker {
     /** Returns a snapshot of the roster; null if this node is not the root or is still loading the roster. */
     @Nullable
     SortedMap<NodeId, RosterMember> members() {
-        NavigableMap<NodeId, RosterMember> all = members;
-        if (all != null && rosterLoaded && snapshot == null) {
-            snapshot = Collections.unmodifiableSortedMap(new TreeMap<>(all));
+        NavigableMap<NodeId, RosterMember> roster = members;
+        if (roster != null && rosterLoaded && snapshot == null) {
+            snapshot = Collections.unmodifiableSortedMap(new TreeMap<>(roster));
         }
         return snapshot;
     }
@@ -87,11 +87,11 @@ final class MemberTracker {
 
     void siteChanged(Site site) {
         ownEntry = ownEntry.withSite(site);
-        NavigableMap<NodeId, RosterMember> all = members;
-        if (all != null) {
+        NavigableMap<NodeId, RosterMember> roster = members;
+        if (roster != null) {
             work.enqueue(() -> {
-                all.computeIfPresent(ownEntry.id(), (_, known) -> known.withSite(site));
-                propagateRosterChange(all);
+                roster.computeIfPresent(ownEntry.id(), (_, known) -> known.withSite(site));
+                propagateRosterChange(roster);
             });
         }
     }
@@ -109,13 +109,13 @@ final class MemberTracker {
      * know the member.
      */
     Optional<Route> routeOf(TransferRecord transfer, NodeId node) {
-        NavigableMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> roster = members;
         StripePlan plan = transfer.plan;
-        RosterMember member = all == null ? null : all.get(node);
-        return all == null || plan == null || member == null
+        RosterMember member = roster == null ? null : roster.get(node);
+        return roster == null || plan == null || member == null
                 ? Optional.empty()
                 : Optional.of(
-                        Route.of(plan, member, transfer.selectionTest().test(node), other -> !all.containsKey(other))
+                        Route.of(plan, member, transfer.selectionTest().test(node), other -> !roster.containsKey(other))
                                 .withPullPeers(plan, member.site(), transfer.header));
     }
 
@@ -125,24 +125,24 @@ final class MemberTracker {
      */
     @Nullable
     SortedMap<NodeId, RosterMember> membersToPlan(TransferRecord transfer) {
-        SortedMap<NodeId, RosterMember> all = members();
-        if (all == null || transfer.header.isForAll()) {
-            return all;
+        SortedMap<NodeId, RosterMember> roster = members();
+        if (roster == null || transfer.header.isForAll()) {
+            return roster;
         }
-        NavigableMap<NodeId, RosterMember> recipients = new TreeMap<>(all);
+        NavigableMap<NodeId, RosterMember> recipients = new TreeMap<>(roster);
         recipients.keySet().removeIf(member -> !transfer.involves(member));
-        holders.addHoldersTo(recipients, transfer, all);
-        ExtraRelays.addTo(recipients, transfer.header.source(), all, transfer.plan);
+        holders.addHoldersTo(recipients, transfer, roster);
+        ExtraRelays.addTo(recipients, transfer.header.source(), roster, transfer.plan);
         return recipients;
     }
 
     /** Adds the members that have joined a download to the transfer's results and its next plan. */
     void joined(TransferRecord transfer, List<NodeId> recipients) {
-        NavigableMap<NodeId, RosterMember> all = members;
-        if (all != null) {
+        NavigableMap<NodeId, RosterMember> roster = members;
+        if (roster != null) {
             work.enqueueForEach(recipients, member -> {
-                if (all.containsKey(member)) {
-                    writeEntry(transfer, member, new MemberState.Waiting());
+                if (roster.containsKey(member)) {
+                    recordMemberState(transfer, member, new MemberState.Waiting());
                 }
             });
             work.enqueue(() -> {
@@ -160,14 +160,14 @@ final class MemberTracker {
 
     /** Whether this node is the root and has loaded the roster, and the member is absent from the roster (it has left or died). */
     boolean isEvicted(NodeId member) {
-        NavigableMap<NodeId, RosterMember> all = members;
-        return all != null && rosterLoaded && !all.containsKey(member);
+        NavigableMap<NodeId, RosterMember> roster = members;
+        return roster != null && rosterLoaded && !roster.containsKey(member);
     }
 
     /** Whether this node is a root whose tree has a majority of the group; see {@link JoiningMembers#isMajority}. */
     boolean hasMajorityAttached() {
-        NavigableMap<NodeId, RosterMember> all = members;
-        return all != null && joiningMembers.isMajority(ownEntry.id(), all.keySet());
+        NavigableMap<NodeId, RosterMember> roster = members;
+        return roster != null && joiningMembers.isMajority(ownEntry.id(), roster.keySet());
     }
 
     /** The number of members in the roster, including this node; 0 if it is not the root. */
@@ -177,7 +177,7 @@ final class MemberTracker {
 
     /** The number of members in the roster that have lost their path to this root, but may still be running. */
     int disconnectedCount() {
-        return members == null ? 0 : view.disconnectedDescendantCount() + lost.countAmong(members.keySet());
+        return members == null ? 0 : view.disconnectedDescendantCount() + disconnected.countAmong(members.keySet());
     }
 
     /**
@@ -186,7 +186,7 @@ final class MemberTracker {
      * has ever had to reattach.
      */
     long lastRepairNanos() {
-        return lost.isEmpty() ? lastRepairNanos : nowNanos;
+        return disconnected.isEmpty() ? lastRepairNanos : nowNanos;
     }
 
     /**
@@ -195,37 +195,37 @@ final class MemberTracker {
      */
     void attached(List<RosterMember> attached) {
         NavigableMap<NodeId, RosterMember> known = members;
-        NavigableMap<NodeId, RosterMember> all = known == null ? new TreeMap<>() : known;
+        NavigableMap<NodeId, RosterMember> roster = known == null ? new TreeMap<>() : known;
         if (known == null) {
-            members = all;
-            all.put(ownEntry.id(), ownEntry);
+            members = roster;
+            roster.put(ownEntry.id(), ownEntry);
             work.enqueue(() -> {
                 joiningMembers.becameRoot(nowNanos);
-                lost.rosterGrew(nowNanos);
+                disconnected.rosterGrew(nowNanos);
             });
         }
-        work.enqueueForEach(attached, member -> addMember(member, all));
+        work.enqueueForEach(attached, member -> addMember(member, roster));
         if (known == null) {
-            transfers.allForUpdate().forEach(transfer -> startTimeoutsForAbsent(all, transfer));
+            transfers.allForUpdate().forEach(transfer -> startTimeoutsForAbsent(roster, transfer));
         }
         work.enqueue(() -> {
             rosterLoaded = true;
-            propagateRosterChange(all);
+            propagateRosterChange(roster);
         });
     }
 
-    private void addMember(RosterMember member, NavigableMap<NodeId, RosterMember> all) {
-        RosterMember before = all.get(member.id());
+    private void addMember(RosterMember member, NavigableMap<NodeId, RosterMember> roster) {
+        RosterMember before = roster.get(member.id());
         if (before != null) {
             lastRepairNanos = nowNanos;
         } else {
-            lost.rosterGrew(nowNanos);
+            disconnected.rosterGrew(nowNanos);
         }
-        if (before != null || all.size() < settings.membersMax()) {
-            all.put(member.id(), before == null ? member : member.withAccess(before.access()));
+        if (before != null || roster.size() < settings.membersMax()) {
+            roster.put(member.id(), before == null ? member : member.withAccess(before.access()));
         }
-        lost.remove(member.id());
-        writeEntry(member.id(), new MemberState.Waiting());
+        disconnected.remove(member.id());
+        recordMemberState(member.id(), new MemberState.Waiting());
         transfers.allForUpdate().forEach(transfer -> resendIfSelected(transfer, member.id()));
     }
 
@@ -243,10 +243,10 @@ final class MemberTracker {
      * Starts the disconnection timeout for the transfer's unfinished members that are not in this new root's roster.
      * They were lost with the previous root, so no other node would report them as gone.
      */
-    private void startTimeoutsForAbsent(NavigableMap<NodeId, RosterMember> all, TransferRecord transfer) {
+    private void startTimeoutsForAbsent(NavigableMap<NodeId, RosterMember> roster, TransferRecord transfer) {
         work.enqueueForEach(() -> transfer.results.unsettled().iterator(), member -> {
-            if (!all.containsKey(member)) {
-                lost.addDisconnected(member, nowNanos);
+            if (!roster.containsKey(member)) {
+                disconnected.addDisconnected(member, nowNanos);
             }
         });
     }
@@ -259,14 +259,14 @@ final class MemberTracker {
      * @return whether this node is the root, and so has handled the query
      */
     boolean checkSilentMembers(TransferRecord transfer, List<NodeId> silent) {
-        NavigableMap<NodeId, RosterMember> all = members;
-        if (all == null) {
+        NavigableMap<NodeId, RosterMember> roster = members;
+        if (roster == null) {
             return false;
         }
         work.enqueueForEach(silent, member -> {
-            if (!all.containsKey(member)) {
-                writeEntry(transfer, member, new MemberState.Waiting());
-                lost.missedBySource(member, nowNanos);
+            if (!roster.containsKey(member)) {
+                recordMemberState(transfer, member, new MemberState.Waiting());
+                disconnected.addUnreported(member, nowNanos);
             } else {
                 resendIfSelected(transfer, member);
             }
@@ -275,8 +275,8 @@ final class MemberTracker {
     }
 
     void detached(List<TreeEvent.MemberDetached> detached) {
-        NavigableMap<NodeId, RosterMember> all = members;
-        if (all == null) {
+        NavigableMap<NodeId, RosterMember> roster = members;
+        if (roster == null) {
             return;
         }
         failedDials.forget(
@@ -286,12 +286,12 @@ final class MemberTracker {
                 joiningMembers.exited(member.member());
             }
             switch (member.departure()) {
-                case LOST -> lost.addDisconnected(member.member(), nowNanos);
-                case GONE -> evict(member.member(), new MemberState.Gone(), all);
-                case LEFT -> evict(member.member(), new MemberState.Left(), all);
+                case LOST -> disconnected.addDisconnected(member.member(), nowNanos);
+                case GONE -> evict(member.member(), new MemberState.Gone(), roster);
+                case LEFT -> evict(member.member(), new MemberState.Left(), roster);
             }
         });
-        work.enqueue(() -> propagateRosterChange(all));
+        work.enqueue(() -> propagateRosterChange(roster));
     }
 
     /**
@@ -300,68 +300,68 @@ final class MemberTracker {
      */
     void tick(long now) {
         nowNanos = now;
-        NavigableMap<NodeId, RosterMember> all = members;
-        if (all == null) {
+        NavigableMap<NodeId, RosterMember> roster = members;
+        if (roster == null) {
             return;
         }
-        List<NodeId> overdue = lost.takeOverdue(nowNanos);
+        List<NodeId> overdue = disconnected.takeOverdue(nowNanos);
         if (!overdue.isEmpty()) {
-            work.enqueueForEach(overdue, member -> evict(member, new MemberState.Gone(), all));
-            work.enqueue(() -> propagateRosterChange(all));
+            work.enqueueForEach(overdue, member -> evict(member, new MemberState.Gone(), roster));
+            work.enqueue(() -> propagateRosterChange(roster));
         }
         work.runTurn(1
                 + transfers.readOnlyView().size()); // The cost of one action: it updates the roster and each transfer.
         if (rosterLoaded && joiningMembers.nextWakeNanos() <= nowNanos) {
-            transfers.allForUpdate().forEach(transfer -> updateCoverage(transfer, all));
+            transfers.allForUpdate().forEach(transfer -> updateCoverage(transfer, roster));
             joiningMembers.discardExpired(nowNanos);
         }
     }
 
     long nextWakeNanos() {
-        return work.isDone() ? Math.min(lost.nextOverdueNanos(), joiningMembers.nextWakeNanos()) : nowNanos;
+        return work.isDone() ? Math.min(disconnected.nextOverdueNanos(), joiningMembers.nextWakeNanos()) : nowNanos;
     }
 
     /** Sets the list of all members of the group, including those that have not attached to the tree. */
-    void group(List<NodeId> group) {
-        joiningMembers.groupMembers(group);
-        NavigableMap<NodeId, RosterMember> all = members;
-        if (all != null && rosterLoaded) {
-            work.enqueue(() -> transfers.allForUpdate().forEach(transfer -> updateCoverage(transfer, all)));
+    void setGroupMembers(List<NodeId> group) {
+        joiningMembers.setGroupMembers(group);
+        NavigableMap<NodeId, RosterMember> roster = members;
+        if (roster != null && rosterLoaded) {
+            work.enqueue(() -> transfers.allForUpdate().forEach(transfer -> updateCoverage(transfer, roster)));
         }
     }
 
-    private void evict(NodeId member, MemberState state, NavigableMap<NodeId, RosterMember> all) {
-        lost.remove(member);
-        all.remove(member);
-        writeEntry(member, state);
+    private void evict(NodeId member, MemberState state, NavigableMap<NodeId, RosterMember> roster) {
+        disconnected.remove(member);
+        roster.remove(member);
+        recordMemberState(member, state);
         for (TransferRecord transfer : transfers.allForUpdate()) {
             if (transfer.header.source().equals(member)) {
-                transfer.sourceLeft(nowNanos);
+                transfer.markSourceGone(nowNanos);
             }
         }
     }
 
-    private void writeEntry(NodeId member, MemberState state) {
-        transfers.allForUpdate().forEach(transfer -> writeEntry(transfer, member, state));
+    private void recordMemberState(NodeId member, MemberState state) {
+        transfers.allForUpdate().forEach(transfer -> recordMemberState(transfer, member, state));
     }
 
     /**
      * Records the member's state in one transfer's results, if the member takes part in it. A departure is recorded
      * only if the transfer's results already list the member.
      */
-    private void writeEntry(TransferRecord transfer, NodeId member, MemberState state) {
-        boolean isMember = !state.isFinal() || transfer.results.knows(member);
-        if (isMember && transfer.involves(member)) {
+    private void recordMemberState(TransferRecord transfer, NodeId member, MemberState state) {
+        boolean shouldRecord = !state.isFinal() || transfer.results.knows(member);
+        if (shouldRecord && transfer.involves(member)) {
             transfer.results.merge(new ResultEntry(member, 0, state), nowNanos);
             transfer.markDirty();
         }
     }
 
-    private void propagateRosterChange(NavigableMap<NodeId, RosterMember> all) {
+    private void propagateRosterChange(NavigableMap<NodeId, RosterMember> roster) {
         snapshot = null;
         for (TransferRecord transfer : transfers.allForUpdate()) {
             transfer.schedule.rosterChanged();
-            updateCoverage(transfer, all);
+            updateCoverage(transfer, roster);
         }
     }
 
@@ -374,20 +374,20 @@ final class MemberTracker {
      * because a forming group briefly has several roots, and because the children of a failed root need time to find
      * the new root.
      */
-    private void updateCoverage(TransferRecord transfer, NavigableMap<NodeId, RosterMember> all) {
+    private void updateCoverage(TransferRecord transfer, NavigableMap<NodeId, RosterMember> roster) {
         TransferId id = transfer.header.id();
         boolean awaitsNamed =
-                joiningMembers.awaitsNamedRecipients(id, recipientNames(transfer), all.keySet(), nowNanos);
-        if (!joiningMembers.awaitsMissingMembers(id, all.keySet(), nowNanos)
+                joiningMembers.awaitsNamedRecipients(id, recipientNames(transfer), roster.keySet(), nowNanos);
+        if (!joiningMembers.awaitsMissingMembers(id, roster.keySet(), nowNanos)
                 && !awaitsNamed
                 && transfer.knowsRecipients()) {
             transfer.results.markRosterCovered();
         }
         NodeId source = transfer.header.source();
-        if (transfer.header.kind().isRequestedCopy() && lost.contains(source)) {
+        if (transfer.header.kind().isRequestedCopy() && disconnected.contains(source)) {
             transfer.supplierDisconnected(nowNanos);
         } else {
-            transfer.setSourceInGroup(all.containsKey(source), nowNanos);
+            transfer.setSourceInGroup(roster.containsKey(source), nowNanos);
         }
         transfer.markDirty();
     }
@@ -403,28 +403,29 @@ final class MemberTracker {
         snapshot = null;
         rosterLoaded = false;
         work.clear();
-        lost.clear();
+        disconnected.clear();
         joiningMembers.clear();
         transfers.allForUpdate().forEach(transfer -> transfer.setSourceInGroup(true, nowNanos));
     }
 
     /** On the root, adds the recipients of a new transfer to its results. */
     void transferBegan(TransferRecord transfer) {
-        NavigableMap<NodeId, RosterMember> all = members;
-        if (all != null) {
+        NavigableMap<NodeId, RosterMember> roster = members;
+        if (roster != null) {
             NodeId source = transfer.header.source();
             failedDials.expire(nowNanos);
             // If members receive the content only on request (see joined()), only the source is added here.
             NavigableMap<NodeId, RosterMember> candidates =
                     transfer.header.kind().distribution().namesRecipients()
-                            ? all
-                            : all.subMap(source, true, source, true);
-            work.enqueueForEach(candidates.keySet(), member -> writeEntry(transfer, member, new MemberState.Waiting()));
+                            ? roster
+                            : roster.subMap(source, true, source, true);
+            work.enqueueForEach(
+                    candidates.keySet(), member -> recordMemberState(transfer, member, new MemberState.Waiting()));
             work.enqueue(() -> {
                 if (!transfer.header.recipients().includesEveryone()) {
                     joiningMembers.startWaitForNamedRecipients(transfer.header.id(), nowNanos);
                 }
-                updateCoverage(transfer, all);
+                updateCoverage(transfer, roster);
             });
         }
     }
@@ -464,18 +465,18 @@ final class MemberTracker {
 
     /** Records the rates that a member has reported, and returns whether this node is the root. */
     boolean recordReport(NodeId member, AccessRate rate) {
-        NavigableMap<NodeId, RosterMember> all = members;
-        if (all == null) {
+        NavigableMap<NodeId, RosterMember> roster = members;
+        if (roster == null) {
             return false;
         }
-        work.enqueue(() -> recordReport(member, rate, all));
+        work.enqueue(() -> recordReport(member, rate, roster));
         return true;
     }
 
-    private void recordReport(NodeId member, AccessRate rate, NavigableMap<NodeId, RosterMember> all) {
-        RosterMember before = all.get(member);
+    private void recordReport(NodeId member, AccessRate rate, NavigableMap<NodeId, RosterMember> roster) {
+        RosterMember before = roster.get(member);
         if (before != null) {
-            all.put(member, before.withAccess(rate));
+            roster.put(member, before.withAccess(rate));
 
             snapshot = null;
             transfers.allForUpdate().forEach(transfer -> transfer.schedule.ratesChanged());

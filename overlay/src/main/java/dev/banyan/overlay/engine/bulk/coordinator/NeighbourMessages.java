@@ -13,7 +13,7 @@ final class NeighbourMessages {
     private final TransferLifecycle lifecycle;
     private final Planning planning;
     private final RouteDistribution routes;
-    private final AccessReports access;
+    private final AccessReports accessReports;
     private final FetchLeases leases;
     private final SiteSlots slots;
 
@@ -23,7 +23,7 @@ final class NeighbourMessages {
             TransferLifecycle lifecycle,
             Planning planning,
             RouteDistribution routes,
-            AccessReports access,
+            AccessReports accessReports,
             FetchLeases leases,
             SiteSlots slots) {
         this.neighbourhood = neighbourhood;
@@ -31,7 +31,7 @@ final class NeighbourMessages {
         this.lifecycle = lifecycle;
         this.planning = planning;
         this.routes = routes;
-        this.access = access;
+        this.accessReports = accessReports;
         this.leases = leases;
         this.slots = slots;
     }
@@ -102,7 +102,7 @@ final class NeighbourMessages {
             transfers.forgetEnd(id);
             boolean sparesEarlier = message.sparesEarlier().orElse(false);
             lifecycle.endSuperseded(message.header(), sparesEarlier);
-            Optional<String> fault = validate(message);
+            Optional<String> fault = findFault(message);
             if (fault.isPresent()) {
                 lifecycle.refuse(id, "announced by " + from + fault.get());
                 return;
@@ -122,17 +122,17 @@ final class NeighbourMessages {
             } else {
                 limitReceived(transfer, message.limit());
             }
-            if (role == LinkRole.PARENT && !transfer.isKnownTo(from)) {
+            if (role == LinkRole.PARENT && !transfer.wasAnnouncedBy(from)) {
                 lifecycle.sendNames(transfer, from);
             }
-            transfer.announcedBy(from, role, message);
+            transfer.onAnnouncement(from, role, message);
             if (wasKnown && message.content().isPresent()) {
-                transfer.contentCameLate(from);
+                transfer.onLateInlineContent(from);
             }
         }
 
         /** Returns the fault of an invalid announcement, as text to append to "announced by NODE"; empty if it is valid. */
-        private Optional<String> validate(TransferMessage.Announce message) {
+        private Optional<String> findFault(TransferMessage.Announce message) {
             TransferHeader header = message.header();
             Optional<InlineContent> content = message.content();
             if (content.isPresent() && content.get().length() != header.fileBytes()) {
@@ -144,9 +144,9 @@ final class NeighbourMessages {
                         ? Optional.empty()
                         : Optional.of(" with a conflicting header");
             }
-            Optional<String> noRoom = transfers.quotaRejection(header);
-            if (noRoom.isPresent()) {
-                return Optional.of(": " + noRoom.get());
+            Optional<String> quotaRejection = transfers.quotaRejection(header);
+            if (quotaRejection.isPresent()) {
+                return Optional.of(": " + quotaRejection.get());
             }
             return header.source().equals(neighbourhood.self)
                     ? Optional.of(" with this node as its source, but this node did not send it")
@@ -175,13 +175,13 @@ final class NeighbourMessages {
                 lifecycle.refuse(
                         transfer.header.id(), from + " sent a rate limit that this node, the source, did not set");
             } else {
-                lifecycle.limit(transfer, limit, from);
+                lifecycle.applyRateLimit(transfer, limit, from);
             }
         }
 
         private void onAccessTold(TransferMessage.AccessTold message) {
             if (role == LinkRole.CHILD) {
-                access.report(message.member(), message.rate(), nowNanos);
+                accessReports.report(message.member(), message.rate(), nowNanos);
             }
         }
 
@@ -255,7 +255,7 @@ final class NeighbourMessages {
 
         private void onClaimFetch(TransferMessage.ClaimFetch message) {
             if (role == LinkRole.CHILD) {
-                leases.claimed(message, from, nowNanos);
+                leases.onClaim(message, from, nowNanos);
             }
         }
 
@@ -291,7 +291,7 @@ final class NeighbourMessages {
 
         private void onReachability(TransferMessage.Reachability message) {
             if (role == LinkRole.CHILD) {
-                access.report(message);
+                accessReports.report(message);
             }
         }
 

@@ -16,7 +16,7 @@ final class Neighbourhood {
 
     Site site = Site.NONE;
 
-    boolean starved;
+    boolean isCpuStarved;
 
     private final TreeMap<NodeId, LinkRole> roles = new TreeMap<>();
     private final Consumer<CoordinatorEffect> effects;

@@ -51,7 +51,7 @@ final class OrphanWatch {
     private Optional<NodeId> standIn = Optional.empty();
     private long nextCheckNanos;
     private long progressBytes = -1;
-    private long progressNanos;
+    private long lastProgressNanos;
     private boolean abandoned;
 
     OrphanWatch(TransferHeader header, ResultReports results, CoordinatorSettings settings, long nowNanos) {
@@ -61,7 +61,7 @@ final class OrphanWatch {
         this.orphanKeepNanos = settings.orphanKeep().toNanos();
         this.countsNewRecipientsUntilNanos = nowNanos + orphanKeepNanos;
         this.nextCheckNanos = nowNanos;
-        this.progressNanos = nowNanos;
+        this.lastProgressNanos = nowNanos;
     }
 
     /**
@@ -76,35 +76,37 @@ final class OrphanWatch {
             return;
         }
         nextCheckNanos = nowNanos + intervalNanos;
-        SortedMap<NodeId, Long> held = results.verifiedBytesByMember();
+        SortedMap<NodeId, Long> bytesByMember = results.verifiedBytesByMember();
         LongSummaryStatistics bytes =
-                held.values().stream().mapToLong(Long::longValue).summaryStatistics();
+                bytesByMember.values().stream().mapToLong(Long::longValue).summaryStatistics();
         // For a supply of which no recipient has a complete copy, only the recipient with the most bytes counts. If
         // that recipient is stuck, waiting for slower ones would only delay the switch to another holder.
-        boolean replaceable = header.kind().isRequestedCopy() && bytes.getMax() < header.fileBytes();
+        boolean isIncompleteSupply = header.kind().isRequestedCopy() && bytes.getMax() < header.fileBytes();
         if (nowNanos < countsNewRecipientsUntilNanos) {
-            countedRecipients.addAll(held.keySet());
+            countedRecipients.addAll(bytesByMember.keySet());
         }
-        long progress = replaceable
+        long progress = isIncompleteSupply
                 ? bytes.getMax()
                 : countedRecipients.stream()
-                        .mapToLong(member -> held.getOrDefault(member, 0L))
+                        .mapToLong(member -> bytesByMember.getOrDefault(member, 0L))
                         .sum();
         progress = bytes.getMax() == header.fileBytes() ? bytes.getSum() : progress;
         if (progress > progressBytes) {
-            progressNanos = nowNanos;
+            lastProgressNanos = nowNanos;
         }
         progressBytes = progress;
-        long stalls = (nowNanos - progressNanos) / (STALL_INTERVALS * intervalNanos + results.reportDelayNanos());
-        if (!sourceGone || stalls == 0) {
+        long stallPeriods =
+                (nowNanos - lastProgressNanos) / (STALL_INTERVALS * intervalNanos + results.reportDelayNanos());
+        if (!sourceGone || stallPeriods == 0) {
             return;
         }
-        Optional<NodeId> next = held.size() > 1 ? chooseStandIn(held, canRelay) : Optional.empty();
-        if (next.isPresent() && !next.equals(standIn)) {
-            standIn = next;
-            progressNanos = nowNanos;
+        Optional<NodeId> nextStandIn =
+                bytesByMember.size() > 1 ? chooseStandIn(bytesByMember, canRelay) : Optional.empty();
+        if (nextStandIn.isPresent() && !nextStandIn.equals(standIn)) {
+            standIn = nextStandIn;
+            lastProgressNanos = nowNanos;
         } else {
-            abandoned = replaceable && (next.isEmpty() || stalls >= STAND_IN_STALLS);
+            abandoned = isIncompleteSupply && (nextStandIn.isEmpty() || stallPeriods >= STAND_IN_STALLS);
         }
     }
 
@@ -114,13 +116,13 @@ final class OrphanWatch {
      * the whole file takes precedence because it opens no connections itself, so the other members connect to it only if the plan
      * makes it the source.
      */
-    private Optional<NodeId> chooseStandIn(SortedMap<NodeId, Long> held, Predicate<NodeId> canRelay) {
-        Predicate<NodeId> isComplete = member -> held.getOrDefault(member, 0L) == header.fileBytes();
-        return held.keySet().stream()
+    private Optional<NodeId> chooseStandIn(SortedMap<NodeId, Long> bytesByMember, Predicate<NodeId> canRelay) {
+        Predicate<NodeId> isComplete = member -> bytesByMember.getOrDefault(member, 0L) == header.fileBytes();
+        return bytesByMember.keySet().stream()
                 .filter(canRelay)
                 .max(Comparator.comparing(isComplete::test)
                         .thenComparing(member -> standIn.equals(Optional.of(member)))
-                        .thenComparing(member -> held.getOrDefault(member, 0L)));
+                        .thenComparing(member -> bytesByMember.getOrDefault(member, 0L)));
     }
 
     /** The recipient that takes the place of the source in plans; empty before the first stall. */
@@ -138,7 +140,7 @@ final class OrphanWatch {
      * no recipient has any content.
      */
     long activeUntilNanos() {
-        return results.hasUnsettled() && progressBytes > 0 ? progressNanos + orphanKeepNanos : Long.MIN_VALUE;
+        return results.hasUnsettled() && progressBytes > 0 ? lastProgressNanos + orphanKeepNanos : Long.MIN_VALUE;
     }
 
     long nextWakeNanos() {

@@ -26,18 +26,18 @@ final class PlanSchedule {
 
     /**
      * The configured interval is multiplied by the number of members divided by this constant. The factor is at least 1
-     * and at most {@link #INTERVALS_MAX}. Each plan costs every member some work, so large groups get fewer plans.
+     * and at most {@link #SIZE_FACTOR_MAX}. Each plan costs every member some work, so large groups get fewer plans.
      */
     private static final int MEMBERS_PER_INTERVAL = 100;
 
-    private static final int INTERVALS_MAX = 10;
+    private static final int SIZE_FACTOR_MAX = 10;
 
     /**
      * The factor by which the interval grows while the root is short of CPU time. Decoding plans is a large part of the
      * load on overloaded members. Overloaded members lose their tree links and reattach, which changes the roster and
      * causes further plans.
      */
-    private static final int STARVED_INTERVALS = 6;
+    private static final int STARVED_FACTOR = 6;
 
     private final StripePlanner planner;
     private final long configuredIntervalNanos;
@@ -95,20 +95,20 @@ final class PlanSchedule {
     }
 
     /** Tells the planner which members can connect. Call only right before {@link #startJob}, when no job uses the planner. */
-    void reachability(PairReachability known) {
-        planner.reachability(known);
+    void setReachability(PairReachability known) {
+        planner.setReachability(known);
     }
 
     long nextWakeNanos() {
         if (runningJob != null) {
             return TreeProtocol.NEVER;
         }
-        long roster = Math.max(
+        long rosterCheckNanos = Math.max(
                 after(lastPlanNanos, intervalNanos), after(lastCheckNanos, intervalNanos / CHECKS_PER_INTERVAL));
-        long rates = after(lastCheckNanos, intervalNanos);
+        long ratesCheckNanos = after(lastCheckNanos, intervalNanos);
         long next = Math.min(
-                rosterChanged ? Math.max(roster, dialReportsAwaitedUntilNanos) : TreeProtocol.NEVER,
-                ratesChanged ? rates : TreeProtocol.NEVER);
+                rosterChanged ? Math.max(rosterCheckNanos, dialReportsAwaitedUntilNanos) : TreeProtocol.NEVER,
+                ratesChanged ? ratesCheckNanos : TreeProtocol.NEVER);
         return Math.min(next, deferredUntilNanos);
     }
 
@@ -125,11 +125,12 @@ final class PlanSchedule {
             SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean starved, long nowNanos) {
 
         intervalNanos = configuredIntervalNanos
-                * Math.clamp(roster.size() / MEMBERS_PER_INTERVAL, 1, INTERVALS_MAX)
-                * (starved ? STARVED_INTERVALS : 1);
+                * Math.clamp(roster.size() / MEMBERS_PER_INTERVAL, 1, SIZE_FACTOR_MAX)
+                * (starved ? STARVED_FACTOR : 1);
 
-        long intervals = lastPlanNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - lastPlanNanos) / intervalNanos;
-        PlanJob job = new PlanJob(planner, roster, version, intervals);
+        long intervalsSincePlan =
+                lastPlanNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - lastPlanNanos) / intervalNanos;
+        PlanJob job = new PlanJob(planner, roster, version, intervalsSincePlan);
         if (planSuperseded) {
             job.force();
             planSuperseded = false;

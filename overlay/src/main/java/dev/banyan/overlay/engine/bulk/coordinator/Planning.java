@@ -69,7 +69,7 @@ final class Planning {
         }
         long epoch = transfer.planVersion().map(StripePlan.Version::epoch).orElse(0L) + 1;
         StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
-        transfer.schedule.reachability(roster.reachability());
+        transfer.schedule.setReachability(roster.reachability());
         PlanJob job = transfer.schedule.startJob(members, version, starved, nowNanos);
         if (transfer.header.recipients().isSelection() || members.size() > UNDIVIDED_PLAN_SEATS_MAX) {
             job.enableRoutes(transfer.selectionTest());
@@ -92,7 +92,7 @@ final class Planning {
             }
         } else if (job.routes().isEmpty()) {
             follow(transfer, plan, nowNanos);
-            neighbourhood.peers().forEach(peer -> sendPlan(transfer, peer));
+            neighbourhood.peers().forEach(peer -> scheduleSendingPlan(transfer, peer));
         } else {
             routes.begin(transfer, plan, job.routes());
         }
@@ -102,8 +102,8 @@ final class Planning {
         if (!transfer.unsentPlanSeats.isEmpty()) {
             return nowNanos;
         }
-        boolean plans = roster.isRootWithRoster() && transfer.needsPlan();
-        long wake = plans ? Math.max(nowNanos, transfer.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
+        boolean isPlanner = roster.isRootWithRoster() && transfer.needsPlan();
+        long wake = isPlanner ? Math.max(nowNanos, transfer.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
         return Math.min(wake, routes.nextWakeNanos(transfer, nowNanos));
     }
 
@@ -111,7 +111,7 @@ final class Planning {
      * Schedules the current plan, if there is one, to be sent to a tree neighbour. The next call of {@link #update}
      * sends the first part. If the plan is divided into routes, the neighbour is sent only the plan's version, at once.
      */
-    void sendPlan(TransferRecord transfer, NodeId peer) {
+    void scheduleSendingPlan(TransferRecord transfer, NodeId peer) {
         routes.sendPlanVersion(transfer, peer);
         if (transfer.plan != null && transfer.routes.newestPlan == null) {
             transfer.unsentPlanSeats.put(peer, 0);
@@ -153,9 +153,9 @@ final class Planning {
 
     /** Handles a part of a plan. Returns the reason if the part is invalid; an outdated part is ignored, and is not an error. */
     Optional<String> partReceived(TransferRecord transfer, NodeId from, TransferMessage.Plan message, long nowNanos) {
-        Optional<String> fault = validate(message);
-        if (fault.isPresent()) {
-            return fault;
+        Optional<String> invalidReason = validate(message);
+        if (invalidReason.isPresent()) {
+            return invalidReason;
         }
         StripePlan.Version version = message.version();
         if (!transfer.isNewerPlan(version)) {
@@ -227,6 +227,6 @@ final class Planning {
         transfer.plan = plan;
         transfer.routes.clear();
         transfer.unsentPlanSeats.replaceAll((_, _) -> 0);
-        upstreams.follow(transfer, Routing.of(plan, neighbourhood.self, neighbourhood.site), false, nowNanos);
+        upstreams.applyPlan(transfer, Routing.of(plan, neighbourhood.self, neighbourhood.site), false, nowNanos);
     }
 }

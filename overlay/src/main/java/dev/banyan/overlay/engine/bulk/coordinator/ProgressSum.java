@@ -26,7 +26,7 @@ final class ProgressSum {
     private Optional<NodeId> sentTo = Optional.empty();
     private long sentNanos = Long.MIN_VALUE;
     private long delayedUntilNanos = Long.MIN_VALUE;
-    private boolean hasRelayedChange;
+    private boolean hasNewNeighbourSum;
 
     /**
      * Creates a sum of zero.
@@ -46,7 +46,7 @@ final class ProgressSum {
 
     void received(NodeId neighbour, long verifiedBytes) {
         neighbourSums.put(neighbour, verifiedBytes);
-        hasRelayedChange = true;
+        hasNewNeighbourSum = true;
     }
 
     void removeNeighbour(NodeId neighbour) {
@@ -80,7 +80,7 @@ final class ProgressSum {
         }
         return bytes < sentBytes
                 ? Long.MIN_VALUE
-                : Math.max(delayedUntilNanos, sentNanos + (hasRelayedChange ? relayIntervalNanos : ownIntervalNanos));
+                : Math.max(delayedUntilNanos, sentNanos + (hasNewNeighbourSum ? relayIntervalNanos : ownIntervalNanos));
     }
 
     /** Sends the sum if it is due, and retracts it from a neighbour that no longer leads to the source. */
@@ -96,7 +96,7 @@ final class ProgressSum {
         if (nowNanos >= nextWakeNanos(towardsSource)) {
             sentBytes = bytes(towardsSource);
             sentNanos = nowNanos;
-            hasRelayedChange = false;
+            hasNewNeighbourSum = false;
             send.accept(towardsSource.orElseThrow(), sentBytes);
         }
     }

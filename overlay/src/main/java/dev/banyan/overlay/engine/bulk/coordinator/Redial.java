@@ -49,18 +49,18 @@ final class Redial {
         }
     }
 
-    void dialStarted() {
+    void onDialStarted() {
         state = State.DIALLING;
     }
 
-    void opened(long nowNanos) {
+    void onOpened(long nowNanos) {
         if (state != State.DONE) {
             state = State.UP;
             openedNanos = nowNanos;
         }
     }
 
-    void closed(long nowNanos, Backoff backoff) {
+    void onClosedOrDialFailed(long nowNanos, Backoff backoff) {
         if (state == State.DOWN || state == State.DONE) {
             return;
         }

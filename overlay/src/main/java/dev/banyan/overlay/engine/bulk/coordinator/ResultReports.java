@@ -64,8 +64,8 @@ final class ResultReports {
     private MemberState ownState = new MemberState.Receiving(0);
     private boolean cutOff;
     private boolean fileLost;
-    private boolean ownUnreported;
-    private long version;
+    private boolean hasUnreportedState;
+    private long ownReportVersion;
     private long reportedNanos = Long.MIN_VALUE;
     private Optional<String> sourceFailure = Optional.empty();
 
@@ -78,7 +78,7 @@ final class ResultReports {
     private boolean skipsBatching;
 
     /** At the source: the time of the next check for silent members. */
-    private long silenceDueNanos = Long.MIN_VALUE;
+    private long nextSilenceCheckNanos = Long.MIN_VALUE;
 
     /** At the source: whether it is still reading the content from a pipe or an origin server. */
     private boolean isReadingContent;
@@ -95,7 +95,7 @@ final class ResultReports {
         this.isSource = header.source().equals(self);
         this.takesPart = header.involves(self);
         this.isReadingContent = isSource && !header.kind().isCompleteAtStart();
-        this.ownUnreported = takesPart;
+        this.hasUnreportedState = takesPart;
         this.settings = settings;
         this.onOutcomeChanged = onOutcomeChanged;
         this.sum = new ProgressSum(settings.progressInterval(), settings.resultInterval());
@@ -109,7 +109,7 @@ final class ResultReports {
     /** Makes this node a recipient after the transfer has begun. */
     void becomeRecipient() {
         takesPart = true;
-        ownUnreported = true;
+        hasUnreportedState = true;
         fileLost = false;
         ownState = new MemberState.Receiving(0);
     }
@@ -117,13 +117,13 @@ final class ResultReports {
     /** Stops reporting, because this node has evicted the content from its cache. */
     void stopReporting() {
         takesPart = false;
-        ownUnreported = false;
+        hasUnreportedState = false;
         fileLost = true;
     }
 
-    void ownState(MemberState state) {
+    void setOwnState(MemberState state) {
         ownState = state;
-        ownUnreported = takesPart || header.isOpen();
+        hasUnreportedState = takesPart || header.isOpen();
         if (takesPart && !isSource && state instanceof MemberState.Receiving receiving) {
             sum.setOwnBytes(receiving.verifiedBytes());
         } else if (takesPart
@@ -144,10 +144,10 @@ final class ResultReports {
      */
     void enableSumsIfLarge(int members) {
         int intervals = Math.min(INTERVALS_PER_REPORT_MAX, members / REPORTS_PER_INTERVAL);
-        long wanted = (intervals - 1) * settings.progressInterval().toNanos();
-        if (wanted > extraReportDelayNanos) {
-            results.extendReportTtl(wanted - extraReportDelayNanos);
-            extraReportDelayNanos = wanted;
+        long newDelayNanos = (intervals - 1) * settings.progressInterval().toNanos();
+        if (newDelayNanos > extraReportDelayNanos) {
+            results.extendReportTtl(newDelayNanos - extraReportDelayNanos);
+            extraReportDelayNanos = newDelayNanos;
         }
     }
 
@@ -216,8 +216,8 @@ final class ResultReports {
     }
 
     /** Sets whether this node reports that it cannot connect to a member that would send it chunks. */
-    void cutOff(boolean isCutOff) {
-        ownUnreported |= takesPart && cutOff != isCutOff && !ownState.isFinal();
+    void setCutOff(boolean isCutOff) {
+        hasUnreportedState |= takesPart && cutOff != isCutOff && !ownState.isFinal();
         cutOff = isCutOff;
     }
 
@@ -262,7 +262,7 @@ final class ResultReports {
             boolean isRequest = i > 0 && entries.get(i - 1).node().equals(entry.node());
             boolean isLeaveEntry = entry.state() instanceof MemberState.Left && results.hasFinalReport(entry.node());
             if (isLeaveEntry && towardsSource && !isRequest) {
-                leaves.acknowledgedBySource(entry.node());
+                leaves.recordSourceAcknowledgement(entry.node());
             } else if (isLeaveEntry) {
                 leaves.addWaiter(entry.node(), from);
                 skipsBatching = true;
@@ -293,10 +293,10 @@ final class ResultReports {
      *     results in place of the source
      */
     SortedMap<NodeId, List<ResultEntry>> takeLeaveAcknowledgements(boolean sourceGone) {
-        SortedMap<NodeId, List<ResultEntry>> answers =
+        SortedMap<NodeId, List<ResultEntry>> acknowledgements =
                 leaves.takeAcknowledgements(isSource || sourceGone, settings.resultsPerMessage());
-        answers.remove(self);
-        return answers;
+        acknowledgements.remove(self);
+        return acknowledgements;
     }
 
     void markRosterCovered() {
@@ -328,13 +328,14 @@ final class ResultReports {
      * CoordinatorSettings#lostPatience}. The length of the list is limited, so later calls may return more.
      */
     List<NodeId> takeSilent(long nowNanos) {
-        if (!isSource || isComplete() || nowNanos < silenceDueNanos) {
+        if (!isSource || isComplete() || nowNanos < nextSilenceCheckNanos) {
             return List.of();
         }
         long timeoutNanos = Math.max(SILENCE_NANOS_MIN, settings.lostPatience().toNanos()) + extraReportDelayNanos;
         List<NodeId> silent = results.takeSilent(nowNanos, timeoutNanos, settings.resultsPerMessage());
         boolean mayBeMore = silent.size() == settings.resultsPerMessage();
-        silenceDueNanos = nowNanos + (mayBeMore ? settings.resultInterval().toNanos() : SILENCE_NANOS_MIN);
+        nextSilenceCheckNanos =
+                nowNanos + (mayBeMore ? settings.resultInterval().toNanos() : SILENCE_NANOS_MIN);
         return silent;
     }
 
@@ -359,7 +360,7 @@ final class ResultReports {
      * @param towardsSource the neighbour that receives the messages; if it has changed, all results are sent again
      */
     List<TransferMessage.Results> takeDue(Optional<NodeId> towardsSource, long nowNanos) {
-        reportOwn(nowNanos);
+        reportOwnStateIfDue(nowNanos);
         if (!towardsSource.equals(sentTo)) {
             sentTo = towardsSource;
             results.markAllUnsent();
@@ -376,15 +377,15 @@ final class ResultReports {
         return List.copyOf(messages);
     }
 
-    private void reportOwn(long nowNanos) {
-        if (nowNanos >= ownDueNanos(nowNanos)) {
-            ownUnreported = false;
+    private void reportOwnStateIfDue(long nowNanos) {
+        if (nowNanos >= ownReportDueNanos(nowNanos)) {
+            hasUnreportedState = false;
             reportedNanos = nowNanos;
-            version++;
+            ownReportVersion++;
             MemberState state = cutOff && ownState instanceof MemberState.Receiving receiving
                     ? new MemberState.Receiving(receiving.verifiedBytes(), Optional.of(true))
                     : ownState;
-            results.merge(new ResultEntry(self, version, state), nowNanos);
+            results.merge(new ResultEntry(self, ownReportVersion, state), nowNanos);
         }
         if (leaving && !leaveSent && results.hasFinalReport(self)) {
             leaveSent = true;
@@ -398,8 +399,8 @@ final class ResultReports {
      * periodically for progress. Returns {@link TreeProtocol#NEVER} at the source, or if there is nothing new to
      * report.
      */
-    private long ownDueNanos(long nowNanos) {
-        if (isSource || !ownUnreported) {
+    private long ownReportDueNanos(long nowNanos) {
+        if (isSource || !hasUnreportedState) {
             return TreeProtocol.NEVER;
         }
         boolean atOnce = ownState.isFinal() || reportedNanos == Long.MIN_VALUE;
@@ -419,9 +420,9 @@ final class ResultReports {
      * do, or {@link TreeProtocol#NEVER}.
      */
     long nextWakeNanos(Optional<NodeId> towardsSource, long nowNanos) {
-        long wake = Math.min(results.nextExpiryNanos(), ownDueNanos(nowNanos));
+        long wake = Math.min(results.nextExpiryNanos(), ownReportDueNanos(nowNanos));
         wake = expected == null ? wake : Math.min(wake, expected.deadlineNanos);
-        wake = isSource && !isComplete() ? Math.min(wake, silenceDueNanos) : wake;
+        wake = isSource && !isComplete() ? Math.min(wake, nextSilenceCheckNanos) : wake;
         wake = extraReportDelayNanos > 0 ? Math.min(wake, Math.max(nowNanos, sum.nextWakeNanos(towardsSource))) : wake;
         boolean waiting = towardsSource.isPresent() && results.hasUnsent();
         return waiting ? Math.min(wake, sendDueNanos(nowNanos)) : wake;

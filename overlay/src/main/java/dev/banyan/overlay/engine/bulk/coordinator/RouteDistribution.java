@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RouteDistribution {
     /** The maximum number of routes that the root sends in one turn of its event loop. */
-    private static final int ROUTES_PER_TURN = 32;
+    private static final int ROUTES_PER_TURN_MAX = 32;
 
     /**
      * The time that a member waits for its route before it asks the root. The wait grows by the same amount for every
@@ -39,19 +39,19 @@ final class RouteDistribution {
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
     private final GroupView group;
-    private final MemberTracker roster;
+    private final MemberTracker memberTracker;
     private final Upstreams upstreams;
 
     RouteDistribution(
             Neighbourhood neighbourhood,
             CoordinatorSettings settings,
             GroupView group,
-            MemberTracker roster,
+            MemberTracker memberTracker,
             Upstreams upstreams) {
         this.neighbourhood = neighbourhood;
         this.settings = settings;
         this.group = group;
-        this.roster = roster;
+        this.memberTracker = memberTracker;
         this.upstreams = upstreams;
     }
 
@@ -99,7 +99,7 @@ final class RouteDistribution {
             long timeouts = message.distributing() ? 1 + message.seatCount() / SEATS_PER_TIMEOUT : 0;
             transfer.routes.cancelRequests();
             transfer.routes.scheduleRequest(nowNanos + timeouts * ROUTE_TIMEOUT.toNanos());
-            if (roster.isRootWithRoster()) {
+            if (memberTracker.isRootWithRoster()) {
                 transfer.schedule.planSuperseded();
             }
         }
@@ -116,10 +116,10 @@ final class RouteDistribution {
 
     /** Forwards a member's request for its route, or queues the route if this node is the root. */
     void routeRequested(TransferRecord transfer, NodeId member) {
-        if (!roster.isRootWithRoster()) {
+        if (!memberTracker.isRootWithRoster()) {
             neighbourhood.sendToParent(new TransferMessage.RouteWanted(transfer.header.id(), member));
         } else {
-            roster.resendRoute(transfer, member);
+            memberTracker.resendRoute(transfer, member);
         }
     }
 
@@ -134,7 +134,7 @@ final class RouteDistribution {
             routeRequested(transfer, neighbourhood.self);
         }
         List<Route> routes = new ArrayList<>();
-        while (routes.size() < ROUTES_PER_TURN && state.unsent.hasNext()) {
+        while (routes.size() < ROUTES_PER_TURN_MAX && state.unsent.hasNext()) {
             routes.add(state.unsent.next());
         }
         if (!state.unsent.hasNext()) {
@@ -142,8 +142,8 @@ final class RouteDistribution {
             state.unsent = Collections.emptyIterator();
         }
         for (Iterator<NodeId> members = state.membersToResend.iterator();
-                routes.size() < ROUTES_PER_TURN && members.hasNext(); ) {
-            roster.routeOf(transfer, members.next()).ifPresent(routes::add);
+                routes.size() < ROUTES_PER_TURN_MAX && members.hasNext(); ) {
+            memberTracker.routeOf(transfer, members.next()).ifPresent(routes::add);
             members.remove();
         }
         deliver(transfer, newest, routes, nowNanos);
@@ -192,21 +192,21 @@ final class RouteDistribution {
             if (transfer.planVersion().equals(Optional.of(version))) {
                 transfer.routes.cancelRequests();
             }
-            upstreams.follow(transfer, route, route.recipient(), nowNanos);
+            upstreams.applyPlan(transfer, route, route.recipient(), nowNanos);
         }
     }
 
     private void send(NodeId child, Routes summary, List<Route> routes) {
-        Map<Routing.Peer, Integer> indices = new LinkedHashMap<>();
+        Map<Routing.Peer, Integer> peerIndices = new LinkedHashMap<>();
         List<PackedRoute> packed = new ArrayList<>();
         for (int i = 0; i < routes.size(); i++) {
-            packed.add(PackedRoute.of(routes.get(i), indices));
+            packed.add(PackedRoute.of(routes.get(i), peerIndices));
             // This reuses the limit on members' results per message. Each peer and route counts as two results, because
             // a peer is larger than a result, and the limit is checked only after a whole route has been added.
-            if (i == routes.size() - 1 || 2 * (indices.size() + packed.size()) >= settings.resultsPerMessage()) {
+            if (i == routes.size() - 1 || 2 * (peerIndices.size() + packed.size()) >= settings.resultsPerMessage()) {
                 neighbourhood.send(
-                        child, withRoutes(summary, summary.distributing(), List.copyOf(indices.keySet()), packed));
-                indices.clear();
+                        child, withRoutes(summary, summary.distributing(), List.copyOf(peerIndices.keySet()), packed));
+                peerIndices.clear();
                 packed.clear();
             }
         }

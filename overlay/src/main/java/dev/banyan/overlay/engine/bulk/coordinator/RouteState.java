@@ -37,9 +37,9 @@ final class RouteState {
     private long retryDelayNanos = RETRY.firstNanos();
 
     /** Schedules a request for this node's route at this time. It is retried until {@link #cancelRequests}. */
-    void scheduleRequest(long nanos) {
+    void scheduleRequest(long atNanos) {
         attemptsLeft = Integer.MAX_VALUE;
-        nextRequestNanos = Math.min(nextRequestNanos, nanos);
+        nextRequestNanos = Math.min(nextRequestNanos, atNanos);
     }
 
     /** Schedules a limited number of requests for this node's route, because the route names its pull peers. */

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  */
 final class SiteSlots {
     /** The timeout of a slot request. Also the interval at which an unresponsive root is tried again. */
-    private static final long TIMEOUT_NANOS = 2_000_000_000L;
+    private static final long REQUEST_TIMEOUT_NANOS = 2_000_000_000L;
 
     /**
      * A member that books its own slots divides the limit by this number, because typically four members of a site
@@ -42,9 +42,9 @@ final class SiteSlots {
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
     private long limitBitsPerSecond;
-    private long lastNumber;
+    private long lastRequestNumber;
     private boolean rootUnresponsive;
-    private long retryNanos = Long.MIN_VALUE;
+    private long nextRootRetryNanos = Long.MIN_VALUE;
     private boolean hadParent;
     private long handoverEndsNanos = Long.MIN_VALUE;
 
@@ -70,15 +70,15 @@ final class SiteSlots {
         if (limitBitsPerSecond == 0) {
             return;
         }
-        long number = ++lastNumber;
+        long number = ++lastRequestNumber;
         if (rootUnresponsive && !roster.isRootWithRoster()) {
             bookLocally(id, request, nowNanos);
-            if (nowNanos < retryNanos) {
+            if (nowNanos < nextRootRetryNanos) {
                 return;
             }
-            retryNanos = nowNanos + TIMEOUT_NANOS;
+            nextRootRetryNanos = nowNanos + REQUEST_TIMEOUT_NANOS;
         } else {
-            pending.put(number, new Pending(id, request, nowNanos + TIMEOUT_NANOS));
+            pending.put(number, new Pending(id, request, nowNanos + REQUEST_TIMEOUT_NANOS));
         }
         bookOrForward(
                 new TransferMessage.SlotWanted(
@@ -118,10 +118,10 @@ final class SiteSlots {
             return;
         }
         rootUnresponsive = false;
-        Pending request = pending.remove(message.number());
-        if (request != null) {
+        Pending answered = pending.remove(message.number());
+        if (answered != null) {
             effects.accept(new CoordinatorEffect.SlotGranted(
-                    request.id(), request.request().inbound(), message.slot()));
+                    answered.id(), answered.request().inbound(), message.slot()));
         }
     }
 
@@ -139,7 +139,7 @@ final class SiteSlots {
             rootUnresponsive = true;
             List<Pending> unanswered = List.copyOf(pending.values());
             pending.clear();
-            unanswered.forEach(request -> request(request.id(), request.request(), nowNanos));
+            unanswered.forEach(waiting -> request(waiting.id(), waiting.request(), nowNanos));
         }
     }
 

@@ -29,8 +29,8 @@ final class SlotLedger {
          * SlotLedger#HORIZON_NANOS} in the future are ignored, because bookings made under a low limit could block the
          * link for minutes.
          */
-        long freeNanos(long nextBitsPerSecond, long nowNanos) {
-            return nextBitsPerSecond > bitsPerSecond ? Math.min(untilNanos, nowNanos + HORIZON_NANOS) : untilNanos;
+        long freeAtNanos(long newBitsPerSecond, long nowNanos) {
+            return newBitsPerSecond > bitsPerSecond ? Math.min(untilNanos, nowNanos + HORIZON_NANOS) : untilNanos;
         }
     }
 
@@ -52,13 +52,13 @@ final class SlotLedger {
             }
         }
         Booking booked = bookings.getOrDefault(link, new Booking(nowNanos, bitsPerSecond));
-        long freeNanos = Math.max(Math.max(earliestNanos, nowNanos), booked.freeNanos(bitsPerSecond, nowNanos));
-        long delayNanos = Math.min(SiteSlot.NANOS_MAX, freeNanos - nowNanos);
+        long freeAtNanos = Math.max(Math.max(earliestNanos, nowNanos), booked.freeAtNanos(bitsPerSecond, nowNanos));
+        long delayNanos = Math.min(SiteSlot.NANOS_MAX, freeAtNanos - nowNanos);
         double nanosPerByte = SiteSlot.NANOS_PER_BYTE_AT_1_BPS / bitsPerSecond;
-        long fitting = (long) ((HORIZON_NANOS - delayNanos) / nanosPerByte);
-        long bytes = fitting >= request.mostBytes()
+        long bytesWithinHorizon = (long) ((HORIZON_NANOS - delayNanos) / nanosPerByte);
+        long bytes = bytesWithinHorizon >= request.mostBytes()
                 ? request.mostBytes()
-                : Math.max(1, fitting / request.leastBytes()) * request.leastBytes();
+                : Math.max(1, bytesWithinHorizon / request.leastBytes()) * request.leastBytes();
         long durationNanos = Math.min(SiteSlot.NANOS_MAX, (long) Math.ceil(bytes * nanosPerByte));
         bookings.put(link, new Booking(nowNanos + delayNanos + durationNanos, bitsPerSecond));
         return Optional.of(new SiteSlot(delayNanos, durationNanos, bytes));

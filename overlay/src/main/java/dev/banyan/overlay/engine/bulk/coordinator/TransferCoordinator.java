@@ -60,12 +60,12 @@ public final class TransferCoordinator {
     private final Neighbourhood neighbourhood;
     private final KnownTransfers transfers;
     private final MemberTracker roster;
-    private final AccessReports access;
+    private final AccessReports accessReports;
     private final DialReports dialReports;
     private final Planning planning;
     private final Upstreams upstreams;
     private final TransferLifecycle lifecycle;
-    private final GracefulLeave leaving;
+    private final GracefulLeave gracefulLeave;
     private final FetchLeases leases;
     private final LeaseHandovers handovers;
     private final SiteSlots slots;
@@ -78,19 +78,19 @@ public final class TransferCoordinator {
         neighbourhood.site = self.siteOrNone();
         this.transfers = new KnownTransfers(neighbourhood, settings);
         this.roster = new MemberTracker(self, settings, transfers, group);
-        this.access = new AccessReports(neighbourhood, transfers, roster);
-        this.lifecycle = new TransferLifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
-        this.dialReports = new DialReports(neighbourhood, access);
+        this.accessReports = new AccessReports(neighbourhood, transfers, roster);
+        this.lifecycle = new TransferLifecycle(neighbourhood, settings, transfers, roster, accessReports, effects::add);
+        this.dialReports = new DialReports(neighbourhood, accessReports);
         this.upstreams = new Upstreams(neighbourhood, lifecycle, dialReports, effects::add);
         RouteDistribution routes = new RouteDistribution(neighbourhood, settings, group, roster, upstreams);
         this.planning = new Planning(neighbourhood, settings, roster, upstreams, routes, effects::add);
-        this.leaving = new GracefulLeave(transfers, settings, effects::add);
-        this.handovers = new LeaseHandovers(transfers, access);
+        this.gracefulLeave = new GracefulLeave(transfers, settings, effects::add);
+        this.handovers = new LeaseHandovers(transfers, accessReports);
         this.leases = new FetchLeases(
                 neighbourhood, settings, transfers, lifecycle, planning, roster, group, handovers, effects::add);
         this.slots = new SiteSlots(neighbourhood, roster, group, effects::add);
-        this.messages =
-                new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, routes, access, leases, slots);
+        this.messages = new NeighbourMessages(
+                neighbourhood, transfers, lifecycle, planning, routes, accessReports, leases, slots);
     }
 
     // ---- Inputs. The shell must run the returned effects in order. Times are monotonic and never decrease.
@@ -101,13 +101,13 @@ public final class TransferCoordinator {
         roster.joiningMembers.connected(peer);
         for (TransferRecord transfer : transfers.allForUpdate()) {
             transfer.announce(peer);
-            planning.sendPlan(transfer, peer);
+            planning.scheduleSendingPlan(transfer, peer);
             if (role == LinkRole.PARENT) {
                 lifecycle.sendJoined(transfer, peer);
             }
         }
         if (role == LinkRole.PARENT) {
-            access.reportOwnRates(nowNanos);
+            accessReports.reportOwnRates(nowNanos);
         }
         return update(nowNanos);
     }
@@ -143,28 +143,28 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> bulkLinkOpened(long nowNanos, TransferId id, NodeId peer) {
         return update(nowNanos, id, transfer -> {
             boolean dialled = transfer.redial(peer).filter(Redial::isDialling).isPresent();
-            transfer.redial(peer).ifPresent(redial -> redial.opened(nowNanos));
+            transfer.redial(peer).ifPresent(redial -> redial.onOpened(nowNanos));
             transfer.linkTimeout.linkOpened(peer);
-            upstreams.reached(transfer, peer, dialled, nowNanos);
+            upstreams.onLinkOpened(transfer, peer, dialled, nowNanos);
         });
     }
 
     /** Records that a bulk link of the transfer to the peer has closed, or that a dial failed or was refused. */
     public List<CoordinatorEffect> bulkLinkClosed(
-            long nowNanos, TransferId id, NodeId peer, BulkLinkCloseReason closing) {
+            long nowNanos, TransferId id, NodeId peer, BulkLinkCloseReason reason) {
         return update(nowNanos, id, transfer -> {
             transfer.redial(peer)
-                    .ifPresent(
-                            redial -> redial.closed(nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
-            if (closing != BulkLinkCloseReason.UNREACHABLE) {
+                    .ifPresent(redial -> redial.onClosedOrDialFailed(
+                            nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
+            if (reason != BulkLinkCloseReason.UNREACHABLE) {
                 transfer.linkTimeout.linkClosed(peer);
                 transfer.openLinks.computeIfPresent(peer, (_, count) -> count > 1 ? count - 1 : null);
             }
-            switch (closing) {
+            switch (reason) {
                 case ORDERLY -> {}
-                case LOST -> upstreams.lost(transfer, peer, nowNanos);
+                case LOST -> upstreams.markLost(transfer, peer, nowNanos);
                 case UNREACHABLE -> upstreams.dialFailed(transfer, peer, nowNanos);
-                case PEER_AT_FAULT -> upstreams.avoid(transfer, peer, nowNanos);
+                case PEER_AT_FAULT -> upstreams.banUpstream(transfer, peer, nowNanos);
             }
         });
     }
@@ -182,12 +182,12 @@ public final class TransferCoordinator {
 
     /** Requests bulk links to members that can supply chunks; see {@code TransferEffect.LinksWanted}. */
     public List<CoordinatorEffect> bulkLinksWanted(long nowNanos, TransferId id) {
-        return update(nowNanos, id, transfer -> transfer.wantLinks());
+        return update(nowNanos, id, transfer -> transfer.restoreLinks());
     }
 
     /** Dials the pull peers; see {@code TransferEffect.PullPeersWanted}. */
     public List<CoordinatorEffect> pullPeersWanted(long nowNanos, TransferId id) {
-        return update(nowNanos, id, transfer -> upstreams.addPullPeers(transfer, nowNanos));
+        return update(nowNanos, id, transfer -> upstreams.startPulling(transfer, nowNanos));
     }
 
     /**
@@ -209,7 +209,7 @@ public final class TransferCoordinator {
     /** Records this node's own progress or result; see {@link TransferEffect.Progressed}. */
     public List<CoordinatorEffect> localStateChanged(long nowNanos, TransferId id, MemberState state) {
         return update(nowNanos, id, transfer -> {
-            transfer.results.ownState(state);
+            transfer.results.setOwnState(state);
             transfer.header.kind().cacheKey().ifPresent(key -> leases.progressSeen(key, nowNanos));
         });
     }
@@ -229,11 +229,11 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> ratesMeasured(long nowNanos, TransferId id, AccessRate rate, boolean busy) {
         TransferRecord transfer = transfers.get(id);
         // The rates of a node that is short of CPU time reflect its CPU, and would only cause needless plans.
-        if (transfer != null && !neighbourhood.starved) {
-            access.recordWindow(transfer, rate, busy, nowNanos);
+        if (transfer != null && !neighbourhood.isCpuStarved) {
+            accessReports.recordWindow(transfer, rate, busy, nowNanos);
         }
         if (transfer != null && slots.limitBitsPerSecond() == 0) {
-            boolean isReliable = !busy && !neighbourhood.starved;
+            boolean isReliable = !busy && !neighbourhood.isCpuStarved;
             handovers
                     .recordWindow(transfer, rate, isReliable, nowNanos)
                     .ifPresent(offer -> leases.onLeaseOffered(offer, true, nowNanos));
@@ -243,7 +243,7 @@ public final class TransferCoordinator {
 
     /** Sets the limit on this node's upload rate over all transfers. The initial value, 0, means no limit. */
     public List<CoordinatorEffect> setUploadLimit(long nowNanos, long bitsPerSecond) {
-        access.setUploadLimit(bitsPerSecond, nowNanos);
+        accessReports.setUploadLimit(bitsPerSecond, nowNanos);
         return update(nowNanos);
     }
 
@@ -273,13 +273,13 @@ public final class TransferCoordinator {
      * Sets whether this node is short of CPU time. Such a node ignores its measured rates. If it is the root, it also
      * waits longer than usual before it makes a new plan or replaces a lease.
      */
-    public void setStarved(boolean nowStarved) {
-        neighbourhood.starved = nowStarved;
+    public void setStarved(boolean isStarved) {
+        neighbourhood.isCpuStarved = isStarved;
     }
 
     /** Sets the members of the group, including this node and members that are not in its tree; initially none. */
-    public List<CoordinatorEffect> group(long nowNanos, List<NodeId> members) {
-        roster.group(members);
+    public List<CoordinatorEffect> setGroupMembers(long nowNanos, List<NodeId> members) {
+        roster.setGroupMembers(members);
         return update(nowNanos);
     }
 
@@ -466,7 +466,7 @@ public final class TransferCoordinator {
         if (transfer == null || !transfer.isSource) {
             lifecycle.refuse(id, "only the source of a running transfer can limit it");
         } else if (bitsPerSecond != transfer.limit.bitsPerSecond()) {
-            lifecycle.limit(transfer, transfer.limit.next(bitsPerSecond), null);
+            lifecycle.applyRateLimit(transfer, transfer.limit.next(bitsPerSecond), null);
         }
         return update(nowNanos);
     }
@@ -501,7 +501,7 @@ public final class TransferCoordinator {
 
     /** Begins this node's departure from the group. The response is {@link CoordinatorEffect.ReadyToLeave}. */
     public List<CoordinatorEffect> leave(long nowNanos) {
-        leaving.begin(nowNanos);
+        gracefulLeave.begin(nowNanos);
         transfers.markAllDirty();
         return update(nowNanos);
     }
@@ -529,14 +529,14 @@ public final class TransferCoordinator {
             transfer.dueNanos = nextWakeNanos(transfer);
         }
         lifecycle.freeQuota(nowNanos);
-        leaving.update(nowNanos);
+        gracefulLeave.update(nowNanos);
         transfers.takeChangedResults(nowNanos).forEach(id -> effects.add(new CoordinatorEffect.ResultsChanged(id)));
         return effects.take();
     }
 
     private void update(TransferRecord transfer) {
         transfer.results.expire(nowNanos);
-        if (leaving.hasBegun()) {
+        if (gracefulLeave.hasBegun()) {
             transfer.results.leave();
         }
         List<NodeId> silent = transfer.results.takeSilent(nowNanos);
@@ -557,7 +557,7 @@ public final class TransferCoordinator {
         }
         transfer.announceIfSourceMoved();
         transfer.retryAnnouncements(nowNanos);
-        planning.update(transfer, neighbourhood.starved, nowNanos);
+        planning.update(transfer, neighbourhood.isCpuStarved, nowNanos);
         transfer.dialIfDue(
                 nowNanos,
                 (peer, address) ->
@@ -574,7 +574,7 @@ public final class TransferCoordinator {
 
     /** The latest time for the next {@link #tick}, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
-        long wake = Math.min(roster.nextWakeNanos(), leaving.nextWakeNanos());
+        long wake = Math.min(roster.nextWakeNanos(), gracefulLeave.nextWakeNanos());
         wake = Math.min(wake, leases.nextWakeNanos(nowNanos));
         wake = Math.min(wake, Math.min(transfers.nextChangedNanos(), slots.nextWakeNanos()));
         for (TransferRecord transfer : transfers.readOnlyView()) {
@@ -589,7 +589,7 @@ public final class TransferCoordinator {
 
     /** Returns an epoch that is higher than that of any lease of the key that this node knows. */
     public long nextLeaseEpoch(String key) {
-        return leases.lastGrant(key) + 1;
+        return leases.highestEpoch(key) + 1;
     }
 
     /** Returns the outcome so far of a transfer whose source is this node; empty for other and unknown transfers. */

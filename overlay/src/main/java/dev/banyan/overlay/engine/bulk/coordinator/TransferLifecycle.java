@@ -19,7 +19,7 @@ final class TransferLifecycle {
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
     private final KnownTransfers transfers;
-    private final MemberTracker roster;
+    private final MemberTracker memberTracker;
     private final AccessReports accessReports;
     private final Consumer<CoordinatorEffect> effects;
     private final InlineBudget inlineBudget;
@@ -28,13 +28,13 @@ final class TransferLifecycle {
             Neighbourhood neighbourhood,
             CoordinatorSettings settings,
             KnownTransfers transfers,
-            MemberTracker roster,
+            MemberTracker memberTracker,
             AccessReports accessReports,
             Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
         this.settings = settings;
         this.transfers = transfers;
-        this.roster = roster;
+        this.memberTracker = memberTracker;
         this.accessReports = accessReports;
         this.effects = effects;
         this.inlineBudget = new InlineBudget(settings.inlineBytesPerSecond());
@@ -74,14 +74,14 @@ final class TransferLifecycle {
         boolean sparesEarlier = canSpareEarlier(header);
         endSuperseded(header, sparesEarlier);
         withdrawObsoletedBy(header, sparesEarlier, nowNanos);
-        Optional<String> noRoom = transfers.quotaRejection(header);
-        if (noRoom.isPresent()) {
-            refuse(header.id(), noRoom.get());
+        Optional<String> quotaRejection = transfers.quotaRejection(header);
+        if (quotaRejection.isPresent()) {
+            refuse(header.id(), quotaRejection.get());
         } else {
             TransferLimit limit = TransferLimit.first(limitBitsPerSecond);
             TransferRecord transfer =
                     begin(header, Optional.empty(), limit, content, Optional.empty(), sparesEarlier, nowNanos);
-            roster.expectRecentMembers(transfer, nowNanos);
+            memberTracker.expectRecentMembers(transfer, nowNanos);
         }
     }
 
@@ -147,15 +147,15 @@ final class TransferLifecycle {
     }
 
     private void freeQuota(KnownTransfers.Quota quota, long nowNanos) {
-        int most = quota.max();
-        int known = transfers.count(quota);
-        int offersMax = (most + 1) / 2;
-        if (known <= offersMax) {
+        int quotaMax = quota.max();
+        int activeCount = transfers.count(quota);
+        int offersMax = (quotaMax + 1) / 2;
+        if (activeCount <= offersMax) {
             return;
         }
         // How many of the oldest transfers are candidates: the excess over offersMax, and more once the quota is 3/4
         // full. At a full quota all transfers are candidates, because the oldest ones may all still be running.
-        int oldestCount = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
+        int oldestCount = activeCount - offersMax + Math.max(0, 2 * activeCount - 3 * quotaMax / 2);
         for (TransferRecord transfer : transfers.oldestFirst(quota)) {
             if (oldestCount > 0
                     && transfers.count(quota) > offersMax
@@ -193,7 +193,7 @@ final class TransferLifecycle {
             } else if (transfer.isSource && newer.obsoletes(header)) {
                 withdraw(transfer, supersededBy(newer));
             } else if (transfer.isSource && isSpared) {
-                transfer.markSpared(nowNanos);
+                transfer.markPartlyReplaced(nowNanos);
             }
         }
     }
@@ -240,7 +240,7 @@ final class TransferLifecycle {
             transfer.announce(peer, hasContent ? Optional.empty() : inlined);
         }
         accessReports.reportOwnRates(nowNanos);
-        roster.transferBegan(transfer);
+        memberTracker.transferBegan(transfer);
         return transfer;
     }
 
@@ -278,14 +278,15 @@ final class TransferLifecycle {
 
     /** Records recipient names of a selection that a child has sent, and forwards the new ones toward the root. */
     void addRecipientNames(TransferRecord transfer, List<String> names) {
-        int most = Math.min(settings.membersMax(), transfer.header.recipients().size());
+        int namesMax =
+                Math.min(settings.membersMax(), transfer.header.recipients().size());
         List<String> added = names.stream()
-                .filter(name -> transfer.selectedNames.size() < most && transfer.selectedNames.add(name))
+                .filter(name -> transfer.selectedNames.size() < namesMax && transfer.selectedNames.add(name))
                 .toList();
         if (!added.isEmpty()) {
             neighbourhood.sendToParent(new TransferMessage.RecipientsNamed(transfer.header.id(), added));
             if (transfer.knowsRecipients()) {
-                roster.transferBegan(transfer);
+                memberTracker.transferBegan(transfer);
             }
         }
     }
@@ -320,7 +321,7 @@ final class TransferLifecycle {
                         transfer.joinedMembers.size() < settings.membersMax() && transfer.joinedMembers.add(recipient))
                 .toList();
         if (!added.isEmpty()) {
-            roster.joined(transfer, added);
+            memberTracker.joined(transfer, added);
             neighbourhood.sendToParent(new TransferMessage.RecipientsJoined(transfer.header.id(), added));
         }
     }
@@ -333,7 +334,7 @@ final class TransferLifecycle {
         if (transfer.isSource) {
             withdraw(transfer, "evicted from the cache of its source");
         } else if (transfer.takesPart) {
-            transfer.release();
+            transfer.stopAfterEviction();
             effects.accept(
                     new CoordinatorEffect.End(transfer.header.id(), "evicted from the cache of this node", false));
             onMembersLeft(transfer, List.of(neighbourhood.self));
@@ -344,7 +345,7 @@ final class TransferLifecycle {
     void onMembersLeft(TransferRecord transfer, List<NodeId> recipients) {
         List<NodeId> removed =
                 recipients.stream().filter(transfer.joinedMembers::remove).toList();
-        removed.forEach(member -> roster.holders.remove(transfer, member));
+        removed.forEach(member -> memberTracker.holders.remove(transfer, member));
         if (!removed.isEmpty()) {
             transfer.schedule.rosterChanged();
             neighbourhood.sendToParent(new TransferMessage.RecipientsLeft(transfer.header.id(), removed));
@@ -373,17 +374,17 @@ final class TransferLifecycle {
                         : "superseded by a newer " + header.fileName();
                 TransferMessage.Ended message = new TransferMessage.Ended(transfer.header.id(), reason, false);
                 transfers.end(message);
-                boolean selects = header.recipients().isSelection();
+                boolean isSelection = header.recipients().isSelection();
                 if (transfer.isSource
                         && !header.isOpen()
-                        && (selects || transfer.header.recipients().isSelection())) {
+                        && (isSelection || transfer.header.recipients().isSelection())) {
                     // The announcement of a selection lists no names, so only the source knows that the two transfers
                     // share recipients. It must notify the other members.
                     neighbourhood.flood(message, null);
                 }
                 // The partial copy can be resumed only if this node receives the new transfer, and the keys match.
                 boolean receivesNewTransfer =
-                        header.isOpen() || (!transfer.isSource && (selects || header.involves(neighbourhood.self)));
+                        header.isOpen() || (!transfer.isSource && (isSelection || header.involves(neighbourhood.self)));
                 boolean resumes =
                         receivesNewTransfer && header.partialCopyKey().equals(transfer.header.partialCopyKey());
                 emitEnd(transfer, reason, resumes, Optional.empty());
@@ -412,7 +413,7 @@ final class TransferLifecycle {
     }
 
     /** Applies a newer rate limit and forwards it. */
-    void limit(TransferRecord transfer, TransferLimit limit, @Nullable NodeId sender) {
+    void applyRateLimit(TransferRecord transfer, TransferLimit limit, @Nullable NodeId sender) {
         transfer.limit = limit;
         if (transfer.takesPart) {
             effects.accept(new CoordinatorEffect.SetSendLimit(transfer.header.id(), limit.bitsPerSecond()));
@@ -422,7 +423,7 @@ final class TransferLifecycle {
 
     /** Asks the root for the state of members from which the source has received no report for a long time. */
     void askRootAbout(TransferRecord transfer, List<NodeId> members) {
-        if (!roster.checkSilentMembers(transfer, members)) {
+        if (!memberTracker.checkSilentMembers(transfer, members)) {
             neighbourhood.sendToParent(new TransferMessage.Missed(transfer.header.id(), members));
         }
     }
@@ -447,9 +448,9 @@ final class TransferLifecycle {
         neighbourhood.flood(message, sender);
     }
 
-    private void emitEnd(TransferRecord transfer, String reason, boolean mayReturn, Optional<String> cause) {
+    private void emitEnd(TransferRecord transfer, String reason, boolean keepPartialCopy, Optional<String> cause) {
         if (transfer.takesPart) {
-            effects.accept(new CoordinatorEffect.End(transfer.header.id(), reason, mayReturn, cause));
+            effects.accept(new CoordinatorEffect.End(transfer.header.id(), reason, keepPartialCopy, cause));
         }
     }
 

@@ -103,11 +103,11 @@ public record TransferOutcome(
         if (members.isEmpty()) {
             return this;
         }
-        Set<String> missing = new TreeSet<>(members);
-        verified.forEach(node -> missing.remove(node.name()));
-        unverified.forEach(entry -> missing.remove(entry.node().name()));
-        missing.addAll(absent);
-        return with(List.copyOf(missing), hooks);
+        Set<String> newAbsent = new TreeSet<>(members);
+        verified.forEach(node -> newAbsent.remove(node.name()));
+        unverified.forEach(entry -> newAbsent.remove(entry.node().name()));
+        newAbsent.addAll(absent);
+        return with(List.copyOf(newAbsent), hooks);
     }
 
     /** Returns a copy without the hooks that the source was not permitted to start. */
@@ -117,7 +117,7 @@ public record TransferOutcome(
         return with(absent, runs);
     }
 
-    private TransferOutcome with(List<String> missing, SortedMap<String, HookRun> runs) {
+    private TransferOutcome with(List<String> newAbsent, SortedMap<String, HookRun> runs) {
         return new TransferOutcome(
                 id,
                 membersCount,
@@ -125,7 +125,7 @@ public record TransferOutcome(
                 complete,
                 verified,
                 unverified,
-                missing,
+                newAbsent,
                 sourceFailure,
                 runs,
                 lackingBytes,

@@ -36,7 +36,7 @@ final class TransferRecord {
     boolean takesPart;
 
     /** Whether this node has evicted the download from its cache. If so, no later plan can make this node a relay. */
-    boolean released;
+    boolean isEvicted;
 
     final ResultReports results;
     private final Neighbourhood neighbourhood;
@@ -60,7 +60,7 @@ final class TransferRecord {
     List<Routing.Peer> pullPeers = List.of();
 
     /** Planned peers that were unreachable at the last attempt. */
-    final TreeSet<NodeId> lostUpstreams = new TreeSet<>();
+    final TreeSet<NodeId> unreachablePlannedPeers = new TreeSet<>();
     /** Members of the plan to which a bulk link has been open. */
     final TreeSet<NodeId> reachedPeers = new TreeSet<>();
 
@@ -123,7 +123,7 @@ final class TransferRecord {
     AccessRate measuredRate = AccessRate.UNKNOWN;
 
     long measuredNanos;
-    boolean firstWindowEnded;
+    boolean hasFirstRateWindowEnded;
 
     /**
      * The time at which the coordinator must next update this record; {@link Long#MIN_VALUE} if the record may have
@@ -156,13 +156,13 @@ final class TransferRecord {
 
     /**
      * At the source: the time by which the offer must end because a later transfer has replaced this one on some
-     * recipients; see {@link #markSpared}.
+     * recipients; see {@link #markPartlyReplaced}.
      */
-    private long sparedUntilNanos = TreeProtocol.NEVER;
+    private long partlyReplacedEndNanos = TreeProtocol.NEVER;
 
     private long prolongedUntilNanos = Long.MIN_VALUE;
 
-    private boolean announcedSourceBelow;
+    private boolean lastAnnouncedSourceBelow;
     /** The neighbours with which this node has exchanged the file inline, and therefore needs no bulk link. */
     private final TreeSet<NodeId> inlinePeers = new TreeSet<>();
 
@@ -217,7 +217,7 @@ final class TransferRecord {
         this.reannounceDelayNanos = settings.redialMax().toNanos();
         this.planSource = header.source();
         this.schedule = newSchedule(header, settings);
-        this.announcedSourceBelow = isSource;
+        this.lastAnnouncedSourceBelow = isSource;
         if (isSource && header.recipients().isSelection()) {
             selectedNames.addAll(header.recipients().members());
         }
@@ -243,9 +243,9 @@ final class TransferRecord {
     }
 
     /** Stops taking part, because this node has evicted the download from its cache. It still forwards messages. */
-    void release() {
+    void stopAfterEviction() {
         takesPart = false;
-        released = true;
+        isEvicted = true;
         results.stopReporting();
         plannedPeers.clear();
         redials.clear();
@@ -296,7 +296,7 @@ final class TransferRecord {
     }
 
     /** Whether the neighbour has announced the transfer. */
-    boolean isKnownTo(NodeId peer) {
+    boolean wasAnnouncedBy(NodeId peer) {
         return announcingNeighbours.containsKey(peer);
     }
 
@@ -309,7 +309,7 @@ final class TransferRecord {
                 peer,
                 new TransferMessage.Announce(
                         header.announced(),
-                        announcedSourceBelow,
+                        lastAnnouncedSourceBelow,
                         results.hasFile(),
                         limit,
                         content,
@@ -324,8 +324,8 @@ final class TransferRecord {
     /** Announces the transfer again if {@link #sourceBelow} has changed, because that decides where results go. */
     void announceIfSourceMoved() {
         boolean below = sourceBelow();
-        if (below != announcedSourceBelow) {
-            announcedSourceBelow = below;
+        if (below != lastAnnouncedSourceBelow) {
+            lastAnnouncedSourceBelow = below;
             neighbourhood.peers().forEach(this::announce);
         }
     }
@@ -352,7 +352,7 @@ final class TransferRecord {
         }
     }
 
-    void announcedBy(NodeId peer, LinkRole role, TransferMessage.Announce message) {
+    void onAnnouncement(NodeId peer, LinkRole role, TransferMessage.Announce message) {
         if (message.content().isPresent()) {
             inlinePeers.add(peer);
         }
@@ -375,7 +375,7 @@ final class TransferRecord {
      * needed, and may be the end that has to dial. This node therefore repeats its own announcement, which requests the
      * link.
      */
-    void contentCameLate(NodeId peer) {
+    void onLateInlineContent(NodeId peer) {
         if (takesPart && !results.hasFile()) {
             inlinePeers.remove(peer);
             announce(peer);
@@ -387,7 +387,7 @@ final class TransferRecord {
      * the file, and its peers need chunks that it must first obtain from other members. This node repeats its
      * announcement, so that the neighbours that are responsible for dialling reopen their links.
      */
-    void wantLinks() {
+    void restoreLinks() {
         results.markFileLost();
         inlinePeers.clear();
         redials.values().forEach(Redial::resume);
@@ -418,8 +418,8 @@ final class TransferRecord {
     }
 
     void resultsReceived(NodeId from, TransferMessage.Results message, long nowNanos) {
-        boolean towardsSource = towardsSource().filter(from::equals).isPresent();
-        results.received(from, towardsSource, message.entries(), nowNanos);
+        boolean isFromSourceSide = towardsSource().filter(from::equals).isPresent();
+        results.received(from, isFromSourceSide, message.entries(), nowNanos);
         if (message.rosterCovered()) {
             results.markRosterCovered();
         }
@@ -428,11 +428,11 @@ final class TransferRecord {
     /** Acknowledges the results of leaving members, once the source has received them or counts as gone. */
     void acknowledgeLeaves(long nowNanos) {
         boolean sourceGone = nowNanos >= sourceGoneNanos;
-        Map<NodeId, List<ResultEntry>> answers = results.takeLeaveAcknowledgements(sourceGone);
-        while (!answers.isEmpty()) {
-            answers.forEach(
+        Map<NodeId, List<ResultEntry>> acknowledgements = results.takeLeaveAcknowledgements(sourceGone);
+        while (!acknowledgements.isEmpty()) {
+            acknowledgements.forEach(
                     (to, entries) -> neighbourhood.send(to, new TransferMessage.Results(header.id(), entries, false)));
-            answers = results.takeLeaveAcknowledgements(sourceGone);
+            acknowledgements = results.takeLeaveAcknowledgements(sourceGone);
         }
     }
 
@@ -445,17 +445,17 @@ final class TransferRecord {
         if (header.isForAll() || header.isOpen()) {
             return;
         }
-        boolean wentInline = !inlinePeers.isEmpty();
+        boolean wasSentInline = !inlinePeers.isEmpty();
         if (!isSource) {
-            results.cutOff(!wentInline
-                    && !lostUpstreams.isEmpty()
+            results.setCutOff(!wasSentInline
+                    && !unreachablePlannedPeers.isEmpty()
                     && !upstreams.stream().allMatch(this::isUsable));
         } else if (linkTimeout.advance(
                 nowNanos,
                 routing != null && !announcingNeighbours.isEmpty() && results.awaitsOnlyMembers(),
                 results::isUnfinishedRecipient)) {
             linkTimeout
-                    .expire(results.outcome(), wentInline, lostUpstreams)
+                    .expire(results.outcome(), wasSentInline, unreachablePlannedPeers)
                     .forEach(failure -> results.merge(failure, nowNanos));
         }
     }
@@ -502,7 +502,7 @@ final class TransferRecord {
         }
         Redial redial = redials.computeIfAbsent(peer, _ -> new Redial());
         if (redial.isDue(nowNanos)) {
-            redial.dialStarted();
+            redial.onDialStarted();
             dialler.run();
         }
     }
@@ -535,7 +535,7 @@ final class TransferRecord {
      * one of them dials, so the link is needed even after this node has the whole file.
      */
     private boolean isAlsoChild(NodeId parent) {
-        return routing != null && routing.isChild(parent) && !lostUpstreams.contains(parent);
+        return routing != null && routing.isChild(parent) && !unreachablePlannedPeers.contains(parent);
     }
 
     long nextWakeNanos(long nowNanos) {
@@ -573,7 +573,8 @@ final class TransferRecord {
     /** Whether this node is the source or the source is in its subtree, according to its children's announcements. */
     private boolean sourceBelow() {
         return isSource
-                || announcingNeighbours.values().stream().anyMatch(p -> p.role == LinkRole.CHILD && p.sourceBelow);
+                || announcingNeighbours.values().stream()
+                        .anyMatch(neighbour -> neighbour.role == LinkRole.CHILD && neighbour.sourceBelow);
     }
 
     /** Returns the neighbour towards the source: the child whose subtree contains the source, or else the parent. */
@@ -596,7 +597,7 @@ final class TransferRecord {
 
     /**
      * Schedules the end of the offer. Once the source has the results of all members, the file stays on offer for the
-     * period that {@code TransferKind.offerDuration} derives from {@code banyan.bulk.keep}. {@link #markSpared} can shorten
+     * period that {@code TransferKind.offerDuration} derives from {@code banyan.bulk.keep}. {@link #markPartlyReplaced} can shorten
      * that period, and {@link #prolong} can extend it. A member that joins during the period can finish receiving even
      * after the period has ended. Such a member does not restart the period, because otherwise no offer would end in a
      * group that members keep joining. Downloads are the exception: each new recipient restarts the period. If the
@@ -622,8 +623,8 @@ final class TransferRecord {
      * offer. If the offer outlasted the later transfer, a member that has lost its state could receive the older file
      * and overwrite the newer one.
      */
-    void markSpared(long nowNanos) {
-        sparedUntilNanos = Math.min(sparedUntilNanos, nowNanos + offerPeriodNanos());
+    void markPartlyReplaced(long nowNanos) {
+        partlyReplacedEndNanos = Math.min(partlyReplacedEndNanos, nowNanos + offerPeriodNanos());
         markDirty();
     }
 
@@ -662,7 +663,7 @@ final class TransferRecord {
      */
     void supplierDisconnected(long nowNanos) {
         setSourceInGroup(false, nowNanos);
-        if (!neighbourhood.starved) {
+        if (!neighbourhood.isCpuStarved) {
             sourceGoneNanos =
                     Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos() / SUPPLIER_TIMEOUT_DIVISOR);
         }
@@ -670,14 +671,14 @@ final class TransferRecord {
 
     /** Runs the {@link OrphanWatch}, and restarts planning if a member replaces the source or the source returns. */
     void watchOrphan(long nowNanos, Predicate<NodeId> canRelay) {
-        NodeId from = header.source();
+        NodeId newPlanSource = header.source();
         if (orphanWatch != null) {
             orphanWatch.check(nowNanos, nowNanos >= sourceGoneNanos, canRelay);
-            from = orphanWatch.standIn().orElse(from);
+            newPlanSource = orphanWatch.standIn().orElse(newPlanSource);
         }
-        if (!from.equals(planSource)) {
-            planSource = from;
-            schedule = newSchedule(header.withSourceForPlanning(from), settings);
+        if (!newPlanSource.equals(planSource)) {
+            planSource = newPlanSource;
+            schedule = newSchedule(header.withSourceForPlanning(newPlanSource), settings);
         }
     }
 
@@ -686,7 +687,7 @@ final class TransferRecord {
         return orphanWatch != null && nowNanos < orphanWatch.activeUntilNanos();
     }
 
-    void sourceLeft(long nowNanos) {
+    void markSourceGone(long nowNanos) {
         sourceGoneNanos = nowNanos;
     }
 
@@ -713,7 +714,7 @@ final class TransferRecord {
 
     private long regularDeadlineNanos() {
         if (isSource) {
-            return results.isComplete() ? Math.min(endNanos, sparedUntilNanos) : endNanos;
+            return results.isComplete() ? Math.min(endNanos, partlyReplacedEndNanos) : endNanos;
         }
         boolean isOffered = idleSinceNanos != TreeProtocol.NEVER && !header.isOpen();
         return isOffered ? Math.max(endNanos, idleSinceNanos + offerPeriodNanos()) : endNanos;

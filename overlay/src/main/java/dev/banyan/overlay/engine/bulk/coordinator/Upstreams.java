@@ -30,12 +30,12 @@ final class Upstreams {
     }
 
     /** Applies a new plan. {@code selected} is true if the root has named this node as a recipient in a selection. */
-    void follow(TransferRecord transfer, Routing routing, boolean selected, long nowNanos) {
+    void applyPlan(TransferRecord transfer, Routing routing, boolean selected, long nowNanos) {
         transfer.routing = routing;
-        transfer.lostUpstreams.removeIf(lost -> routing.peer(lost).isEmpty());
+        transfer.unreachablePlannedPeers.removeIf(lost -> routing.peer(lost).isEmpty());
         transfer.reachedPeers.removeIf(reached -> routing.peer(reached).isEmpty());
         transfer.failedDials.keySet().removeIf(failed -> routing.peer(failed).isEmpty());
-        if (!transfer.takesPart && !transfer.released) {
+        if (!transfer.takesPart && !transfer.isEvicted) {
             if (selected && transfer.header.recipients().isSelection()) {
                 lifecycle.joinAsSelectedRecipient(transfer);
             } else if (routing.seated()) {
@@ -49,7 +49,7 @@ final class Upstreams {
     }
 
     /** Records that a bulk link has opened, so that a lost peer can be an upstream again. */
-    void reached(TransferRecord transfer, NodeId peer, boolean dialled, long nowNanos) {
+    void onLinkOpened(TransferRecord transfer, NodeId peer, boolean dialled, long nowNanos) {
         transfer.openLinks.merge(peer, 1, Integer::sum);
         if (dialled) {
             reports.dialSucceeded(transfer, peer);
@@ -57,7 +57,7 @@ final class Upstreams {
         if (transfer.routing == null || transfer.routing.peer(peer).isPresent()) {
             transfer.reachedPeers.add(peer);
         }
-        if (transfer.lostUpstreams.remove(peer)) {
+        if (transfer.unreachablePlannedPeers.remove(peer)) {
             refreshPeers(transfer, nowNanos);
         }
     }
@@ -66,11 +66,11 @@ final class Upstreams {
      * Marks an unreachable peer as lost, and chooses a replacement. At the source, this applies only to a peer that the
      * source dials. At other nodes, it applies only to an upstream.
      */
-    void lost(TransferRecord transfer, NodeId peer, long nowNanos) {
+    void markLost(TransferRecord transfer, NodeId peer, long nowNanos) {
         boolean planned = transfer.isSource
                 ? transfer.plannedPeers.containsKey(peer)
                 : transfer.upstreams.contains(Optional.of(peer));
-        if (planned && transfer.lostUpstreams.add(peer)) {
+        if (planned && transfer.unreachablePlannedPeers.add(peer)) {
             refreshPeers(transfer, nowNanos);
         }
     }
@@ -90,7 +90,7 @@ final class Upstreams {
             reports.dialFailed(transfer, peer, nowNanos);
         }
         if (!transfer.openLinks.containsKey(peer)) {
-            lost(transfer, peer, nowNanos);
+            markLost(transfer, peer, nowNanos);
         }
     }
 
@@ -98,13 +98,13 @@ final class Upstreams {
      * Permanently stops using a peer as an upstream, because that peer has sent corrupt data. The source is exempt because it
      * has no backup: the source is dialled again until the chunk arrives intact or this node's transfer fails.
      */
-    void avoid(TransferRecord transfer, NodeId peer, long nowNanos) {
+    void banUpstream(TransferRecord transfer, NodeId peer, long nowNanos) {
         if (!peer.equals(transfer.header.source()) && transfer.avoidedUpstreams.add(peer)) {
             refreshPeers(transfer, nowNanos);
         }
     }
 
-    void addPullPeers(TransferRecord transfer, long nowNanos) {
+    void startPulling(TransferRecord transfer, long nowNanos) {
         transfer.isPulling = true;
         refreshPeers(transfer, nowNanos);
     }
@@ -146,10 +146,10 @@ final class Upstreams {
      * enters the site as planned.
      */
     private static boolean mayCrossSitesAtOnce(TransferRecord transfer, Routing routing, Optional<NodeId> parent) {
-        boolean hasBroken = parent.filter(transfer.reachedPeers::contains)
-                .filter(transfer.lostUpstreams::contains)
+        boolean parentLinkBroke = parent.filter(transfer.reachedPeers::contains)
+                .filter(transfer.unreachablePlannedPeers::contains)
                 .isPresent();
-        return routing.seated() && !hasBroken;
+        return routing.seated() && !parentLinkBroke;
     }
 
     private boolean isInOtherSite(Routing routing, NodeId peer) {
@@ -169,7 +169,7 @@ final class Upstreams {
         if (!transfer.isSource) {
             chooseParents(transfer, routing, nowNanos);
         } else if (!neighbourhood.self.isDialable()) {
-            routing.childrenToDialAsSource(transfer.lostUpstreams)
+            routing.childrenToDialAsSource(transfer.unreachablePlannedPeers)
                     .forEach(child -> addPlannedPeer(transfer, routing, child));
         }
         routing.dialledChildren().forEach(child -> addPlannedPeer(transfer, routing, child));
@@ -181,7 +181,7 @@ final class Upstreams {
     }
 
     private void chooseParents(TransferRecord transfer, Routing routing, long nowNanos) {
-        TreeSet<NodeId> excluded = new TreeSet<>(transfer.lostUpstreams);
+        TreeSet<NodeId> excluded = new TreeSet<>(transfer.unreachablePlannedPeers);
         excluded.addAll(transfer.avoidedUpstreams);
         transfer.upstreams = routing.upstreams(excluded);
         TreeSet<NodeId> parents = new TreeSet<>();

@@ -54,9 +54,9 @@ public final class ChunkSearch {
      */
     private final int[] slotHeads;
 
-    private final int[] next;
+    private final int[] nextInSlot;
     /** Chains the entries that have identical checksums. Only the head of each chain is in the hash table. */
-    private final int[] duplicate;
+    private final int[] nextDuplicate;
 
     /**
      * A bit filter of the wanted chunks' rolling sums, like a Bloom filter with one hash. It is tested at every byte,
@@ -96,11 +96,11 @@ public final class ChunkSearch {
         this.filterShift = Integer.SIZE - bits;
         this.filter = new long[1 << (bits - 6)];
         this.slotHeads = new int[Integer.highestOneBit(Math.max(1, chunks.length)) * 2];
-        this.next = new int[chunks.length];
+        this.nextInSlot = new int[chunks.length];
         this.buffer = new byte[(int) Math.min(previousBytes, (long) chunkBytes + PIECE_BYTES)];
-        this.duplicate = new int[chunks.length];
+        this.nextDuplicate = new int[chunks.length];
         Arrays.fill(slotHeads, NONE);
-        Arrays.fill(duplicate, NONE);
+        Arrays.fill(nextDuplicate, NONE);
         for (int entry = chunks.length - 1; entry >= 0; entry--) {
             add(entry);
         }
@@ -109,15 +109,15 @@ public final class ChunkSearch {
     private void add(int entry) {
         int rollingSum = rolling.ofCrc(ChunkSums.crc32c(sums[entry]));
         int slot = slot(rollingSum);
-        for (int other = slotHeads[slot]; other != NONE; other = next[other]) {
+        for (int other = slotHeads[slot]; other != NONE; other = nextInSlot[other]) {
             if (sums[other] == sums[entry]) {
-                duplicate[entry] = duplicate[other];
-                duplicate[other] = entry;
+                nextDuplicate[entry] = nextDuplicate[other];
+                nextDuplicate[other] = entry;
                 return;
             }
         }
         filter[rollingSum >>> filterShift >>> 6] |= 1L << (rollingSum >>> filterShift);
-        next[entry] = slotHeads[slot];
+        nextInSlot[entry] = slotHeads[slot];
         slotHeads[slot] = entry;
     }
 
@@ -140,16 +140,16 @@ public final class ChunkSearch {
         if (filled < chunkBytes || wantedCount == 0) {
             return false;
         }
-        int last = filled - chunkBytes;
+        int lastWindowStart = filled - chunkBytes;
         sum = rolling.of(buffer, windowStart);
-        while (advanceToCandidate(last)) {
+        while (advanceToCandidate(lastWindowStart)) {
             if (takeWindowIfWanted(verifier)) {
                 windowStart += chunkBytes;
-                if (windowStart > last) {
+                if (windowStart > lastWindowStart) {
                     break;
                 }
                 sum = rolling.of(buffer, windowStart);
-            } else if (windowStart < last) {
+            } else if (windowStart < lastWindowStart) {
                 sum = rolling.roll(sum, buffer[windowStart], buffer[windowStart + chunkBytes]);
                 windowStart++;
             } else {
@@ -177,25 +177,25 @@ public final class ChunkSearch {
     /**
      * Advances to the next window whose sum passes the filter.
      *
-     * @return false if there is none up to and including the window at {@code last}
+     * @return false if there is none up to and including the window at {@code lastWindowStart}
      */
-    private boolean advanceToCandidate(int last) {
+    private boolean advanceToCandidate(int lastWindowStart) {
         byte[] bytes = buffer;
         long[] bits = filter;
         int shift = filterShift;
-        int ahead = chunkBytes;
-        int moved = sum;
+        int windowBytes = chunkBytes;
+        int windowSum = sum;
         int from = windowStart;
-        while ((bits[moved >>> shift >>> 6] & 1L << (moved >>> shift)) == 0) {
-            if (from == last) {
-                windowStart = last + 1;
+        while ((bits[windowSum >>> shift >>> 6] & 1L << (windowSum >>> shift)) == 0) {
+            if (from == lastWindowStart) {
+                windowStart = lastWindowStart + 1;
                 return false;
             }
-            moved = rolling.roll(moved, bytes[from], bytes[from + ahead]);
+            windowSum = rolling.roll(windowSum, bytes[from], bytes[from + windowBytes]);
             from++;
         }
         windowStart = from;
-        sum = moved;
+        sum = windowSum;
         return true;
     }
 
@@ -203,18 +203,18 @@ public final class ChunkSearch {
     private <E extends Exception> boolean takeWindowIfWanted(CandidateVerifier<E> verifier) throws E {
         int slot = slot(sum);
         int before = NONE;
-        for (int entry = slotHeads[slot]; entry != NONE; before = entry, entry = next[entry]) {
+        for (int entry = slotHeads[slot]; entry != NONE; before = entry, entry = nextInSlot[entry]) {
             boolean same = rolling.ofCrc(ChunkSums.crc32c(sums[entry])) == sum;
             if (same
-                    && crc32() == ChunkSums.crc32(sums[entry])
+                    && windowCrc32() == ChunkSums.crc32(sums[entry])
                     && verifier.verify(chunks[entry], buffer, windowStart, chunkBytes)) {
                 if (before == NONE) {
-                    slotHeads[slot] = next[entry];
+                    slotHeads[slot] = nextInSlot[entry];
                 } else {
-                    next[before] = next[entry];
+                    nextInSlot[before] = nextInSlot[entry];
                 }
                 wantedCount--;
-                for (int other = duplicate[entry]; other != NONE; other = duplicate[other]) {
+                for (int other = nextDuplicate[entry]; other != NONE; other = nextDuplicate[other]) {
                     verifier.duplicate(chunks[entry], chunks[other]);
                     wantedCount--;
                 }
@@ -224,7 +224,7 @@ public final class ChunkSearch {
         return false;
     }
 
-    private int crc32() {
+    private int windowCrc32() {
         CRC32 crc = new CRC32();
         crc.update(buffer, windowStart, chunkBytes);
         return (int) crc.getValue();

@@ -64,7 +64,7 @@ final class RollingSum {
     }
 
     /** The sum after the window has moved by one byte. */
-    int roll(int sum, byte left, byte entered) {
-        return (sum >>> 8) ^ ENTER_TABLE[(sum ^ entered) & 0xff] ^ leaveTable[left & 0xff];
+    int roll(int sum, byte leavingByte, byte enteringByte) {
+        return (sum >>> 8) ^ ENTER_TABLE[(sum ^ enteringByte) & 0xff] ^ leaveTable[leavingByte & 0xff];
     }
 }

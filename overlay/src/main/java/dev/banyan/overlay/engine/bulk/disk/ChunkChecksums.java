@@ -12,7 +12,7 @@ import java.util.zip.CRC32;
  */
 public final class ChunkChecksums {
 
-    private static final long PRESENT = 1L << Integer.SIZE;
+    private static final long PRESENT_FLAG = 1L << Integer.SIZE;
 
     /** The checksums, by chunk index. The array grows on demand, because piped input has no known length. */
     private long[] values = new long[0];
@@ -26,7 +26,7 @@ public final class ChunkChecksums {
         if (index >= values.length) {
             values = Arrays.copyOf(values, Math.max(index + 1, 2 * values.length));
         }
-        values[index] = PRESENT | checksum.getValue();
+        values[index] = PRESENT_FLAG | checksum.getValue();
     }
 
     public synchronized OptionalInt find(int index) {

@@ -17,22 +17,22 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class CpuDemand {
     /** The {@code schedstat} files in {@code /proc} of the live threads of all {@link DiskPool}s in this JVM. */
-    private static final Set<Path> DISK_THREADS = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> DISK_THREAD_SCHEDSTATS = ConcurrentHashMap.newKeySet();
 
     private final Map<Path, Long> initialNanos = new HashMap<>();
 
-    private CpuDemand(Collection<Path> threads) {
-        threads.forEach(thread -> initialNanos.put(thread, read(thread)));
+    private CpuDemand(Collection<Path> schedstats) {
+        schedstats.forEach(schedstat -> initialNanos.put(schedstat, readDemandNanos(schedstat)));
     }
 
     /** Starts to measure the calling thread. */
     public static CpuDemand ofCurrentThread() {
-        return new CpuDemand(currentThread().stream().toList());
+        return new CpuDemand(currentThreadSchedstat().stream().toList());
     }
 
     /** Starts to measure the current threads of all {@link DiskPool}s. */
     public static CpuDemand ofDiskThreads() {
-        return new CpuDemand(DISK_THREADS);
+        return new CpuDemand(DISK_THREAD_SCHEDSTATS);
     }
 
     /**
@@ -40,23 +40,23 @@ public final class CpuDemand {
      * ends.
      */
     static void runDiskThread(Runnable body) {
-        Optional<Path> thread = currentThread();
-        thread.ifPresent(DISK_THREADS::add);
+        Optional<Path> schedstat = currentThreadSchedstat();
+        schedstat.ifPresent(DISK_THREAD_SCHEDSTATS::add);
         try {
             body.run();
         } finally {
-            thread.ifPresent(DISK_THREADS::remove);
+            schedstat.ifPresent(DISK_THREAD_SCHEDSTATS::remove);
         }
     }
 
     /** Returns the time that the threads together have run or waited for a CPU since the measurement began. */
     public long nanos() {
         return initialNanos.entrySet().stream()
-                .mapToLong(thread -> Math.max(0, read(thread.getKey()) - thread.getValue()))
+                .mapToLong(schedstat -> Math.max(0, readDemandNanos(schedstat.getKey()) - schedstat.getValue()))
                 .sum();
     }
 
-    private static Optional<Path> currentThread() {
+    private static Optional<Path> currentThreadSchedstat() {
         try {
             Optional<Path> statistics = ProcFiles.path("thread-self/schedstat");
             return statistics.isEmpty()
@@ -67,7 +67,7 @@ public final class CpuDemand {
         }
     }
 
-    private static long read(Path statistics) {
+    private static long readDemandNanos(Path statistics) {
         try {
             String[] fields = Files.readString(statistics).split(" ", -1);
             return Long.parseLong(fields[0]) + Long.parseLong(fields[1]);

@@ -77,8 +77,8 @@ public abstract class Destination {
     }
 
     /** Returns the claim through which the partial copy reserves space in the disk budget. */
-    SpaceClaim claim(PartialCopyPaths name) {
-        return budget.claim(name.part(), header.fileName());
+    SpaceClaim claim(PartialCopyPaths paths) {
+        return budget.claim(paths.part(), header.fileName());
     }
 
     /**
@@ -117,8 +117,8 @@ public abstract class Destination {
     }
 
     /** Opens the directory into which the content is unpacked; empty if the temporary file is the result. */
-    Optional<DirectoryCopy> openDirectoryCopy(Path target, PartialCopyPaths name, FileChannel part, BitSet stored)
-            throws IOException {
+    Optional<DirectoryCopy> openDirectoryCopy(
+            Path target, PartialCopyPaths paths, FileChannel part, BitSet storedChunks) throws IOException {
         return Optional.empty();
     }
 
@@ -180,7 +180,7 @@ public abstract class Destination {
          * download cache has already made for this file.
          */
         @Override
-        SpaceClaim claim(PartialCopyPaths name) {
+        SpaceClaim claim(PartialCopyPaths paths) {
             return budget.claim(directory.resolve(StoredName.of(header)), header.fileName());
         }
     }
@@ -196,9 +196,9 @@ public abstract class Destination {
         @Override
         public Path requireTarget() throws StoreException {
             IncomingFile.checkDirectory(directory);
-            Optional<String> obstacle = FileLinks.system().whyUnsupported(directory);
-            if (obstacle.isPresent()) {
-                throw new StoreException(Kind.DIRECTORY_UNUSABLE, obstacle.get());
+            Optional<String> whyNoLinks = FileLinks.system().whyUnsupported(directory);
+            if (whyNoLinks.isPresent()) {
+                throw new StoreException(Kind.DIRECTORY_UNUSABLE, whyNoLinks.get());
             }
             Path target = SafeName.resolve(directory, header.fileName());
             store.checkReceivable(target, header);
@@ -218,8 +218,8 @@ public abstract class Destination {
         }
 
         @Override
-        SpaceClaim claim(PartialCopyPaths name) {
-            return budget.claim(name.part(), store.describe(header));
+        SpaceClaim claim(PartialCopyPaths paths) {
+            return budget.claim(paths.part(), store.describe(header));
         }
 
         @Override
@@ -233,9 +233,9 @@ public abstract class Destination {
         }
 
         @Override
-        Optional<DirectoryCopy> openDirectoryCopy(Path target, PartialCopyPaths name, FileChannel part, BitSet stored)
-                throws IOException {
-            return Optional.of(store.receive(target, header, name.tree(), part, stored));
+        Optional<DirectoryCopy> openDirectoryCopy(
+                Path target, PartialCopyPaths paths, FileChannel part, BitSet storedChunks) throws IOException {
+            return Optional.of(store.receive(target, header, paths.tree(), part, storedChunks));
         }
     }
 

@@ -36,14 +36,14 @@ public final class Digests {
     /** Returns the SHA-256 of the readable bytes, without changing the buffer's reader or writer index. */
     public static byte[] ofChunk(ByteBuf bytes) {
         MessageDigest digest = SHA_256.get();
-        byte[] step = COPY_BUFFER.get();
+        byte[] copyBuffer = COPY_BUFFER.get();
         // Do not use internalNioBuffer here: its result is shared with an event loop that may be writing the same chunk
         // to a socket.
         for (ByteBuffer part : bytes.nioBuffers()) {
             while (part.hasRemaining()) {
-                int length = Math.min(step.length, part.remaining());
-                part.get(step, 0, length);
-                digest.update(step, 0, length);
+                int length = Math.min(copyBuffer.length, part.remaining());
+                part.get(copyBuffer, 0, length);
+                digest.update(copyBuffer, 0, length);
             }
         }
         return digest.digest();
@@ -67,11 +67,11 @@ public final class Digests {
      * Compares the digest of content with the digest in its cache key.
      *
      * @param key starts with {@link #KEY_PREFIX}
-     * @param content a digest that has been updated with all bytes of the content; this method resets it
+     * @param contentDigest a digest that has been updated with all bytes of the content; this method resets it
      * @throws StoreException if the digests differ
      */
-    public static void requireMatchesKey(String key, MessageDigest content) throws StoreException {
-        String found = Sha256.text(content.digest());
+    public static void requireMatchesKey(String key, MessageDigest contentDigest) throws StoreException {
+        String found = Sha256.text(contentDigest.digest());
         if (!found.equalsIgnoreCase(key)) {
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED, "what came has the digest " + found + ", not " + key);

@@ -42,7 +42,7 @@ public final class DirectFile implements Closeable {
     private static final int DIRECT_BYTES_MIN = 128 << 10;
 
     /** The maximum bytes per system call. This size plus the padding for alignment still fits a pooled buffer. */
-    private static final int PIECE_BYTES = 2 << 20;
+    private static final int IO_BYTES_MAX = 2 << 20;
 
     /** The option that bypasses the page cache, {@code O_DIRECT}. */
     private static final OpenOption DIRECT = directOption();
@@ -67,7 +67,7 @@ public final class DirectFile implements Closeable {
     private volatile boolean readsDirect;
 
     /** The minimum length of a direct read; 0 for a file being written. Shorter reads need the kernel's read-ahead. */
-    private volatile int readBytesMin;
+    private volatile int directReadBytesMin;
 
     private boolean directFailed;
 
@@ -92,14 +92,14 @@ public final class DirectFile implements Closeable {
     }
 
     /**
-     * Opens a file a second time for direct reads. If {@code directBytes}, the most that will be read directly, is
+     * Opens a file a second time for direct reads. If {@code directBytesMax}, the most that will be read directly, is
      * below {@link #DIRECT_BYTES_MIN}, all reads are buffered instead.
      */
-    public static DirectFile openForReading(Path path, FileChannel channel, long directBytes, FileOpener opener) {
+    public static DirectFile openForReading(Path path, FileChannel channel, long directBytesMax, FileOpener opener) {
         DirectFile file =
-                directBytes < DIRECT_BYTES_MIN ? buffered(channel) : open(path, channel, READ_OPTIONS, opener);
+                directBytesMax < DIRECT_BYTES_MIN ? buffered(channel) : open(path, channel, READ_OPTIONS, opener);
         file.readsDirect = true;
-        file.readBytesMin = DIRECT_BYTES_MIN;
+        file.directReadBytesMin = DIRECT_BYTES_MIN;
         return file;
     }
 
@@ -143,7 +143,7 @@ public final class DirectFile implements Closeable {
         if (direct != null && !directFailed && roundDown(end) - at >= DIRECT_BYTES_MIN) {
             PositionalIo.write(buffered, position, rest.readSlice((int) (at - position)));
             while (!directFailed && at < roundDown(end)) {
-                int length = (int) Math.min(PIECE_BYTES, roundDown(end) - at);
+                int length = (int) Math.min(IO_BYTES_MAX, roundDown(end) - at);
                 writeDirect(direct, at, rest.readSlice(length));
                 at += length;
             }
@@ -153,16 +153,16 @@ public final class DirectFile implements Closeable {
 
     private void writeDirect(FileChannel channel, long position, ByteBuf bytes) throws IOException {
         boolean isAligned = bytes.hasMemoryAddress() && bytes.memoryAddress() % ALIGNMENT == 0;
-        ByteBuf memory =
+        ByteBuf aligned =
                 isAligned ? bytes.retain() : allocate(bytes.readableBytes()).writeBytes(bytes.duplicate());
         try {
-            PositionalIo.write(channel, position, memory);
+            PositionalIo.write(channel, position, aligned);
             readsDirect = true;
         } catch (IOException e) {
             disableDirect(e);
             PositionalIo.write(buffered, position, bytes);
         } finally {
-            memory.release();
+            aligned.release();
         }
     }
 
@@ -173,7 +173,7 @@ public final class DirectFile implements Closeable {
     public int read(long position, int length, ByteBuf into) throws IOException {
         int begin = into.writerIndex();
         try {
-            if (direct != null && readsDirect && length >= readBytesMin) {
+            if (direct != null && readsDirect && length >= directReadBytesMin) {
                 return readDirect(direct, position, length, into);
             }
         } catch (IOException e) {
@@ -197,11 +197,11 @@ public final class DirectFile implements Closeable {
     private static int readDirect(FileChannel direct, long position, int length, ByteBuf into) throws IOException {
         long end = position + length;
         long at = position;
-        ByteBuf memory = allocate((int) Math.min(PIECE_BYTES, roundUp(end) - roundDown(position)));
+        ByteBuf aligned = allocate((int) Math.min(IO_BYTES_MAX, roundUp(end) - roundDown(position)));
         try {
             while (at < end) {
                 long from = roundDown(at);
-                ByteBuffer block = memory.nioBuffer(0, (int) Math.min(PIECE_BYTES, roundUp(end) - from));
+                ByteBuffer block = aligned.nioBuffer(0, (int) Math.min(IO_BYTES_MAX, roundUp(end) - from));
                 long to = Math.min(end, from + direct.read(block, from));
                 if (to <= at) {
                     break;
@@ -210,7 +210,7 @@ public final class DirectFile implements Closeable {
                 at = to;
             }
         } finally {
-            memory.release();
+            aligned.release();
         }
         return (int) (at - position);
     }
@@ -239,7 +239,8 @@ public final class DirectFile implements Closeable {
     private static OpenOption directOption() {
         try {
             Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
-            return (OpenOption) Objects.requireNonNull(options.getField("DIRECT").get(null));
+            return (OpenOption)
+                    Objects.requireNonNull(options.getField("DIRECT").get(null));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot use direct I/O without the module jdk.unsupported", e);
         }

@@ -55,10 +55,10 @@ public interface DirectoryCopy extends IncomingContent {
      * Fills the directory's files from content that the node has stored elsewhere. Call once, after {@link
      * #manifestKnown} has completed.
      *
-     * @param room reserves disk space before bytes are copied; if the reservation fails, the bytes are not copied
+     * @param reservation reserves disk space before bytes are copied; if the reservation fails, the bytes are not copied
      * @return the chunks that may now be complete, which the caller must verify
      */
-    default BitSet reuseStoredFiles(SpaceReservation room) throws IOException {
+    default BitSet reuseStoredFiles(SpaceReservation reservation) throws IOException {
         return new BitSet();
     }
 

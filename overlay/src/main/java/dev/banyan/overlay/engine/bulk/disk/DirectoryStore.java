@@ -32,7 +32,7 @@ public interface DirectoryStore {
 
         @Override
         public DirectoryCopy receive(
-                Path target, TransferHeader header, Path tree, FileChannel stream, BitSet claimedChunks)
+                Path target, TransferHeader header, Path unpackDirectory, FileChannel earlyChunks, BitSet claimedChunks)
                 throws IOException {
             throw new IOException("it is a directory");
         }
@@ -66,10 +66,11 @@ public interface DirectoryStore {
     /**
      * Starts or resumes the reception of a directory.
      *
-     * @param tree a private directory for the unpacked files; need not exist
-     * @param stream a file that buffers the chunks that arrive before the manifest; the caller closes it
+     * @param unpackDirectory a private directory for the unpacked files; need not exist
+     * @param earlyChunks a file that buffers the chunks that arrive before the manifest; the caller closes it
      * @param claimedChunks the chunks that an earlier attempt has recorded as written; they have not been verified yet
      */
-    DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet claimedChunks)
+    DirectoryCopy receive(
+            Path target, TransferHeader header, Path unpackDirectory, FileChannel earlyChunks, BitSet claimedChunks)
             throws IOException;
 }

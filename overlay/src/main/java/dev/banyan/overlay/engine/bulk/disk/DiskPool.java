@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A node's thread pool for disk I/O and hashing, with a bounded queue. Thread-safe. */
 public final class DiskPool implements AutoCloseable {
-    private static final long IDLE_SECONDS = 30;
+    private static final long THREAD_KEEP_ALIVE_SECONDS = 30;
 
     /**
      * The executor for all nodes of this JVM that are configured to share threads. Each node still has its own bound on
      * pending tasks.
      */
     private static final class SharedThreads {
-        private static final ThreadPoolExecutor EXECUTOR = LibraryThreads.endThreadsWithLastNode(executor(
+        private static final ThreadPoolExecutor EXECUTOR = LibraryThreads.endThreadsWithLastNode(newExecutor(
                 Runtime.getRuntime().availableProcessors(), new LinkedBlockingQueue<>(), "banyan-disk-shared-"));
     }
 
@@ -33,35 +33,37 @@ public final class DiskPool implements AutoCloseable {
     private final LongAdder refused = new LongAdder();
     /** Null if this pool is itself the one for small content. */
     private final @Nullable DiskPool smallContentPool;
+
     private volatile boolean closed;
 
-    /** Creates a pool, which starts no thread before the first task. {@code node} becomes part of the thread names. */
-    public DiskPool(DiskPoolSettings settings, String node) {
-        this(settings, node, new DiskPool(settings, node, null));
+    /** Creates a pool, which starts no thread before the first task. {@code nodeName} becomes part of the thread names. */
+    public DiskPool(DiskPoolSettings settings, String nodeName) {
+        this(settings, nodeName, new DiskPool(settings, nodeName, null));
     }
 
-    private DiskPool(DiskPoolSettings settings, String node, @Nullable DiskPool smallContentPool) {
+    private DiskPool(DiskPoolSettings settings, String nodeName, @Nullable DiskPool smallContentPool) {
         this.smallContentPool = smallContentPool;
         shared = settings.shared();
         tasksMax = settings.threads() + settings.queueTasks();
         taskPermits = new Semaphore(tasksMax);
         executor = shared
                 ? SharedThreads.EXECUTOR
-                : executor(
+                : newExecutor(
                         settings.threads(),
                         new ArrayBlockingQueue<>(settings.queueTasks()),
-                        "banyan-" + node + "-disk-");
+                        "banyan-" + nodeName + "-disk-");
     }
 
-    private static ThreadPoolExecutor executor(int threads, BlockingQueue<Runnable> queue, String name) {
+    private static ThreadPoolExecutor newExecutor(int threads, BlockingQueue<Runnable> queue, String threadNamePrefix) {
         AtomicInteger number = new AtomicInteger();
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 threads,
                 threads,
-                IDLE_SECONDS,
+                THREAD_KEEP_ALIVE_SECONDS,
                 TimeUnit.SECONDS,
                 queue,
-                task -> LibraryThreads.daemon(name + number.getAndIncrement(), () -> CpuDemand.runDiskThread(task)),
+                task -> LibraryThreads.daemon(
+                        threadNamePrefix + number.getAndIncrement(), () -> CpuDemand.runDiskThread(task)),
                 new ThreadPoolExecutor.AbortPolicy());
         executor.allowCoreThreadTimeOut(true);
         return executor;

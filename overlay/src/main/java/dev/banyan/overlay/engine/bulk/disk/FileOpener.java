@@ -24,7 +24,7 @@ public interface FileOpener extends AtomicFile.Opener {
     }
 
     /** Returns the strategy for renaming a file over another. */
-    default AtomicRenamer replacement() {
+    default AtomicRenamer renamer() {
         return AtomicRenamer.system();
     }
 }

@@ -12,9 +12,9 @@ public final class Fingerprints {
     private final ByteBuffer digests;
     private final ByteBuffer sums;
 
-    public Fingerprints(int chunks) {
-        digests = ByteBuffer.allocate(chunks * Digests.DIGEST_BYTES);
-        sums = ByteBuffer.allocate(chunks * ChunkSums.BYTES);
+    public Fingerprints(int chunkCount) {
+        digests = ByteBuffer.allocate(chunkCount * Digests.DIGEST_BYTES);
+        sums = ByteBuffer.allocate(chunkCount * ChunkSums.BYTES);
     }
 
     /** Computes and stores the digest and checksums of chunk {@code index}. Does not consume the buffer. */

@@ -21,7 +21,7 @@ final class GeneratedContent {
      */
     private static final long REPORTED_BYTES_MAX = 64 << 10;
 
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int BUFFER_BYTES = 64 << 10;
 
     private GeneratedContent() {}
 
@@ -43,11 +43,11 @@ final class GeneratedContent {
     static FileChannel copyOf(Path path, FileChannel file) throws IOException {
         FileChannel copy = Scratch.open("banyan-", ".spool");
         try {
-            ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-            while (file.read(piece.clear()) >= 0) {
-                piece.flip();
-                while (piece.hasRemaining()) {
-                    copy.write(piece);
+            ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+            while (file.read(buffer.clear()) >= 0) {
+                buffer.flip();
+                while (buffer.hasRemaining()) {
+                    copy.write(buffer);
                 }
                 if (copy.size() > BYTES_MAX) {
                     throw new StoreException(

@@ -61,21 +61,21 @@ public final class IncomingFile implements ChunkFile {
     /** The size of the content; for piped input, an upper bound until {@link #setFinalLength} is called. */
     private volatile long sizeBytes;
 
-    private final LockedFile part;
+    private final LockedFile lockedFile;
     private final FileChannel channel;
 
     /** The content as a file; null if it is a directory. */
-    private final @Nullable SparseFile sparse;
+    private final @Nullable SparseFile sparseFile;
 
     private final IncomingContent content;
     /** The content as a directory; null if it is a file. */
-    private final @Nullable DirectoryCopy tree;
+    private final @Nullable DirectoryCopy directoryCopy;
 
-    private volatile @Nullable ChangeWatch watch;
+    private volatile @Nullable ChangeWatch changeWatch;
 
     private final FileOpener opener;
-    private final @Nullable ResumeFile state;
-    private final Optional<PartialCopy> earlier;
+    private final @Nullable ResumeFile stateFile;
+    private final Optional<PartialCopy> earlierCopy;
     private final Optional<ExistingFile> existing;
     /** Whether a file with exactly this name existed when the transfer began. */
     private final boolean replacesTarget;
@@ -101,15 +101,15 @@ public final class IncomingFile implements ChunkFile {
 
     private volatile List<Path> filesOfSameLength = List.of();
 
-    private volatile boolean renamed;
+    private volatile boolean committed;
     /**
      * The complete file, set during the commit. Its reads fail if the file has been modified since, so that changed
      * content is not served.
      */
-    private volatile @Nullable SourceFile received;
+    private volatile @Nullable SourceFile completeFile;
 
     /**
-     * Each read holds the read lock. The commit takes the write lock to switch reads to {@link #received}, so that it
+     * Each read holds the read lock. The commit takes the write lock to switch reads to {@link #completeFile}, so that it
      * does not close the writable channel during a read.
      */
     private final ReadWriteLock readSwitchLock = new ReentrantReadWriteLock();
@@ -118,11 +118,11 @@ public final class IncomingFile implements ChunkFile {
             Path target,
             Path temporary,
             long sizeBytes,
-            LockedFile part,
-            @Nullable ResumeFile state,
-            Optional<PartialCopy> earlier,
+            LockedFile lockedFile,
+            @Nullable ResumeFile stateFile,
+            Optional<PartialCopy> earlierCopy,
             Optional<ExistingFile> existing,
-            @Nullable DirectoryCopy tree,
+            @Nullable DirectoryCopy directoryCopy,
             FileOpener opener,
             SpaceClaim diskClaim,
             boolean isReadWhileArriving)
@@ -131,31 +131,31 @@ public final class IncomingFile implements ChunkFile {
         this.target = target;
         this.temporary = temporary;
         this.sizeBytes = sizeBytes;
-        this.part = part;
-        this.channel = part.channel();
-        this.tree = tree;
+        this.lockedFile = lockedFile;
+        this.channel = lockedFile.channel();
+        this.directoryCopy = directoryCopy;
         this.opener = opener;
-        this.state = state;
-        this.earlier = earlier;
+        this.stateFile = stateFile;
+        this.earlierCopy = earlierCopy;
         this.existing = existing;
         this.replacesTarget = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
-        if (replacesTarget && tree == null) {
+        if (replacesTarget && directoryCopy == null) {
             // A file whose name differs only in case may have been committed since the target was checked.
             SafeName.requireNoNameClash(target);
         }
         this.hasPrevious = replacesTarget;
-        if (tree == null) {
+        if (directoryCopy == null) {
             // Use the page cache if a client reads the download as it arrives. With direct I/O, every chunk would have
             // to be read back from the disk.
             DirectFile direct = isReadWhileArriving
                     ? DirectFile.buffered(channel)
                     : DirectFile.open(temporary, channel, sizeBytes, opener);
-            part.alsoClose(direct);
-            this.sparse = new SparseFile(direct, sizeBytes);
-            this.content = sparse;
+            lockedFile.alsoClose(direct);
+            this.sparseFile = new SparseFile(direct, sizeBytes);
+            this.content = sparseFile;
         } else {
-            this.sparse = null;
-            this.content = tree;
+            this.sparseFile = null;
+            this.content = directoryCopy;
         }
     }
 
@@ -194,17 +194,17 @@ public final class IncomingFile implements ChunkFile {
         }
         Path target = checkedTarget(directory, name);
         Path temporary = SafeName.temporaryPath(directory, name, transfer, SafeName.PART_SUFFIX);
-        LockedFile part = LockedFile.open(temporary, opener)
+        LockedFile lockedFile = LockedFile.open(temporary, opener)
                 .orElseThrow(() -> inUse("another node is receiving this transfer into " + temporary));
         SpaceClaim diskClaim = budget.claim(temporary, name);
         try {
-            part.channel().truncate(0);
+            lockedFile.channel().truncate(0);
             diskClaim.resize(reserveBytes);
             return new IncomingFile(
                     target,
                     temporary,
                     sizeBytes,
-                    part,
+                    lockedFile,
                     null,
                     Optional.empty(),
                     Optional.empty(),
@@ -214,7 +214,8 @@ public final class IncomingFile implements ChunkFile {
                     false);
         } catch (IOException e) {
             diskClaim.close();
-            throw part.closeAfterFailure(deleteAfterFailure(temporary, StoreException.of("prepare", temporary, e)));
+            throw lockedFile.closeAfterFailure(
+                    deleteAfterFailure(temporary, StoreException.of("prepare", temporary, e)));
         }
     }
 
@@ -239,14 +240,14 @@ public final class IncomingFile implements ChunkFile {
             Files.delete(file.temporary);
         } catch (IOException e) {
             file.diskClaim.close();
-            throw file.part.closeAfterFailure(StoreException.of("prepare", file.temporary, e));
+            throw file.lockedFile.closeAfterFailure(StoreException.of("prepare", file.temporary, e));
         }
         return file;
     }
 
     /**
      * Like {@link #open}, but records the written chunks on disk, and resumes the partial copy that an earlier run of
-     * this node or an earlier transfer has left ({@link #earlier}). Only the missing bytes need free space. An unusable
+     * this node or an earlier transfer has left ({@link #earlierCopy}). Only the missing bytes need free space. An unusable
      * partial copy is overwritten, and the reason is logged. A copy that another writer has locked is left alone, and a
      * new copy is created next to it.
      *
@@ -255,51 +256,51 @@ public final class IncomingFile implements ChunkFile {
      *     left unchanged
      */
     static IncomingFile resume(Destination destination) throws StoreException {
-        for (PartialCopyPaths name : PartialCopyPaths.all(destination.directory, destination.header)) {
-            Optional<LockedFile> part = LockedFile.open(name.part(), destination.opener);
-            if (part.isPresent()) {
-                return resume(destination, name, part.get());
+        for (PartialCopyPaths paths : PartialCopyPaths.all(destination.directory, destination.header)) {
+            Optional<LockedFile> lockedFile = LockedFile.open(paths.part(), destination.opener);
+            if (lockedFile.isPresent()) {
+                return resume(destination, paths, lockedFile.get());
             }
         }
         throw inUse(PartialCopyPaths.COPIES_MAX + " copies of " + destination.header.fileName()
                 + " are being received into " + destination.directory.toAbsolutePath());
     }
 
-    private static IncomingFile resume(Destination destination, PartialCopyPaths name, LockedFile part)
+    private static IncomingFile resume(Destination destination, PartialCopyPaths paths, LockedFile lockedFile)
             throws StoreException {
         Path directory = destination.directory;
         TransferHeader header = destination.header;
         FileOpener opener = destination.opener;
         ResumeAttempt attempt = new ResumeAttempt(null, Optional.empty());
-        SpaceClaim diskClaim = destination.claim(name);
+        SpaceClaim diskClaim = destination.claim(paths);
         try {
             attempt = ResumeAttempt.of(
-                    name.state(),
+                    paths.state(),
                     header,
                     opener,
-                    name.wasThere() ? part.channel().size() : -1);
-            if (attempt.earlier().isEmpty()) {
-                part.channel().truncate(0);
+                    paths.wasThere() ? lockedFile.channel().size() : -1);
+            if (attempt.partialCopy().isEmpty()) {
+                lockedFile.channel().truncate(0);
             }
             Path target = SafeName.resolve(directory, StoredName.of(header));
             Optional<ExistingFile> existing =
-                    attempt.earlier().isPresent() ? Optional.empty() : destination.openExisting(target);
-            DirectoryCopy tree = destination
+                    attempt.partialCopy().isPresent() ? Optional.empty() : destination.openExisting(target);
+            DirectoryCopy directoryCopy = destination
                     .openDirectoryCopy(
                             target,
-                            name,
-                            part.channel(),
-                            attempt.earlier().map(PartialCopy::claimed).orElseGet(BitSet::new))
+                            paths,
+                            lockedFile.channel(),
+                            attempt.partialCopy().map(PartialCopy::claimed).orElseGet(BitSet::new))
                     .orElse(null);
-            IncomingFile store = new IncomingFile(
+            IncomingFile file = new IncomingFile(
                     target,
-                    name.part(),
+                    paths.part(),
                     header.fileBytes(),
-                    part,
-                    attempt.state(),
-                    attempt.earlier(),
+                    lockedFile,
+                    attempt.stateFile(),
+                    attempt.partialCopy(),
                     existing,
-                    tree,
+                    directoryCopy,
                     opener,
                     diskClaim,
                     header.kind().distribution() == Distribution.ON_DEMAND
@@ -307,29 +308,30 @@ public final class IncomingFile implements ChunkFile {
             // Reserve no space for piped input, whose size is only an upper bound. Also reserve none for a rollback to
             // a stored version of a directory, which transfers no content and must work on a full disk.
             if (header.bytesMin() > 0 && header.kind().sendsChunks()) {
-                store.missingBytes = header.bytesMin() - attempt.claimedBytes(header);
+                file.missingBytes = header.bytesMin() - attempt.claimedBytes(header);
                 if (existing.isPresent()) {
-                    store.reserveAtOffset = 0;
-                } else if (tree != null && tree.mayReuseFiles()) {
-                    store.reserveAtOffset =
+                    file.reserveAtOffset = 0;
+                } else if (directoryCopy != null && directoryCopy.mayReuseFiles()) {
+                    file.reserveAtOffset =
                             TransferKind.Directory.of(header).directory().manifestBytes();
                 } else {
-                    diskClaim.resize(store.missingBytes);
+                    diskClaim.resize(file.missingBytes);
                 }
             }
-            store.hasPrevious = destination.hasPrevious(target);
-            store.filesOfSameLength = destination.filesOfSameLength(target);
-            return store;
+            file.hasPrevious = destination.hasPrevious(target);
+            file.filesOfSameLength = destination.filesOfSameLength(target);
+            return file;
         } catch (IOException e) {
             diskClaim.close();
-            StoreException failure = StoreException.of("prepare", name.part(), e);
-            if (attempt.earlier().isPresent()) {
+            StoreException failure = StoreException.of("prepare", paths.part(), e);
+            if (attempt.partialCopy().isPresent()) {
                 // Keep the partial copy, so that a later attempt can resume it.
                 attempt.close();
-                throw part.closeAfterFailure(failure);
+                throw lockedFile.closeAfterFailure(failure);
             }
-            attempt.remove();
-            throw part.closeAfterFailure(deleteAfterFailure(name.part(), deleteAfterFailure(name.tree(), failure)));
+            attempt.deleteStateFile();
+            throw lockedFile.closeAfterFailure(
+                    deleteAfterFailure(paths.part(), deleteAfterFailure(paths.tree(), failure)));
         }
     }
 
@@ -342,8 +344,8 @@ public final class IncomingFile implements ChunkFile {
         return failure;
     }
 
-    private static StoreException inUse(String how) {
-        return new StoreException(Kind.IN_USE, how + "; give each node its own receive directory");
+    private static StoreException inUse(String problem) {
+        return new StoreException(Kind.IN_USE, problem + "; give each node its own receive directory");
     }
 
     static Path checkedTarget(Path directory, String name) throws StoreException {
@@ -399,7 +401,7 @@ public final class IncomingFile implements ChunkFile {
 
     /** The content as a directory; empty if it is a file. */
     public Optional<DirectoryCopy> directory() {
-        return Optional.ofNullable(tree);
+        return Optional.ofNullable(directoryCopy);
     }
 
     /** Reserves space for the bytes that remain to be written. Call once it is known which bytes are already stored. */
@@ -413,8 +415,8 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /** The partial copy that this file resumes; empty if there is none. */
-    public Optional<PartialCopy> earlier() {
-        return earlier;
+    public Optional<PartialCopy> earlierCopy() {
+        return earlierCopy;
     }
 
     /** The stored content that may be identical to the incoming content. The caller must compare them. */
@@ -428,9 +430,9 @@ public final class IncomingFile implements ChunkFile {
      * @param index the chunk, whose {@link #write} has returned
      * @param page supplies the chunk's digest page in its wire format; called once per page
      */
-    public void claim(int index, Supplier<byte[]> page) {
-        if (state != null) {
-            state.claim(index, page);
+    public void recordChunk(int index, Supplier<byte[]> page) {
+        if (stateFile != null) {
+            stateFile.claim(index, page);
         }
     }
 
@@ -445,8 +447,8 @@ public final class IncomingFile implements ChunkFile {
      */
     public void setFinalLength(long bytes) throws StoreException {
         try {
-            if (sparse != null) {
-                sparse.setFinalLength(bytes);
+            if (sparseFile != null) {
+                sparseFile.setFinalLength(bytes);
             }
             sizeBytes = bytes;
         } catch (IOException e) {
@@ -463,18 +465,18 @@ public final class IncomingFile implements ChunkFile {
             } else if (reserveAtOffset < Long.MAX_VALUE) {
                 diskClaim.grow(bytes.readableBytes());
             }
-            if (tree != null
+            if (directoryCopy != null
                     && reserveAtOffset == Long.MAX_VALUE
-                    && tree.metadataBytes() > 0
+                    && directoryCopy.metadataBytes() > 0
                     && !hasReservedMetadataSpace.getAndSet(true)) {
-                diskClaim.grow(tree.metadataBytes());
+                diskClaim.grow(directoryCopy.metadataBytes());
             }
             diskClaim.beforeWrite(bytes.readableBytes());
-            ChangeWatch watching = watch;
-            if (watching == null || sparse == null) {
+            ChangeWatch currentWatch = changeWatch;
+            if (currentWatch == null || sparseFile == null) {
                 content.write(position, bytes);
             } else {
-                watching.write(() -> sparse.writeAndGetMinLength(position, bytes));
+                currentWatch.write(() -> sparseFile.writeAndGetMinLength(position, bytes));
             }
         } catch (IOException e) {
             StoreException failure = StoreException.of("write", temporary, e);
@@ -498,9 +500,9 @@ public final class IncomingFile implements ChunkFile {
         checkRange(position, length);
         readSwitchLock.readLock().lock();
         try {
-            SourceFile whole = received;
-            if (whole != null) {
-                whole.read(position, length, into);
+            SourceFile complete = completeFile;
+            if (complete != null) {
+                complete.read(position, length, into);
             } else {
                 content.read(position, length, into);
             }
@@ -515,16 +517,16 @@ public final class IncomingFile implements ChunkFile {
      * Starts to detect modifications by other programs, for {@link #isUntouched}. Call before the first write. Does
      * nothing for a directory, because {@link DirectoryCopy} watches its own files.
      */
-    public void watch() {
-        if (sparse != null) {
+    public void startChangeWatch() {
+        if (sparseFile != null) {
             ChangeWatch.setReadOnly(temporary);
-            watch = new ChangeWatch(temporary);
+            changeWatch = new ChangeWatch(temporary);
         }
     }
 
     public boolean isUntouched() {
-        ChangeWatch watching = watch;
-        return watching == null ? content.isUntouched() : watching.isUntouched();
+        ChangeWatch currentWatch = changeWatch;
+        return currentWatch == null ? content.isUntouched() : currentWatch.isUntouched();
     }
 
     /**
@@ -533,7 +535,7 @@ public final class IncomingFile implements ChunkFile {
      */
     public void syncData() throws StoreException {
         try {
-            if (tree == null) {
+            if (directoryCopy == null) {
                 channel.force(false);
             }
         } catch (IOException e) {
@@ -566,23 +568,23 @@ public final class IncomingFile implements ChunkFile {
                     existing.get().keep(metadata);
                     syncDirectory();
                 });
-                removeTemporary();
+                closeAndRemoveTemporary();
                 return;
             }
             content.extendToFullLength();
-            if (tree != null) {
-                commitDirectory(tree, listener);
+            if (directoryCopy != null) {
+                commitDirectory(directoryCopy, listener);
                 return;
             }
-            SourceFile whole = syncAndReopenReadOnly(metadata);
+            SourceFile complete = syncAndReopenReadOnly(metadata);
             guard.commit(false, () -> {
                 listener.beforeCommit(target, temporary, false);
                 moveToTarget();
-                whole.registerWith(opener.replacement());
-                if (state != null) {
-                    state.remove();
+                complete.registerWith(opener.renamer());
+                if (stateFile != null) {
+                    stateFile.remove();
                 }
-                part.close();
+                lockedFile.close();
                 syncDirectory();
             });
         } catch (NoSuchFileException e) {
@@ -609,18 +611,18 @@ public final class IncomingFile implements ChunkFile {
             FileAttributes.applyToNew(temporary, metadata, target);
             channel.force(true);
             // Read the attributes after the sync, which changes the modification time on some file systems.
-            SourceFile whole =
+            SourceFile complete =
                     SourceFile.ofReceived(target, reader, Files.readAttributes(temporary, BasicFileAttributes.class));
             readSwitchLock.writeLock().lock();
             try {
-                received = whole;
+                completeFile = complete;
             } finally {
                 readSwitchLock.writeLock().unlock();
             }
             if (!channel.isOpen()) {
                 throw new ClosedChannelException(); // The file was discarded meanwhile.
             }
-            return whole;
+            return complete;
         } catch (IOException e) {
             reader.close();
             throw e;
@@ -629,25 +631,25 @@ public final class IncomingFile implements ChunkFile {
 
     private void closeChannels() throws IOException {
         try {
-            part.close();
+            lockedFile.close();
         } finally {
-            SourceFile whole = received;
-            if (whole != null) {
-                whole.close();
+            SourceFile complete = completeFile;
+            if (complete != null) {
+                complete.close();
             }
         }
     }
 
     private void commitDirectory(DirectoryCopy directory, CommitListener listener) throws IOException {
-        directory.commit(top -> {
-            listener.beforeCommit(target, top, top.startsWith(StoredName.versions(target)));
-            if (state != null) {
-                state.remove();
+        directory.commit(rootDirectory -> {
+            listener.beforeCommit(target, rootDirectory, rootDirectory.startsWith(StoredName.versions(target)));
+            if (stateFile != null) {
+                stateFile.remove();
             }
         });
         syncDirectory();
         Files.deleteIfExists(temporary);
-        renamed = true;
+        committed = true;
         closeExisting();
     }
 
@@ -658,9 +660,9 @@ public final class IncomingFile implements ChunkFile {
             if (!replacesTarget) {
                 SafeName.requireNoNameClash(target);
             }
-            opener.replacement().move(temporary, target);
+            opener.renamer().move(temporary, target);
         }
-        renamed = true;
+        committed = true;
     }
 
     /**
@@ -669,7 +671,7 @@ public final class IncomingFile implements ChunkFile {
      */
     public void discard() throws StoreException {
         closeExisting();
-        removeTemporary();
+        closeAndRemoveTemporary();
     }
 
     private void closeExisting() throws StoreException {
@@ -678,24 +680,24 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    private void removeTemporary() throws StoreException {
+    private void closeAndRemoveTemporary() throws StoreException {
         diskClaim.close();
         try {
-            if (channel.isOpen() && state != null && !renamed) {
-                state.remove();
+            if (channel.isOpen() && stateFile != null && !committed) {
+                stateFile.remove();
             }
             // Delete the file first, because closing the channel releases the lock. After that, the path might belong
             // to another writer.
             try {
-                if (channel.isOpen() && !renamed) {
-                    if (tree != null) {
-                        tree.remove();
+                if (channel.isOpen() && !committed) {
+                    if (directoryCopy != null) {
+                        directoryCopy.remove();
                     }
                     Files.deleteIfExists(temporary);
                 }
             } finally {
-                if (tree != null) {
-                    tree.close();
+                if (directoryCopy != null) {
+                    directoryCopy.close();
                 }
                 closeChannels();
             }
@@ -706,7 +708,7 @@ public final class IncomingFile implements ChunkFile {
 
     /** Closes an unfinished file so that it can be resumed later, or deletes it if it has no recorded chunks. */
     public void closeForResumption() throws StoreException {
-        if (state == null || state.isEmpty()) {
+        if (stateFile == null || stateFile.isEmpty()) {
             discard();
         } else {
             close();
@@ -719,11 +721,11 @@ public final class IncomingFile implements ChunkFile {
         diskClaim.close();
         closeExisting();
         try {
-            if (state != null) {
-                state.close();
+            if (stateFile != null) {
+                stateFile.close();
             }
-            if (tree != null) {
-                tree.close();
+            if (directoryCopy != null) {
+                directoryCopy.close();
             }
             closeChannels();
         } catch (IOException e) {

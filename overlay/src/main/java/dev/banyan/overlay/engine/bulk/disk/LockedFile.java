@@ -21,13 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LockedFile implements Closeable {
     private static final Set<Path> PATHS_IN_USE = ConcurrentHashMap.newKeySet();
 
-    private final Path name;
+    private final Path canonicalPath;
     private final FileChannel channel;
     private volatile Closeable secondChannel = () -> {};
     private boolean isRegistered = true;
 
-    private LockedFile(Path name, FileChannel channel) {
-        this.name = name;
+    private LockedFile(Path canonicalPath, FileChannel channel) {
+        this.canonicalPath = canonicalPath;
         this.channel = channel;
     }
 
@@ -39,18 +39,18 @@ public final class LockedFile implements Closeable {
      * @throws StoreException if the file cannot be opened or locked
      */
     public static Optional<LockedFile> open(Path path, FileOpener opener) throws StoreException {
-        Path name = realPath(path);
-        if (!PATHS_IN_USE.add(name)) {
+        Path canonicalPath = realPath(path);
+        if (!PATHS_IN_USE.add(canonicalPath)) {
             return Optional.empty();
         }
         FileChannel channel;
         try {
             channel = PrivateFile.open(path, opener);
         } catch (IOException e) {
-            PATHS_IN_USE.remove(name);
+            PATHS_IN_USE.remove(canonicalPath);
             throw StoreException.of("create", path, e);
         }
-        LockedFile file = new LockedFile(name, channel);
+        LockedFile file = new LockedFile(canonicalPath, channel);
         try {
             if (file.lock(path)) {
                 PrivateFile.restrictToOwner(path);
@@ -101,7 +101,7 @@ public final class LockedFile implements Closeable {
     private synchronized void unregister() {
         if (isRegistered) {
             isRegistered = false;
-            PATHS_IN_USE.remove(name);
+            PATHS_IN_USE.remove(canonicalPath);
         }
     }
 

@@ -49,46 +49,47 @@ public final class PartialCopyCleaner {
 
     private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
 
-    private final Duration keep;
+    private final Duration retention;
     private final InstantSource clock;
     private final Map<Path, Instant> lastSweeps = new BoundedMap<>(DIRECTORIES_MAX);
 
     /**
      * Creates a cleaner.
      *
-     * @param keep how long a partial copy is kept after its last write; zero to keep none
+     * @param retention how long a partial copy is kept after its last write; zero to keep none
      * @param clock a wall clock that is comparable with the file system's modification times
      */
-    public PartialCopyCleaner(Duration keep, InstantSource clock) {
-        this.keep = keep;
+    public PartialCopyCleaner(Duration retention, InstantSource clock) {
+        this.retention = retention;
         this.clock = clock;
     }
 
     /** Whether partial copies are kept for resumption at all. */
     public boolean keepsPartialCopies() {
-        return !keep.isZero();
+        return !retention.isZero();
     }
 
     /** Deletes expired partial copies, unless the directory was swept recently. Concurrent callers wait for the sweep. */
     public synchronized void sweep(Path directory) {
-        Path real = directory.toAbsolutePath().normalize();
+        Path normalized = directory.toAbsolutePath().normalize();
         Instant now = clock.instant();
-        Instant last = lastSweeps.get(real);
+        Instant last = lastSweeps.get(normalized);
         boolean isRecent = last != null
-                && now.isBefore(
-                        last.plus(keepsPartialCopies() && keep.compareTo(SWEEP_INTERVAL) < 0 ? keep : SWEEP_INTERVAL));
-        if (!Files.isDirectory(real) || isRecent) {
+                && now.isBefore(last.plus(
+                        keepsPartialCopies() && retention.compareTo(SWEEP_INTERVAL) < 0 ? retention : SWEEP_INTERVAL));
+        if (!Files.isDirectory(normalized) || isRecent) {
             return;
         }
-        lastSweeps.put(real, now);
+        lastSweeps.put(normalized, now);
         Set<String> stems = new TreeSet<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(real, PartialCopyCleaner::isTemporary)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(normalized, PartialCopyCleaner::isTemporary)) {
             files.forEach(file -> stems.add(stem(file)));
         } catch (IOException | DirectoryIteratorException e) {
-            LOG.warn("cannot scan for partial copies in {}: {}", real, e.toString());
+            LOG.warn("cannot scan for partial copies in {}: {}", normalized, e.toString());
         }
         for (String stem : stems) {
-            removeIfExpired(real.resolve(stem + SafeName.PART_SUFFIX), real.resolve(stem + SafeName.STATE_SUFFIX));
+            removeIfExpiredElseRestrict(
+                    normalized.resolve(stem + SafeName.PART_SUFFIX), normalized.resolve(stem + SafeName.STATE_SUFFIX));
         }
     }
 
@@ -99,7 +100,7 @@ public final class PartialCopyCleaner {
      * @param directory the receive directory, which contains the partial copies
      */
     static void removeOtherVersions(Path directory, TransferHeader header) throws StoreException {
-        Set<Path> own = PartialCopyPaths.all(directory, header).stream()
+        Set<Path> thisVersionParts = PartialCopyPaths.all(directory, header).stream()
                 .map(PartialCopyPaths::part)
                 .collect(Collectors.toSet());
         Pattern sameName = Pattern.compile(
@@ -109,7 +110,7 @@ public final class PartialCopyCleaner {
                 directory,
                 file -> sameName.matcher(String.valueOf(file.getFileName())).matches())) {
             for (Path part : parts) {
-                if (!own.contains(part)) {
+                if (!thisVersionParts.contains(part)) {
                     removeUnlocked(part, part.resolveSibling(stem(part) + SafeName.STATE_SUFFIX), lastWrite(part));
                 }
             }
@@ -159,11 +160,11 @@ public final class PartialCopyCleaner {
         return name.substring(0, name.lastIndexOf('.'));
     }
 
-    private void removeIfExpired(Path part, Path state) {
+    private void removeIfExpiredElseRestrict(Path part, Path state) {
         try {
             Instant newest = Collections.max(List.of(lastWrite(part), lastWrite(state)));
             boolean hasPart = Files.isRegularFile(part, LinkOption.NOFOLLOW_LINKS);
-            if (newest.plus(keep).isAfter(clock.instant())) {
+            if (newest.plus(retention).isAfter(clock.instant())) {
                 if (hasPart) {
                     restrictToOwner(part, state);
                 }
@@ -185,7 +186,7 @@ public final class PartialCopyCleaner {
      */
     private static void restrictToOwner(Path part, Path state) throws IOException {
         boolean hasState = Files.isRegularFile(state, LinkOption.NOFOLLOW_LINKS);
-        if (PrivateFile.isOpenToOthers(part) || (hasState && PrivateFile.isOpenToOthers(state))) {
+        if (PrivateFile.hasModeOtherThan600(part) || (hasState && PrivateFile.hasModeOtherThan600(state))) {
             Optional<LockedFile> locked = LockedFile.open(part, FileOpener.SYSTEM);
             if (locked.isPresent()) {
                 if (hasState) {

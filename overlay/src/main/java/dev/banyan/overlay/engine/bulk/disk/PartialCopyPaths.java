@@ -37,14 +37,14 @@ record PartialCopyPaths(Path part, Path state, Path tree, boolean wasThere) {
 
     /** Returns all paths that a copy of the file may have in the directory, those of existing copies first. */
     static List<PartialCopyPaths> all(Path directory, TransferHeader header) throws StoreException {
-        List<PartialCopyPaths> names = new ArrayList<>();
+        List<PartialCopyPaths> candidates = new ArrayList<>();
         for (String key : keys(header)) {
             for (int number = 0; number < COPIES_MAX; number++) {
-                names.add(of(directory, header, key, number));
+                candidates.add(of(directory, header, key, number));
             }
         }
-        names.sort(Comparator.comparing(PartialCopyPaths::wasThere).reversed());
-        return names;
+        candidates.sort(Comparator.comparing(PartialCopyPaths::wasThere).reversed());
+        return candidates;
     }
 
     /** Returns the paths of one copy; {@code number}, less than {@link #COPIES_MAX}, distinguishes copies with the same key. */

@@ -22,11 +22,11 @@ public final class RecursiveDelete {
     private RecursiveDelete() {}
 
     /** Deletes the file or directory tree if it exists. Entries that are deleted concurrently are not an error. */
-    public static void delete(Path directory) throws IOException {
-        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+    public static void delete(Path path) throws IOException {
+        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+        Files.walkFileTree(path, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path entered, BasicFileAttributes attributes) throws IOException {
                 try {
@@ -55,11 +55,11 @@ public final class RecursiveDelete {
             }
 
             @Override
-            public FileVisitResult postVisitDirectory(Path left, @Nullable IOException failure) throws IOException {
+            public FileVisitResult postVisitDirectory(Path emptied, @Nullable IOException failure) throws IOException {
                 if (failure != null) {
                     throw failure;
                 }
-                Files.deleteIfExists(left);
+                Files.deleteIfExists(emptied);
                 return FileVisitResult.CONTINUE;
             }
         });
@@ -76,11 +76,11 @@ public final class RecursiveDelete {
     }
 
     /** Like {@link #delete}, for temporary files: a failure is only logged. */
-    public static void deleteOrWarn(Path directory) {
+    public static void deleteOrWarn(Path path) {
         try {
-            delete(directory);
+            delete(path);
         } catch (IOException e) {
-            LOG.warn("cannot delete {}: {}; delete it manually", directory, e.toString());
+            LOG.warn("cannot delete {}: {}; delete it manually", path, e.toString());
         }
     }
 }

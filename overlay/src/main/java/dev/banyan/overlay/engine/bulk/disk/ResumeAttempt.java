@@ -14,44 +14,44 @@ import org.slf4j.LoggerFactory;
  * file is empty. If accessing the state file causes an I/O error, the transfer still runs, but starts from the
  * beginning and cannot be resumed later.
  *
- * @param state the open state file; null after an I/O error
- * @param earlier the partial copy to resume; empty if the transfer starts from the beginning
+ * @param stateFile the open state file; null after an I/O error
+ * @param partialCopy the partial copy to resume; empty if the transfer starts from the beginning
  */
-record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) {
+record ResumeAttempt(@Nullable ResumeFile stateFile, Optional<PartialCopy> partialCopy) {
     private static final Logger LOG = LoggerFactory.getLogger(ResumeAttempt.class);
 
     /**
      * Opens the state file, and resets it if there is no usable copy. The caller must have locked the temporary file.
      *
-     * @param partBytes the size of the temporary file; -1 if that file did not exist before this transfer
+     * @param temporaryFileBytes the size of the temporary file; -1 if that file did not exist before this transfer
      */
-    static ResumeAttempt of(Path path, TransferHeader header, FileOpener opener, long partBytes) {
-        ResumeFile state = null;
+    static ResumeAttempt of(Path statePath, TransferHeader header, FileOpener opener, long temporaryFileBytes) {
+        ResumeFile stateFile = null;
         try {
-            state = ResumeFile.open(path, header, opener);
-            Optional<String> unusableReason = partBytes > header.fileBytes()
-                    ? Optional.of("it has " + partBytes + " bytes instead of at most " + header.fileBytes())
-                    : state.unusableReason();
-            if (partBytes >= 0 && unusableReason.isEmpty()) {
-                return new ResumeAttempt(state, Optional.of(state.read()));
+            stateFile = ResumeFile.open(statePath, header, opener);
+            Optional<String> unusableReason = temporaryFileBytes > header.fileBytes()
+                    ? Optional.of("it has " + temporaryFileBytes + " bytes instead of at most " + header.fileBytes())
+                    : stateFile.unusableReason();
+            if (temporaryFileBytes >= 0 && unusableReason.isEmpty()) {
+                return new ResumeAttempt(stateFile, Optional.of(stateFile.read()));
             }
-            if (partBytes > 0) {
+            if (temporaryFileBytes > 0) {
                 LOG.info(
                         "transfer {} discards the partial copy of {} and starts from the beginning: {}",
                         header.id(),
                         header.fileName(),
                         unusableReason.orElse(""));
             }
-            state.reset();
-            return new ResumeAttempt(state, Optional.empty());
+            stateFile.reset();
+            return new ResumeAttempt(stateFile, Optional.empty());
         } catch (IOException e) {
             LOG.warn(
                     "transfer {} starts from the beginning and will not be resumable: cannot use {}: {}",
                     header.id(),
-                    path,
+                    statePath,
                     e.toString());
-            if (state != null) {
-                state.close();
+            if (stateFile != null) {
+                stateFile.close();
             }
             return new ResumeAttempt(null, Optional.empty());
         }
@@ -59,20 +59,21 @@ record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) 
 
     /** The total length of the chunks that are recorded as written, which need no further disk space. */
     long claimedBytes(TransferHeader header) {
-        return earlier.map(copy ->
+        return partialCopy
+                .map(copy ->
                         copy.claimed().stream().mapToLong(header::chunkLength).sum())
                 .orElse(0L);
     }
 
     void close() {
-        if (state != null) {
-            state.close();
+        if (stateFile != null) {
+            stateFile.close();
         }
     }
 
-    void remove() {
-        if (state != null) {
-            state.remove();
+    void deleteStateFile() {
+        if (stateFile != null) {
+            stateFile.remove();
         }
     }
 }

@@ -94,23 +94,23 @@ final class ResumeFile {
             return Optional.of(
                     size == 0 ? "it has no state file" : "its state file is truncated to " + size + " bytes");
         }
-        byte[] found = read(0, ResumeLayout.IDENTITY_BYTES);
-        if (!Arrays.equals(found, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+        byte[] storedIdentity = read(0, ResumeLayout.IDENTITY_BYTES);
+        if (!Arrays.equals(storedIdentity, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             return Optional.of("its state file has an unknown format");
         }
-        int version = ByteBuffer.wrap(found).getInt(MAGIC.length);
+        int version = ByteBuffer.wrap(storedIdentity).getInt(MAGIC.length);
         if (version != layout.version()) {
             return Optional.of("its state file has version " + version + ", expected " + layout.version());
         }
         if (keyDigests.stream()
-                .noneMatch(key -> Arrays.equals(found, KEY_OFFSET, CHUNK_SIZE_OFFSET, key, 0, key.length))) {
+                .noneMatch(key -> Arrays.equals(storedIdentity, KEY_OFFSET, CHUNK_SIZE_OFFSET, key, 0, key.length))) {
             return Optional.of("its state file belongs to another file");
         }
-        return writtenLayout(found).isPresent() ? Optional.empty() : Optional.of("its state file is corrupt");
+        return layoutOnDisk(storedIdentity).isPresent() ? Optional.empty() : Optional.of("its state file is corrupt");
     }
 
     /** Returns the layout in which the file was written; empty if its chunk size or its length is invalid. */
-    private Optional<ResumeLayout> writtenLayout(byte[] identity) throws IOException {
+    private Optional<ResumeLayout> layoutOnDisk(byte[] identity) throws IOException {
         return layout.ofExistingFile(ByteBuffer.wrap(identity).getInt(CHUNK_SIZE_OFFSET), channel.size());
     }
 
@@ -120,14 +120,14 @@ final class ResumeFile {
      * empty.
      */
     PartialCopy read() throws IOException {
-        ResumeLayout written =
-                writtenLayout(read(0, ResumeLayout.IDENTITY_BYTES)).orElseThrow();
-        byte[] claims = written.readClaims(this::read, channel.size());
+        ResumeLayout existingLayout =
+                layoutOnDisk(read(0, ResumeLayout.IDENTITY_BYTES)).orElseThrow();
+        byte[] claims = existingLayout.readClaims(this::read, channel.size());
         for (int index = 0; index < claims.length; index++) {
             claimed.set(index, claims[index] == CLAIMED);
         }
-        if (written.header().chunkBytes() != header.chunkBytes()) {
-            convertClaims(written.header());
+        if (existingLayout.header().chunkBytes() != header.chunkBytes()) {
+            convertClaims(existingLayout.header());
         }
         TreeMap<Integer, byte[]> pages = new TreeMap<>();
         for (int page = 0; page < header.pageCount(); page++) {
@@ -143,14 +143,15 @@ final class ResumeFile {
     }
 
     /** Converts claims that were written with another chunk size. A chunk is claimed if the old claims cover it completely. */
-    private void convertClaims(TransferHeader written) throws IOException {
+    private void convertClaims(TransferHeader existingHeader) throws IOException {
         BitSet previous = (BitSet) claimed.clone();
         claimed.clear();
         byte[] claims = new byte[header.chunkCount()];
         for (int index = 0; index < claims.length; index++) {
             long from = header.chunkOffset(index);
             long last = from + header.chunkLength(index) - 1;
-            if (previous.nextClearBit((int) (from / written.chunkBytes())) > last / written.chunkBytes()) {
+            if (previous.nextClearBit((int) (from / existingHeader.chunkBytes()))
+                    > last / existingHeader.chunkBytes()) {
                 claimed.set(index);
                 claims[index] = CLAIMED;
             }
@@ -165,9 +166,15 @@ final class ResumeFile {
      */
     private byte @Nullable [] readPage(int page) throws IOException {
         int bytes = header.pageBytes(page);
-        byte[] slot = read(layout.pageOffset(page), bytes + Digests.DIGEST_BYTES);
-        byte[] digests = Arrays.copyOf(slot, bytes);
-        return Arrays.equals(checksum(page, digests), 0, Digests.DIGEST_BYTES, slot, bytes, slot.length)
+        byte[] pageAndChecksum = read(layout.pageOffset(page), bytes + Digests.DIGEST_BYTES);
+        byte[] digests = Arrays.copyOf(pageAndChecksum, bytes);
+        return Arrays.equals(
+                        checksum(page, digests),
+                        0,
+                        Digests.DIGEST_BYTES,
+                        pageAndChecksum,
+                        bytes,
+                        pageAndChecksum.length)
                 ? digests
                 : null;
     }
@@ -199,10 +206,13 @@ final class ResumeFile {
             if (!written.get(number)) {
                 // Overwrite an existing page too, because it may be invalid or belong to an earlier transfer.
                 byte[] digests = page.get();
-                ByteBuffer slot = ByteBuffer.allocate(digests.length + Digests.DIGEST_BYTES);
+                ByteBuffer pageAndChecksum = ByteBuffer.allocate(digests.length + Digests.DIGEST_BYTES);
                 write(
                         layout.pageOffset(number),
-                        slot.put(digests).put(checksum(number, digests)).array());
+                        pageAndChecksum
+                                .put(digests)
+                                .put(checksum(number, digests))
+                                .array());
                 written.set(number);
             }
             write(layout.claimOffset(index), new byte[] {CLAIMED});

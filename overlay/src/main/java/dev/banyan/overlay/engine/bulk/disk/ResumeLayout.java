@@ -23,7 +23,7 @@ sealed interface ResumeLayout {
     /** Identifies the layout on disk. */
     int version();
 
-    long claimOffset(int index);
+    long claimOffset(int chunk);
 
     /** The offset of a digest page. The page's checksum follows the page directly. */
     long pageOffset(int page);
@@ -45,22 +45,24 @@ sealed interface ResumeLayout {
         }
 
         @Override
-        public long claimOffset(int index) {
-            return IDENTITY_BYTES + (long) index;
+        public long claimOffset(int chunk) {
+            return IDENTITY_BYTES + (long) chunk;
         }
 
         @Override
         public long pageOffset(int page) {
             // Each page is followed by its checksum. If pages have one chunk each, every page also has room for the
             // digest of the whole content, although only the last page contains that digest.
-            int digests = header.chunksPerPage() + (header.chunksPerPage() == 1 ? 2 : 1);
-            return claimOffset(header.chunkCount()) + (long) page * digests * Digests.DIGEST_BYTES;
+            int digestsPerPage = header.chunksPerPage() + (header.chunksPerPage() == 1 ? 2 : 1);
+            return claimOffset(header.chunkCount()) + (long) page * digestsPerPage * Digests.DIGEST_BYTES;
         }
 
         @Override
         public long initialBytes() {
-            int last = header.pageCount() - 1;
-            return last < 0 ? IDENTITY_BYTES : pageOffset(last) + header.pageBytes(last) + Digests.DIGEST_BYTES;
+            int lastPage = header.pageCount() - 1;
+            return lastPage < 0
+                    ? IDENTITY_BYTES
+                    : pageOffset(lastPage) + header.pageBytes(lastPage) + Digests.DIGEST_BYTES;
         }
 
         @Override
@@ -92,8 +94,8 @@ sealed interface ResumeLayout {
         }
 
         @Override
-        public long claimOffset(int index) {
-            return IDENTITY_BYTES + (long) index * SLOT_BYTES;
+        public long claimOffset(int chunk) {
+            return IDENTITY_BYTES + (long) chunk * SLOT_BYTES;
         }
 
         @Override
@@ -119,8 +121,8 @@ sealed interface ResumeLayout {
         @Override
         public byte[] readClaims(Reader file, long fileBytes) throws IOException {
             byte[] claims = new byte[(int) Math.min(header.chunkCount(), (fileBytes - IDENTITY_BYTES) / SLOT_BYTES)];
-            for (int index = 0; index < claims.length; index++) {
-                claims[index] = file.read(claimOffset(index), 1)[0];
+            for (int chunk = 0; chunk < claims.length; chunk++) {
+                claims[chunk] = file.read(claimOffset(chunk), 1)[0];
             }
             return claims;
         }

@@ -73,12 +73,12 @@ public final class SafeName {
      */
     static Path temporaryPath(Path directory, String name, String transfer, String suffix) throws StoreException {
         String tail = "." + transfer + suffix;
-        int room = NAME_BYTES_MAX - 1 - utf8Bytes("." + transfer + STATE_SUFFIX);
-        if (room < 1) {
+        int nameBytesMax = NAME_BYTES_MAX - 1 - utf8Bytes("." + transfer + STATE_SUFFIX);
+        if (nameBytesMax < 1) {
             throw refused(transfer, "the transfer ID is too long for a file name");
         }
         String head = name;
-        while (utf8Bytes(head) > room) {
+        while (utf8Bytes(head) > nameBytesMax) {
             head = head.substring(0, head.offsetByCodePoints(head.length(), -1));
         }
         return resolve(directory, "." + head + tail);

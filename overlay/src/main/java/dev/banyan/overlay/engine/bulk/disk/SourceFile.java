@@ -35,26 +35,26 @@ public final class SourceFile implements SourceContent {
     private final FileChannel channel;
     private volatile DirectFile reader;
     private final long sizeBytes;
-    private volatile AtomicRenamer.@Nullable Handle replacementHandle;
-    private volatile FileTime modified;
+    private volatile AtomicRenamer.@Nullable Handle renamerHandle;
+    private volatile FileTime modifiedTime;
     private volatile FileMetadata metadata;
     private final @Nullable Object fileKey;
 
     /** The file's change time (ctime) when it was opened for sending; null for a received or unlinked file. */
-    private volatile @Nullable Instant changed;
+    private volatile @Nullable Instant changeTimeAtOpen;
 
     private SourceFile(
             Path path,
             FileChannel channel,
             long sizeBytes,
             FileMetadata metadata,
-            FileTime modified,
+            FileTime modifiedTime,
             @Nullable Object fileKey) {
         this.path = path;
         this.channel = channel;
         this.reader = DirectFile.buffered(channel);
         this.sizeBytes = sizeBytes;
-        this.modified = modified;
+        this.modifiedTime = modifiedTime;
         this.fileKey = fileKey;
         this.metadata = metadata;
     }
@@ -67,7 +67,7 @@ public final class SourceFile implements SourceContent {
     public static SourceFile open(Path path, FileOpener opener) throws StoreException {
         try {
             if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()) {
-                throw new StoreException(Kind.IO, cannotSend(path) + "it is not a regular file");
+                throw new StoreException(Kind.IO, cannotSendPrefix(path) + "it is not a regular file");
             }
             FileChannel channel = opener.open(path, Set.of(StandardOpenOption.READ));
             try {
@@ -80,21 +80,21 @@ public final class SourceFile implements SourceContent {
                 }
                 SourceFile file = new SourceFile(
                         path, channel, channel.size(), metadata, attributes.lastModifiedTime(), attributes.fileKey());
-                file.changed = FileStatus.targetChangeTime(path);
+                file.changeTimeAtOpen = FileStatus.targetChangeTime(path);
                 if (DirectFile.displacesCache(file.sizeBytes)) {
-                    file.bypassCache(opener);
+                    file.bypassPageCache(opener);
                 }
-                return file.registerWith(opener.replacement());
+                return file.registerWith(opener.renamer());
             } catch (IOException e) {
                 channel.close();
                 throw e;
             }
         } catch (NoSuchFileException e) {
-            throw new StoreException(Kind.IO, cannotSend(path) + whyMissing(path), e);
+            throw new StoreException(Kind.IO, cannotSendPrefix(path) + whyMissing(path), e);
         } catch (AccessDeniedException e) {
             throw new StoreException(
                     Kind.IO,
-                    cannotSend(path) + "user " + System.getProperty("user.name")
+                    cannotSendPrefix(path) + "user " + System.getProperty("user.name")
                             + ", who runs this node, has no read permission; grant it, or use 'banyan send - --name NAME <FILE'",
                     e);
         } catch (IOException e) {
@@ -102,7 +102,7 @@ public final class SourceFile implements SourceContent {
         }
     }
 
-    private void bypassCache(FileOpener opener) throws IOException {
+    private void bypassPageCache(FileOpener opener) throws IOException {
         DirectFile direct = DirectFile.openForReading(path, channel, sizeBytes, opener);
         try {
             // Another file may have been moved to this path since the first channel was opened.
@@ -130,13 +130,14 @@ public final class SourceFile implements SourceContent {
                         + " name: banyan send - --name NAME < FILE";
     }
 
-    private static String cannotSend(Path path) {
+    private static String cannotSendPrefix(Path path) {
         return "cannot send " + path.toAbsolutePath() + ": ";
     }
 
     /** Wraps an open file that has been unlinked. Any file that is now at its former path is unrelated. */
-    public static SourceFile ofUnlinked(Path previous, FileChannel channel, long sizeBytes) {
-        return new SourceFile(previous, channel, sizeBytes, FileMetadata.UNKNOWN, FileTime.fromMillis(0), new Object());
+    public static SourceFile ofUnlinked(Path formerPath, FileChannel channel, long sizeBytes) {
+        return new SourceFile(
+                formerPath, channel, sizeBytes, FileMetadata.UNKNOWN, FileTime.fromMillis(0), new Object());
     }
 
     private static SourceFile ofUnlinked(Path path, FileChannel content, FileMetadata metadata) throws IOException {
@@ -163,8 +164,8 @@ public final class SourceFile implements SourceContent {
      * Registers the open file with a renamer. On a system that cannot replace open files, the renamer closes this file
      * before it installs a newer version. Call once the file is at its path.
      */
-    SourceFile registerWith(AtomicRenamer replacement) throws StoreException {
-        replacementHandle = replacement.track(path, channel);
+    SourceFile registerWith(AtomicRenamer renamer) throws StoreException {
+        renamerHandle = renamer.track(path, channel);
         if (!channel.isOpen()) {
             close();
         }
@@ -228,21 +229,22 @@ public final class SourceFile implements SourceContent {
      */
     public void checkUnchanged() throws StoreException {
         try {
-            long now = channel.size();
-            if (now != sizeBytes) {
-                throw changed("its size changed from " + sizeBytes + " to " + now + " bytes");
+            long currentSizeBytes = channel.size();
+            if (currentSizeBytes != sizeBytes) {
+                throw changedError("its size changed from " + sizeBytes + " to " + currentSizeBytes + " bytes");
             }
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-            if (Objects.equals(fileKey, attributes.fileKey()) && !modified.equals(attributes.lastModifiedTime())) {
-                throw changed("it was modified at " + attributes.lastModifiedTime() + ", after the transfer started");
+            if (Objects.equals(fileKey, attributes.fileKey()) && !modifiedTime.equals(attributes.lastModifiedTime())) {
+                throw changedError(
+                        "it was modified at " + attributes.lastModifiedTime() + ", after the transfer started");
             }
         } catch (NoSuchFileException e) {
             // The file has been renamed or removed.
             return;
         } catch (IOException e) {
-            AtomicRenamer.Handle handle = replacementHandle;
+            AtomicRenamer.Handle handle = renamerHandle;
             if (handle != null && handle.wasClosedForRename()) {
-                throw changed("this node has closed it in order to replace it with a newer version");
+                throw changedError("this node has closed it in order to replace it with a newer version");
             }
             throw StoreException.of("inspect", path, e);
         }
@@ -251,7 +253,7 @@ public final class SourceFile implements SourceContent {
     /** Closes the file; running reads fail. Repeated calls do nothing. */
     @Override
     public void close() throws StoreException {
-        try (var _ = Objects.<Closeable>requireNonNullElse(replacementHandle, channel)) {
+        try (var _ = Objects.<Closeable>requireNonNullElse(renamerHandle, channel)) {
             reader.close();
         } catch (IOException e) {
             throw StoreException.of("close", path, e);
@@ -272,7 +274,7 @@ public final class SourceFile implements SourceContent {
         }
         FileAttributes.apply(path, incoming, path);
         try {
-            modified = Files.getLastModifiedTime(path);
+            modifiedTime = Files.getLastModifiedTime(path);
             channel.force(true);
         } catch (IOException e) {
             throw StoreException.of("sync", path, e);
@@ -282,7 +284,7 @@ public final class SourceFile implements SourceContent {
     @Override
     public boolean hasNewChangeTime() {
         try {
-            Instant before = changed;
+            Instant before = changeTimeAtOpen;
             return before != null && !before.equals(FileStatus.targetChangeTime(path));
         } catch (IOException e) {
             return true;
@@ -291,7 +293,7 @@ public final class SourceFile implements SourceContent {
 
     @Override
     public boolean mayChangeUndetected() {
-        return changed != null;
+        return changeTimeAtOpen != null;
     }
 
     @Override
@@ -320,7 +322,7 @@ public final class SourceFile implements SourceContent {
         }
     }
 
-    private StoreException changed(String how) {
+    private StoreException changedError(String how) {
         return new StoreException(
                 Kind.SOURCE_CHANGED,
                 "the file " + path.toAbsolutePath() + " changed while it was being sent: " + how

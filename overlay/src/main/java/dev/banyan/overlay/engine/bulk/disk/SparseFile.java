@@ -24,47 +24,47 @@ public final class SparseFile implements IncomingContent {
 
     private final DirectFile file;
     private final FileChannel channel;
-    private volatile long sizeBytes;
+    private volatile long finalSizeBytes;
     /**
      * The length of the file when it was opened. That range may hold arbitrary old data; beyond it are only holes and
      * new writes.
      */
-    private final long previousBytes;
+    private final long initialSizeBytes;
     /** The end of the data that has been written so far. If the file is shorter than this, another process has truncated it. */
-    private final AtomicLong writtenBytes;
+    private final AtomicLong writtenEnd;
 
     /**
      * Wraps an open file.
      *
      * @param channel the file, which may hold older content
-     * @param sizeBytes the final size; for piped input, an upper bound until {@link #setFinalLength} is called
+     * @param finalSizeBytes the final size; for piped input, an upper bound until {@link #setFinalLength} is called
      */
-    public SparseFile(FileChannel channel, long sizeBytes) throws IOException {
-        this(DirectFile.buffered(channel), sizeBytes);
+    public SparseFile(FileChannel channel, long finalSizeBytes) throws IOException {
+        this(DirectFile.buffered(channel), finalSizeBytes);
     }
 
-    public SparseFile(DirectFile file, long sizeBytes) throws IOException {
+    public SparseFile(DirectFile file, long finalSizeBytes) throws IOException {
         this.file = file;
         this.channel = file.channel();
-        this.sizeBytes = sizeBytes;
-        this.previousBytes = channel.size();
-        this.writtenBytes = new AtomicLong(previousBytes);
+        this.finalSizeBytes = finalSizeBytes;
+        this.initialSizeBytes = channel.size();
+        this.writtenEnd = new AtomicLong(initialSizeBytes);
     }
 
     /** Sets the final length of content whose size was not known in advance, and truncates older content beyond that length. */
     void setFinalLength(long bytes) throws IOException {
         requireNotTruncated();
-        sizeBytes = bytes;
-        if (previousBytes > bytes) {
+        finalSizeBytes = bytes;
+        if (initialSizeBytes > bytes) {
             channel.truncate(bytes);
-            writtenBytes.set(bytes);
+            writtenEnd.set(bytes);
         }
     }
 
     /** Frees the space after the first {@code bytes} bytes. No other call may run at the same time. */
     public void truncate(long bytes) throws IOException {
         channel.truncate(bytes);
-        writtenBytes.accumulateAndGet(bytes, Math::min);
+        writtenEnd.accumulateAndGet(bytes, Math::min);
     }
 
     @Override
@@ -89,7 +89,7 @@ public final class SparseFile implements IncomingContent {
     private void writeRange(long position, ByteBuf bytes, int from, int to) throws IOException {
         if (from < to) {
             file.write(position + from, bytes.slice(bytes.readerIndex() + from, to - from));
-            writtenBytes.accumulateAndGet(position + to, Math::max);
+            writtenEnd.accumulateAndGet(position + to, Math::max);
         }
     }
 
@@ -99,7 +99,7 @@ public final class SparseFile implements IncomingContent {
 
     /** Whether a range within one block already reads as zeros. Only then may a write of zeros be skipped. */
     private boolean readsAsZeros(long position, int length) throws IOException {
-        if (position >= previousBytes) {
+        if (position >= initialSizeBytes) {
             return true;
         }
         ByteBuf previous = Unpooled.wrappedBuffer(new byte[length]).clear();
@@ -120,11 +120,11 @@ public final class SparseFile implements IncomingContent {
     @Override
     public void extendToFullLength() throws IOException {
         requireNotTruncated();
-        if (channel.size() < sizeBytes) {
-            PositionalIo.write(channel, sizeBytes - 1, Unpooled.wrappedBuffer(new byte[1]));
+        if (channel.size() < finalSizeBytes) {
+            PositionalIo.write(channel, finalSizeBytes - 1, Unpooled.wrappedBuffer(new byte[1]));
         }
-        if (channel.size() != sizeBytes) {
-            throw new IOException("it has " + channel.size() + " bytes instead of " + sizeBytes
+        if (channel.size() != finalSizeBytes) {
+            throw new IOException("it has " + channel.size() + " bytes instead of " + finalSizeBytes
                     + "; another program may have modified it");
         }
     }
@@ -135,12 +135,12 @@ public final class SparseFile implements IncomingContent {
      */
     public long writeAndGetMinLength(long position, ByteBuf bytes) throws IOException {
         write(position, bytes);
-        return writtenBytes.get();
+        return writtenEnd.get();
     }
 
     private void requireNotTruncated() throws IOException {
         // Read writtenEnd before the file's size, because a concurrent write extends the file first.
-        long written = writtenBytes.get();
+        long written = writtenEnd.get();
         long size = channel.size();
         if (size < written) {
             throw new EOFException("it has " + size + " bytes, but " + written

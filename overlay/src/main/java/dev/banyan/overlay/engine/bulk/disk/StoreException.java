@@ -13,7 +13,7 @@ public final class StoreException extends IOException {
      * The maximum number of characters that are quoted from the message of the underlying exception. That message
      * starts with a path, which can have thousands of characters.
      */
-    private static final int FAULT_CHARS_MAX = 400;
+    private static final int CAUSE_CHARS_MAX = 400;
 
     /** The category of a failure, for code that treats some failures differently. */
     public enum Kind {
@@ -69,7 +69,7 @@ public final class StoreException extends IOException {
         if (fault instanceof AtomicRenamer.InUseException) {
             return new StoreException(Kind.IO, String.valueOf(fault.getMessage()), fault);
         }
-        String text = UntrustedText.abbreviate(String.valueOf(fault.getMessage()), FAULT_CHARS_MAX);
+        String text = UntrustedText.abbreviate(String.valueOf(fault.getMessage()), CAUSE_CHARS_MAX);
         if (FullDiskText.indicatesFullDisk(text)) {
             return new StoreException(
                     Kind.DISK_FULL,

@@ -85,9 +85,11 @@ public final class StoredName {
         if (count >= 3 && files.endsWith(FILES)) {
             for (Path versions : List.of(versions(target), hiddenVersionsDirectory(target))) {
                 Path version = versions.resolve(files.getName(count - 2));
-                Path own = version.resolve(FILES);
-                if (own.normalize().equals(files)
-                        || (Files.exists(own) && Files.exists(linked) && Files.isSameFile(own, linked))) {
+                Path versionFiles = version.resolve(FILES);
+                if (versionFiles.normalize().equals(files)
+                        || (Files.exists(versionFiles)
+                                && Files.exists(linked)
+                                && Files.isSameFile(versionFiles, linked))) {
                     return Optional.of(version);
                 }
             }

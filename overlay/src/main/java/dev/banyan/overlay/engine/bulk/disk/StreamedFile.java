@@ -33,10 +33,10 @@ public final class StreamedFile implements ChunkFile {
         void failed(String reason);
     }
 
-    private final Path previousPath;
+    private final Path unlinkedPath;
     private final ScratchFile file;
     private final int chunkBytes;
-    private final MessageDigest chunk = Sha256.create();
+    private final MessageDigest chunkDigest = Sha256.create();
     private final MessageDigest fileDigest = Sha256.create();
     private volatile long sizeBytes;
     private int chunkCount;
@@ -51,11 +51,11 @@ public final class StreamedFile implements ChunkFile {
     /**
      * Wraps an empty spool file.
      *
-     * @param previousPath the path that the file had before it was unlinked
+     * @param unlinkedPath the path that the file had before it was unlinked
      * @param file closed by {@link #close}
      */
-    public StreamedFile(Path previousPath, ScratchFile file, int chunkBytes) {
-        this.previousPath = previousPath;
+    public StreamedFile(Path unlinkedPath, ScratchFile file, int chunkBytes) {
+        this.unlinkedPath = unlinkedPath;
         this.file = file;
         this.chunkBytes = chunkBytes;
     }
@@ -83,7 +83,7 @@ public final class StreamedFile implements ChunkFile {
         file.write(sizeBytes, Unpooled.wrappedBuffer(bytes));
         while (bytes.hasRemaining()) {
             int length = (int) Math.min(bytes.remaining(), chunkBytes - sizeBytes % chunkBytes);
-            chunk.update(bytes.slice(bytes.position(), length));
+            chunkDigest.update(bytes.slice(bytes.position(), length));
             bytes.position(bytes.position() + length);
             long end = sizeBytes + length;
             sizeBytes = end;
@@ -94,27 +94,27 @@ public final class StreamedFile implements ChunkFile {
     }
 
     private void chunkEnded() {
-        byte[] digest = chunk.digest();
+        byte[] digest = chunkDigest.digest();
         fileDigest.update(digest);
         int index = chunkCount++;
-        emit(to -> to.chunk(index, digest));
+        emit(observer -> observer.chunk(index, digest));
     }
 
     /** Ends the input, and reports its length and digest to the listener. */
     public void end() {
         boolean hasPartialChunk = sizeBytes % chunkBytes > 0;
-        byte[] last = hasPartialChunk ? chunk.digest() : new byte[0];
-        fileDigest.update(last);
+        byte[] lastChunkDigest = hasPartialChunk ? chunkDigest.digest() : new byte[0];
+        fileDigest.update(lastChunkDigest);
         BulkFrame.End end = BulkFrame.End.of(sizeBytes, HexFormat.of().formatHex(fileDigest.digest()));
-        emit(to -> to.ended(end));
+        emit(observer -> observer.ended(end));
         if (hasPartialChunk) {
             int index = chunkCount++;
-            emit(to -> to.chunk(index, last));
+            emit(observer -> observer.chunk(index, lastChunkDigest));
         }
     }
 
     public void fail(String reason) {
-        emit(to -> to.failed(reason));
+        emit(observer -> observer.failed(reason));
     }
 
     private synchronized void emit(Consumer<Listener> event) {
@@ -126,10 +126,10 @@ public final class StreamedFile implements ChunkFile {
     }
 
     /** Sets the listener, and first replays the earlier events to it. */
-    public synchronized void attach(Listener sender) {
-        pendingEvents.forEach(event -> event.accept(sender));
+    public synchronized void attach(Listener newListener) {
+        pendingEvents.forEach(event -> event.accept(newListener));
         pendingEvents = List.of();
-        listener = sender;
+        listener = newListener;
     }
 
     /**
@@ -137,7 +137,7 @@ public final class StreamedFile implements ChunkFile {
      * transfer was announced to the other members. Do not use this object afterwards.
      */
     public SourceFile toSourceFile() {
-        return SourceFile.ofUnlinked(previousPath, file.detach(), sizeBytes);
+        return SourceFile.ofUnlinked(unlinkedPath, file.detach(), sizeBytes);
     }
 
     @Override
@@ -145,7 +145,7 @@ public final class StreamedFile implements ChunkFile {
         try {
             file.read(position, length, into);
         } catch (IOException e) {
-            throw StoreException.of("read", previousPath, e);
+            throw StoreException.of("read", unlinkedPath, e);
         }
     }
 
@@ -154,7 +154,7 @@ public final class StreamedFile implements ChunkFile {
         try {
             file.close();
         } catch (IOException e) {
-            throw StoreException.of("close", previousPath, e);
+            throw StoreException.of("close", unlinkedPath, e);
         }
     }
 }

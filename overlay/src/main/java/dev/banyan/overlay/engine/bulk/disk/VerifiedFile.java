@@ -89,15 +89,15 @@ public final class VerifiedFile implements ChunkFile {
             int index = (int) (at / chunkBytes);
             long start = (long) index * chunkBytes;
             int size = (int) Math.min(chunkBytes, sizeBytes - start);
-            int part = (int) (Math.min(end, start + size) - at);
-            if (part == size) {
+            int partBytes = (int) (Math.min(end, start + size) - at);
+            if (partBytes == size) {
                 readChunk(index, size, into);
             } else {
                 ByteBuf chunk = Unpooled.wrappedBuffer(new byte[size]).clear();
                 readChunk(index, size, chunk);
-                into.writeBytes(chunk, (int) (at - start), part);
+                into.writeBytes(chunk, (int) (at - start), partBytes);
             }
-            at += part;
+            at += partBytes;
         }
     }
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class VersionedName {
     private static final Logger LOG = LoggerFactory.getLogger(VersionedName.class);
     private static final int SIBLINGS_MAX = 4;
-    private static final int ENTRIES_MAX = 100_000;
+    private static final int SCANNED_ENTRIES_MAX = 100_000;
 
     /**
      * Matches a version in a name: a dotted number, a {@code v} number, a date or a commit hash. A plain number matches
@@ -57,7 +57,7 @@ public final class VersionedName {
             return List.of();
         }
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.limit(ENTRIES_MAX)
+            return entries.limit(SCANNED_ENTRIES_MAX)
                     .filter(entry -> !entry.equals(target)
                             && family(String.valueOf(entry.getFileName())).equals(family))
                     .map(entry -> new TimestampedPath(entry, entry.toFile().lastModified()))

@@ -29,14 +29,14 @@ final class BaseSpans {
     private final BitSet declared = new BitSet();
     private final PageCache base;
     private final ScratchFile tokens;
-    private final UnchangedBlocks blocks;
+    private final UnchangedBlocks unchangedBlocks;
     private final long spanBits;
     private Span lastDeclared = new Span(0, 0, 0, 0, 0);
 
-    BaseSpans(PageCache base, ScratchFile tokens, UnchangedBlocks blocks) {
+    BaseSpans(PageCache base, ScratchFile tokens, UnchangedBlocks unchangedBlocks) {
         this.base = base;
         this.tokens = tokens;
-        this.blocks = blocks;
+        this.unchangedBlocks = unchangedBlocks;
         spanBits = 8 * Math.max(SPAN_BYTES_MIN, base.sizeBytes() / (SPANS_MAX / 2));
     }
 
@@ -46,7 +46,7 @@ final class BaseSpans {
      * than the fraction {@link #SAMPLE_SHARE_MIN} of the sample occurs in the target's changed members. Returns whether
      * any member was omitted for that reason.
      */
-    boolean tokeniseMembers(UnchangedMembers unchanged, CopyFinder changedTokens) throws IOException {
+    boolean tokeniseMembers(UnchangedMembers unchanged, CopyFinder changedTokenFinder) throws IOException {
         spans.clear();
         tokens.truncate(0);
         GzipScanner scanner = new GzipScanner(base, tokens);
@@ -55,16 +55,16 @@ final class BaseSpans {
             int firstSpan = spans.size();
             long tokenStart = tokens.sizeBytes();
             scanner.openMember(at);
-            addBlocks(scanner, at + SAMPLE_BYTES);
+            tokeniseBlocksUpTo(scanner, at + SAMPLE_BYTES);
             boolean useful = scanner.end() - at >= GzipScanner.MEMBER_BYTES_MIN;
             if (scanner.end() - at >= SAMPLE_BYTES && unchanged.isUnchanged(at)) {
                 scanner.keepTokens();
-                useful =
-                        changedTokens.estimateCopyableShare(tokens, tokenStart, tokens.sizeBytes()) >= SAMPLE_SHARE_MIN;
+                useful = changedTokenFinder.estimateCopyableShare(tokens, tokenStart, tokens.sizeBytes())
+                        >= SAMPLE_SHARE_MIN;
                 omitted |= !useful;
             }
             if (useful) {
-                addBlocks(scanner, Long.MAX_VALUE);
+                tokeniseBlocksUpTo(scanner, Long.MAX_VALUE);
                 scanner.keepTokens();
             } else {
                 scanner.discardTokens();
@@ -75,15 +75,15 @@ final class BaseSpans {
         return omitted;
     }
 
-    boolean isDeclared(long position, int length) {
-        int next = declared.nextClearBit(indexOf(position));
-        return next >= spans.size() || spans.get(next).tokenStart() >= position + length;
+    boolean isDeclared(long tokenPosition, int length) {
+        int next = declared.nextClearBit(spanIndexAt(tokenPosition));
+        return next >= spans.size() || spans.get(next).tokenStart() >= tokenPosition + length;
     }
 
     /** Declares in the patch those spans that overlap a range of tokens and have not been declared yet. */
-    void declare(long position, int length, ColumnWriter patch) throws IOException {
-        int last = indexOf(position + length - 1);
-        for (int i = declared.nextClearBit(indexOf(position)); i <= last; i = declared.nextClearBit(i)) {
+    void declare(long tokenPosition, int length, ColumnWriter patch) throws IOException {
+        int last = spanIndexAt(tokenPosition + length - 1);
+        for (int i = declared.nextClearBit(spanIndexAt(tokenPosition)); i <= last; i = declared.nextClearBit(i)) {
             Span span = spans.get(i);
             patch.writeNumber(PatchFormat.SPANS, span.blockCount());
             patch.writeNumber(PatchFormat.SPANS, PatchFormat.zigzag(span.startBit() - lastDeclared.endBit()));
@@ -94,13 +94,13 @@ final class BaseSpans {
         patch.writeNumber(PatchFormat.SPANS, 0);
     }
 
-    private void addBlocks(GzipScanner scanner, long end) throws IOException {
+    private void tokeniseBlocksUpTo(GzipScanner scanner, long end) throws IOException {
         while (scanner.end() < end && spans.size() < SPANS_MAX) {
             Tokeniser.Block block = scanner.nextBlock();
             if (block == null) {
                 return;
             }
-            blocks.addBaseBlock(block);
+            unchangedBlocks.addBaseBlock(block);
             Span last = spans.isEmpty() ? null : spans.getLast();
             if (last != null && last.endBit() == block.startBit() && last.endBit() - last.startBit() < spanBits) {
                 spans.set(
@@ -117,12 +117,12 @@ final class BaseSpans {
         }
     }
 
-    private int indexOf(long position) {
+    private int spanIndexAt(long tokenPosition) {
         int low = 0;
         int high = spans.size() - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (spans.get(middle).tokenEnd() <= position) {
+            if (spans.get(middle).tokenEnd() <= tokenPosition) {
                 low = middle + 1;
             } else {
                 high = middle;

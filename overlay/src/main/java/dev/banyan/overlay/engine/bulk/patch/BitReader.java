@@ -5,9 +5,9 @@ import java.io.IOException;
 /** Reads bits, lowest first (RFC 1951). Hot loops work on {@link #buffer} and {@link #bit} directly. */
 final class BitReader {
     /** The maximum number of bits that a caller may request from {@link #takeLong}. */
-    static final int WORD_BITS = 56;
+    static final int TAKE_BITS_MAX = 56;
 
-    private static final int SLACK_BYTES = 16;
+    private static final int PADDING_BYTES = 16;
 
     final byte[] buffer;
 
@@ -16,28 +16,28 @@ final class BitReader {
 
     private final PatchInput input;
     private final long sizeBytes;
-    private long bufferOffset;
-    private int limitBit;
+    private long bufferStartInInputBytes;
+    private int refillAtBit;
 
     BitReader(PatchInput input, int bufferBytes) {
         this.input = input;
         sizeBytes = input.sizeBytes();
-        buffer = new byte[bufferBytes + SLACK_BYTES];
+        buffer = new byte[bufferBytes + PADDING_BYTES];
     }
 
     /** Returns the position in the input, in bits. */
     long position() {
-        return 8 * bufferOffset + bit;
+        return 8 * bufferStartInInputBytes + bit;
     }
 
     void seek(long position) {
-        long offset = position - 8 * bufferOffset;
-        if (offset >= 0 && offset < limitBit) {
+        long offset = position - 8 * bufferStartInInputBytes;
+        if (offset >= 0 && offset < refillAtBit) {
             bit = (int) offset;
         } else {
-            bufferOffset = position >>> 3;
+            bufferStartInInputBytes = position >>> 3;
             bit = (int) (position & 7);
-            limitBit = 0;
+            refillAtBit = 0;
         }
     }
 
@@ -47,20 +47,20 @@ final class BitReader {
      * beyond the end, the next call of this method or of {@link #checkWithinInput} throws.
      */
     int fill() throws IOException {
-        if (bit >= limitBit) {
+        if (bit >= refillAtBit) {
             refill();
         }
-        return limitBit;
+        return refillAtBit;
     }
 
     private void refill() throws IOException {
         seek(position());
-        if (bufferOffset >= sizeBytes) {
+        if (bufferStartInInputBytes >= sizeBytes) {
             throw new DeflateException("truncated");
         }
-        int filledBytes = (int) Math.min(buffer.length - SLACK_BYTES, sizeBytes - bufferOffset);
-        input.read(bufferOffset, buffer, 0, filledBytes);
-        limitBit = 8 * (bufferOffset + filledBytes == sizeBytes ? filledBytes : filledBytes - 8);
+        int filledBytes = (int) Math.min(buffer.length - PADDING_BYTES, sizeBytes - bufferStartInInputBytes);
+        input.read(bufferStartInInputBytes, buffer, 0, filledBytes);
+        refillAtBit = 8 * (bufferStartInInputBytes + filledBytes == sizeBytes ? filledBytes : filledBytes - 8);
     }
 
     void checkWithinInput() throws DeflateException {
@@ -69,7 +69,7 @@ final class BitReader {
         }
     }
 
-    /** Returns at least {@link #WORD_BITS} bits without consuming them. The next bit is the lowest. */
+    /** Returns at least {@link #TAKE_BITS_MAX} bits without consuming them. The next bit is the lowest. */
     long peek() throws IOException {
         fill();
         return Words.get(buffer, bit >>> 3) >>> (bit & 7);

@@ -14,10 +14,10 @@ final class BlockHeader {
     private static final int DYNAMIC = 2;
     private static final int[] CODE_LENGTH_ORDER = {16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15};
 
-    final HuffmanCode symbols = new HuffmanCode(SYMBOL_TABLE_BITS);
-    final HuffmanCode distances = new HuffmanCode(DISTANCE_TABLE_BITS);
-    private final HuffmanCode lengthCode = new HuffmanCode(7);
-    private final byte[] lengths = new byte[320];
+    final HuffmanCode literalLengthCode = new HuffmanCode(SYMBOL_TABLE_BITS);
+    final HuffmanCode distanceCode = new HuffmanCode(DISTANCE_TABLE_BITS);
+    private final HuffmanCode codeLengthCode = new HuffmanCode(7);
+    private final byte[] codeLengths = new byte[320];
     /** BFINAL in bit 0, and BTYPE in bits 1 and 2. */
     private int flags;
 
@@ -40,12 +40,12 @@ final class BlockHeader {
     }
 
     private void assignFixed() throws DeflateException {
-        Arrays.fill(lengths, 0, 288, (byte) 8);
-        Arrays.fill(lengths, 144, 256, (byte) 9);
-        Arrays.fill(lengths, 256, 280, (byte) 7);
-        Arrays.fill(lengths, 288, 318, (byte) 5);
-        symbols.setCodeLengths(lengths, 0, 288);
-        distances.setCodeLengths(lengths, 288, 30);
+        Arrays.fill(codeLengths, 0, 288, (byte) 8);
+        Arrays.fill(codeLengths, 144, 256, (byte) 9);
+        Arrays.fill(codeLengths, 256, 280, (byte) 7);
+        Arrays.fill(codeLengths, 288, 318, (byte) 5);
+        literalLengthCode.setCodeLengths(codeLengths, 0, 288);
+        distanceCode.setCodeLengths(codeLengths, 288, 30);
     }
 
     private void readDynamic(BitReader in) throws IOException {
@@ -56,15 +56,15 @@ final class BlockHeader {
             throw new DeflateException("too many symbols");
         }
         for (int i = 0; i < CODE_LENGTH_ORDER.length; i++) {
-            lengths[CODE_LENGTH_ORDER[i]] = (byte) (i < lengthCount ? in.take(3) : 0);
+            codeLengths[CODE_LENGTH_ORDER[i]] = (byte) (i < lengthCount ? in.take(3) : 0);
         }
-        lengthCode.setCodeLengths(lengths, 0, CODE_LENGTH_ORDER.length);
-        int[] table = lengthCode.decodingTable();
+        codeLengthCode.setCodeLengths(codeLengths, 0, CODE_LENGTH_ORDER.length);
+        int[] table = codeLengthCode.decodingTable();
         for (int at = 0; at < symbolCount + distanceCount; ) {
             at += readLengths(in, table, at, symbolCount + distanceCount);
         }
-        symbols.setCodeLengths(lengths, 0, symbolCount);
-        distances.setCodeLengths(lengths, symbolCount, distanceCount);
+        literalLengthCode.setCodeLengths(codeLengths, 0, symbolCount);
+        distanceCode.setCodeLengths(codeLengths, symbolCount, distanceCount);
     }
 
     /** Reads one code length or one run of code lengths, and returns how many lengths were read. */
@@ -77,7 +77,7 @@ final class BlockHeader {
         in.bit += entry & 15;
         int symbol = HuffmanCode.symbol(entry);
         if (symbol < 16) {
-            lengths[at] = (byte) symbol;
+            codeLengths[at] = (byte) symbol;
             return 1;
         }
         int extraBits = symbol == 18 ? 7 : symbol - 14;
@@ -86,7 +86,7 @@ final class BlockHeader {
         if (at + count > end || (symbol == 16 && at == 0)) {
             throw new DeflateException("invalid run of code lengths");
         }
-        Arrays.fill(lengths, at, at + count, symbol == 16 ? lengths[at - 1] : 0);
+        Arrays.fill(codeLengths, at, at + count, symbol == 16 ? codeLengths[at - 1] : 0);
         return count;
     }
 }

@@ -59,7 +59,7 @@ final class ColumnReader implements Closeable {
         throw new PatchException("the patch has an unterminated number");
     }
 
-    void bytes(int column, byte[] into, int from, int length) throws IOException {
+    void readBytes(int column, byte[] into, int from, int length) throws IOException {
         byte[] bytes = columnWithRemaining(column, length);
         System.arraycopy(bytes, positions[column], into, from, length);
         positions[column] += length;

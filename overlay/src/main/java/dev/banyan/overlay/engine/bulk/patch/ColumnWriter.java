@@ -18,7 +18,7 @@ final class ColumnWriter implements Closeable {
      * Once the patch has this size, the fastest compression level is used, because speed then matters more than a
      * slightly smaller patch.
      */
-    private static final int THOROUGH_BYTES_MAX = 4 << 20;
+    private static final int FAST_COMPRESSION_FROM_BYTES = 4 << 20;
 
     private final byte[][] columns = new byte[PatchFormat.COLUMN_COUNT][64];
     private final int[] sizes = new int[PatchFormat.COLUMN_COUNT];
@@ -37,7 +37,7 @@ final class ColumnWriter implements Closeable {
         return patchBytes > bytesMax;
     }
 
-    void header(long baseBytes, long targetBytes) throws IOException {
+    void writeHeader(long baseBytes, long targetBytes) throws IOException {
         byte[] header = new byte[PatchFormat.HEADER_BYTES];
         ByteBuffer.wrap(header)
                 .putInt(PatchFormat.MAGIC)
@@ -61,7 +61,7 @@ final class ColumnWriter implements Closeable {
     }
 
     /** Appends bytes to a column; at most {@link PatchFormat#WINDOW_BYTES} per call. */
-    void bytes(int column, byte[] source, int from, int length) throws IOException {
+    void writeBytes(int column, byte[] source, int from, int length) throws IOException {
         byte[] bytes = reserve(column, length);
         System.arraycopy(source, from, bytes, sizes[column], length);
         sizes[column] += length;
@@ -86,7 +86,8 @@ final class ColumnWriter implements Closeable {
      */
     private int compress(byte[] plain, byte[] packed) {
         deflater.reset();
-        deflater.setLevel(patchBytes < THOROUGH_BYTES_MAX ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_SPEED);
+        deflater.setLevel(
+                patchBytes < FAST_COMPRESSION_FROM_BYTES ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_SPEED);
         deflater.setInput(plain, 0, packed.length);
         deflater.finish();
         int size = 0;

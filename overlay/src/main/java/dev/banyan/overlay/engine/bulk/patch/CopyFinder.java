@@ -24,7 +24,7 @@ final class CopyFinder {
         void add(int insertFrom, int at, int length, long sourcePosition, long displacementChange) throws IOException;
     }
 
-    private static final int FIELD_BYTES = 8;
+    private static final int CHANGED_FIELD_BYTES = 8;
 
     /** A shorter window, such as a gzip header, does not justify building the index. */
     private static final int INDEXED_WINDOW_BYTES_MIN = 128;
@@ -38,7 +38,7 @@ final class CopyFinder {
     private @Nullable HashIndex index;
 
     /** The source position that corresponds to the start of the window under the latest displacement. */
-    private long origin;
+    private long windowStartInSource;
 
     private long missCount;
 
@@ -52,17 +52,17 @@ final class CopyFinder {
      * Reports the copies for the next window, and returns the index in the window at which the last copy ends; 0 if
      * there is none.
      */
-    int find(byte[] window, int end, CopyListener copies) throws IOException {
-        if (index == null && end >= INDEXED_WINDOW_BYTES_MIN) {
+    int find(byte[] window, int windowEnd, CopyListener copies) throws IOException {
+        if (index == null && windowEnd >= INDEXED_WINDOW_BYTES_MIN) {
             index = new HashIndex(source, indexSlotsMax);
         }
-        int done = 0;
-        for (int at = 0; at < end; ) {
-            long from = origin + at;
-            int length = commonLength(from, window, at, end);
+        int lastCopyEnd = 0;
+        for (int at = 0; at < windowEnd; ) {
+            long from = windowStartInSource + at;
+            int length = commonLength(from, window, at, windowEnd);
             if (length < PatchFormat.COPY_BYTES_MIN) {
-                from = index != null && at + HashIndex.KEY_BYTES <= end ? index.find(window, at) : -1;
-                length = commonLength(from, window, at, end);
+                from = index != null && at + HashIndex.KEY_BYTES <= windowEnd ? index.find(window, at) : -1;
+                length = commonLength(from, window, at, windowEnd);
                 if (length < HashIndex.KEY_BYTES || continuesAfterField(window, at, length)) {
                     // The step grows with consecutive misses, to skip new content quickly. The index holds only every
                     // n-th position of the source, where n is a power of two. The step is always odd, so that the
@@ -71,19 +71,19 @@ final class CopyFinder {
                     continue;
                 }
             }
-            while (at > done && from > 0 && source.get(from - 1) == window[at - 1]) {
+            while (at > lastCopyEnd && from > 0 && source.get(from - 1) == window[at - 1]) {
                 at--;
                 from--;
                 length++;
             }
-            copies.add(done, at, length, from, from - at - origin);
-            origin = from - at;
+            copies.add(lastCopyEnd, at, length, from, from - at - windowStartInSource);
+            windowStartInSource = from - at;
             at += length;
-            done = at;
+            lastCopyEnd = at;
             missCount = 0;
         }
-        origin += end;
-        return done;
+        windowStartInSource += windowEnd;
+        return lastCopyEnd;
     }
 
     /**
@@ -99,18 +99,20 @@ final class CopyFinder {
         for (long start = from; start < to; start += Math.max(size, (to - from) / SAMPLE_COUNT)) {
             int count = (int) Math.min(size, to - start);
             content.read(start, sample, 0, count);
-            origin = start;
+            windowStartInSource = start;
             find(sample, count, (_, _, length, _, _) -> copiedBytes[0] += length);
             sampledBytes += count;
             missCount = 0;
         }
-        origin = 0;
+        windowStartInSource = 0;
         return (double) copiedBytes[0] / Math.max(1, sampledBytes);
     }
 
     /** Whether the previous displacement matches again after a changed field, and so makes a new displacement needless. */
     private boolean continuesAfterField(byte[] window, int at, int length) throws IOException {
-        return commonLength(origin + at + FIELD_BYTES, window, at + FIELD_BYTES, at + length) == length - FIELD_BYTES;
+        return commonLength(
+                        windowStartInSource + at + CHANGED_FIELD_BYTES, window, at + CHANGED_FIELD_BYTES, at + length)
+                == length - CHANGED_FIELD_BYTES;
     }
 
     private int commonLength(long from, byte[] window, int at, int end) throws IOException {

@@ -19,16 +19,16 @@ final class GzipScanner {
 
     private static final int ZIP_HEADER_BYTES = 30;
     private static final int ZIP_DEFLATED = 8;
-    private static final int ZIP_SIZE_FOLLOWS = 8;
-    private static final int FIXED_HEADER_BYTES = 10;
-    private static final int TEXT_BYTES_MAX = 1 << 16;
+    private static final int ZIP_DATA_DESCRIPTOR_FLAG = 8;
+    private static final int GZIP_FIXED_HEADER_BYTES = 10;
+    private static final int HEADER_STRING_BYTES_MAX = 1 << 16;
 
     // Costs against the work budget. One unit is about the time needed to tokenise one byte of input.
     private static final int ATTEMPT_WORK = 1024;
     private static final int BLOCK_WORK = 128;
 
     private final byte[] buffer = new byte[1 << 12];
-    private final byte[] probe = new byte[1 << 10];
+    private final byte[] lookahead = new byte[1 << 10];
     private final PageCache input;
     private final long sizeBytes;
     private final ScratchFile tokens;
@@ -45,7 +45,7 @@ final class GzipScanner {
      * The position of the zip entry's data if {@link #findMember} last stopped at a zip entry. {@link #openMember} uses this position to
      * distinguish zip entries from gzip members.
      */
-    private long zipData = -1;
+    private long zipDataPosition = -1;
 
     GzipScanner(PageCache input, ScratchFile tokens) {
         this.input = input;
@@ -66,19 +66,23 @@ final class GzipScanner {
         for (long start = from; workLeft > 0 && start + MEMBER_BYTES_MIN <= sizeBytes; ) {
             int count = (int) Math.min(buffer.length - 3, sizeBytes - MEMBER_BYTES_MIN + 1 - start);
             input.read(start, buffer, 0, count + 3);
-            int gzip = Words.indexOf(buffer, 0, count, 0x1F);
-            while (gzip < count
-                    && !(buffer[gzip + 1] == (byte) 0x8B && buffer[gzip + 2] == 8 && (buffer[gzip + 3] & 0xE0) == 0)) {
-                gzip = Words.indexOf(buffer, gzip + 1, count, 0x1F);
+            int gzipIndex = Words.indexOf(buffer, 0, count, 0x1F);
+            while (gzipIndex < count
+                    && !(buffer[gzipIndex + 1] == (byte) 0x8B
+                            && buffer[gzipIndex + 2] == 8
+                            && (buffer[gzipIndex + 3] & 0xE0) == 0)) {
+                gzipIndex = Words.indexOf(buffer, gzipIndex + 1, count, 0x1F);
             }
-            for (int at = findZipRecord(buffer, 0, gzip, 3); at < gzip; at = findZipRecord(buffer, at + 1, gzip, 3)) {
-                zipData = largeEntryData(start + at);
-                if (zipData >= 0) {
-                    return zipData;
+            for (int at = findZipRecord(buffer, 0, gzipIndex, 3);
+                    at < gzipIndex;
+                    at = findZipRecord(buffer, at + 1, gzipIndex, 3)) {
+                zipDataPosition = largeEntryDataPosition(start + at);
+                if (zipDataPosition >= 0) {
+                    return zipDataPosition;
                 }
             }
-            if (gzip < count) {
-                return start + gzip;
+            if (gzipIndex < count) {
+                return start + gzipIndex;
             }
             start += count;
         }
@@ -98,20 +102,20 @@ final class GzipScanner {
     }
 
     /** Returns the start of the data if a local header belongs to a large, deflated entry; otherwise -1. */
-    private long largeEntryData(long header) throws IOException {
+    private long largeEntryDataPosition(long header) throws IOException {
         long data = header + ZIP_HEADER_BYTES + shortAt(header + 26) + shortAt(header + 28);
         if (shortAt(header + 8) != ZIP_DEFLATED || data + ZIP_ENTRY_BYTES_MIN > sizeBytes) {
             return -1;
         }
-        if ((shortAt(header + 6) & ZIP_SIZE_FOLLOWS) == 0) {
+        if ((shortAt(header + 6) & ZIP_DATA_DESCRIPTOR_FLAG) == 0) {
             // The upper half of the compressed size is nonzero from 64 KiB on.
             return shortAt(header + 20) > 0 ? data : -1;
         }
         // The size is unknown, so the entry is small if a data descriptor (PK 7 8) follows soon.
-        for (int done = 0; done + probe.length <= ZIP_ENTRY_BYTES_MIN; done += probe.length - 3) {
-            workLeft -= probe.length / 16;
-            input.read(data + done, probe, 0, probe.length);
-            if (findZipRecord(probe, 0, probe.length - 3, 7) < probe.length - 3) {
+        for (int done = 0; done + lookahead.length <= ZIP_ENTRY_BYTES_MIN; done += lookahead.length - 3) {
+            workLeft -= lookahead.length / 16;
+            input.read(data + done, lookahead, 0, lookahead.length);
+            if (findZipRecord(lookahead, 0, lookahead.length - 3, 7) < lookahead.length - 3) {
                 return -1;
             }
         }
@@ -124,9 +128,9 @@ final class GzipScanner {
 
     /** Starts the member at the position that {@link #findMember} has just returned. */
     void openMember(long position) throws IOException {
-        boolean isZip = position == zipData;
+        boolean isZip = position == zipDataPosition;
         int flags = isZip ? 0 : input.get(position + 3);
-        long at = position + (isZip ? 0 : FIXED_HEADER_BYTES);
+        long at = position + (isZip ? 0 : GZIP_FIXED_HEADER_BYTES);
         // Skip the optional fields: FEXTRA (4), FNAME (8), FCOMMENT (16) and FHCRC (2).
         if ((flags & 4) != 0) {
             at += 2 + (input.get(at) & 255) + ((input.get(at + 1) & 255) << 8);
@@ -151,7 +155,7 @@ final class GzipScanner {
         long startBit = tokeniser.bitPosition();
         try {
             Tokeniser.Block block = tokeniser.nextBlock();
-            ended = tokeniser.wasLastBlock();
+            ended = tokeniser.wasFinalBlockOfStream();
             endBit = block.endBit();
             tokenEnd = block.tokenEnd();
             memberBlockCount++;
@@ -186,7 +190,7 @@ final class GzipScanner {
     }
 
     private long skipZeroTerminated(long from) throws IOException {
-        long limit = Math.min(sizeBytes, from + TEXT_BYTES_MAX);
+        long limit = Math.min(sizeBytes, from + HEADER_STRING_BYTES_MAX);
         long at = from;
         while (at < limit && input.get(at) != 0) {
             at++;

@@ -43,17 +43,17 @@ final class HashIndex {
      * Returns a position at which the content probably has the same {@link #KEY_BYTES} bytes as {@code bytes} at {@code
      * offset}, or a negative number.
      */
-    long find(byte[] bytes, int at) {
-        long hash = hash(bytes, at);
-        int number = slots[slot(hash)] ^ checkBits(hash);
-        return number >>> SLOT_BITS_MAX == 0 ? (number - 1L) * strideBytes : -1;
+    long find(byte[] bytes, int offset) {
+        long hash = hash(bytes, offset);
+        int ordinal = slots[slot(hash)] ^ checkBits(hash);
+        return ordinal >>> SLOT_BITS_MAX == 0 ? (ordinal - 1L) * strideBytes : -1;
     }
 
-    private void add(byte[] bytes, int count, int firstNumber) {
-        int number = firstNumber;
-        for (int at = 0; at + KEY_BYTES <= count; at += strideBytes) {
-            long hash = hash(bytes, at);
-            slots[slot(hash)] = checkBits(hash) | number++;
+    private void add(byte[] bytes, int count, int firstOrdinal) {
+        int ordinal = firstOrdinal;
+        for (int offset = 0; offset + KEY_BYTES <= count; offset += strideBytes) {
+            long hash = hash(bytes, offset);
+            slots[slot(hash)] = checkBits(hash) | ordinal++;
         }
     }
 
@@ -65,10 +65,10 @@ final class HashIndex {
         return (int) (hash >>> 32) & -SLOTS_MAX;
     }
 
-    private static long hash(byte[] bytes, int at) {
+    private static long hash(byte[] bytes, int offset) {
         long hash = 0;
         for (int i = 0; i < KEY_BYTES; i += 8) {
-            hash = (hash + Words.get(bytes, at + i)) * Words.HASH_MULTIPLIER;
+            hash = (hash + Words.get(bytes, offset + i)) * Words.HASH_MULTIPLIER;
             hash ^= hash >>> 32;
         }
         return hash * Words.HASH_MULTIPLIER;

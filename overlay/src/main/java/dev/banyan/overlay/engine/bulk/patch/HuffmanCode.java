@@ -20,11 +20,12 @@ final class HuffmanCode {
     final int[] encoding = new int[SYMBOLS_MAX];
 
     private final int[] decodingTable;
-    private final int[] counts = new int[LENGTH_MAX + 1];
-    private final int[] firstCodes = new int[LENGTH_MAX + 1];
-    private final int[] firstRanks = new int[LENGTH_MAX + 1];
+    private final int[] countByLength = new int[LENGTH_MAX + 1];
+    private final int[] firstCodeByLength = new int[LENGTH_MAX + 1];
+    private final int[] firstRankByLength = new int[LENGTH_MAX + 1];
     /** The symbols in the order of their codes. A symbol's index here is its rank. */
     private final int[] symbolsByRank = new int[SYMBOLS_MAX];
+
     private final int tableBits;
     private boolean decodingBuilt;
 
@@ -39,19 +40,19 @@ final class HuffmanCode {
 
     void setCodeLengths(byte[] lengths, int from, int count) throws DeflateException {
         decodingBuilt = false;
-        Arrays.fill(counts, 0);
+        Arrays.fill(countByLength, 0);
         Arrays.fill(encoding, ABSENT);
         for (int symbol = 0; symbol < count; symbol++) {
-            counts[lengths[from + symbol]]++;
+            countByLength[lengths[from + symbol]]++;
         }
         int code = 0;
         int rank = 0;
         for (int length = 1; length <= LENGTH_MAX; length++) {
-            firstCodes[length] = code;
-            firstRanks[length] = rank;
-            rank += counts[length];
-            code = 2 * (code + counts[length]);
-            counts[length] = 0;
+            firstCodeByLength[length] = code;
+            firstRankByLength[length] = rank;
+            rank += countByLength[length];
+            code = 2 * (code + countByLength[length]);
+            countByLength[length] = 0;
         }
         if (code > 2 << LENGTH_MAX) {
             throw new DeflateException("oversubscribed Huffman code");
@@ -63,9 +64,9 @@ final class HuffmanCode {
 
     private void add(int symbol, int length) {
         if (length > 0) {
-            int index = counts[length]++;
-            symbolsByRank[firstRanks[length] + index] = symbol;
-            encoding[symbol] = ((Integer.reverse(firstCodes[length] + index) >>> (32 - length)) << 8) | length;
+            int index = countByLength[length]++;
+            symbolsByRank[firstRankByLength[length] + index] = symbol;
+            encoding[symbol] = ((Integer.reverse(firstCodeByLength[length] + index) >>> (32 - length)) << 8) | length;
         }
     }
 
@@ -79,18 +80,18 @@ final class HuffmanCode {
         if (!decodingBuilt) {
             decodingTable[0] = 0;
             for (int length = 1; length <= tableBits; length++) {
-                growDecoding(length);
+                extendDecodingTable(length);
             }
             decodingBuilt = true;
         }
         return decodingTable;
     }
 
-    private void growDecoding(int length) {
+    private void extendDecodingTable(int length) {
         int half = 1 << (length - 1);
         System.arraycopy(decodingTable, 0, decodingTable, half, half);
-        for (int index = 0; index < counts[length]; index++) {
-            int symbol = symbolsByRank[firstRanks[length] + index];
+        for (int index = 0; index < countByLength[length]; index++) {
+            int symbol = symbolsByRank[firstRankByLength[length] + index];
             int sign = symbol > 255 || symbol == PatchFormat.ESCAPE ? Integer.MIN_VALUE : 0;
             decodingTable[encoding[symbol] >>> 8] = sign | (symbol << 8) | length;
         }
@@ -100,9 +101,9 @@ final class HuffmanCode {
     int decodeLong(long bits) throws DeflateException {
         int reversed = Integer.reverse((int) bits);
         for (int length = tableBits + 1; length <= LENGTH_MAX; length++) {
-            int index = (reversed >>> (32 - length)) - firstCodes[length];
-            if (index >= 0 && index < counts[length]) {
-                return (symbolsByRank[firstRanks[length] + index] << 8) | length;
+            int index = (reversed >>> (32 - length)) - firstCodeByLength[length];
+            if (index >= 0 && index < countByLength[length]) {
+                return (symbolsByRank[firstRankByLength[length] + index] << 8) | length;
             }
         }
         throw new DeflateException("unassigned Huffman code");

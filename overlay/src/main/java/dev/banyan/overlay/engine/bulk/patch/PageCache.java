@@ -53,7 +53,7 @@ final class PageCache implements PatchInput {
     @Override
     public void read(long position, byte[] into, int from, int length) throws IOException {
         for (int done = 0; done < length; ) {
-            int offset = locate(position + done);
+            int offset = offsetAfterLoading(position + done);
             int count = Math.min(length - done, restOfPage(offset));
             System.arraycopy(data, offset, into, from + done, count);
             usedBytes += count;
@@ -62,7 +62,7 @@ final class PageCache implements PatchInput {
     }
 
     byte get(long position) throws IOException {
-        return data[locate(position)];
+        return data[offsetAfterLoading(position)];
     }
 
     /**
@@ -71,7 +71,7 @@ final class PageCache implements PatchInput {
      */
     int commonLength(long position, byte[] other, int from, int length) throws IOException {
         for (int done = 0; done < length; ) {
-            int offset = locate(position + done);
+            int offset = offsetAfterLoading(position + done);
             if (data[offset] != other[from + done]) {
                 return done;
             }
@@ -100,7 +100,7 @@ final class PageCache implements PatchInput {
         return PAGE_BYTES - (offset & (PAGE_BYTES - 1));
     }
 
-    private int locate(long position) throws IOException {
+    private int offsetAfterLoading(long position) throws IOException {
         int offset = (int) position & (data.length - 1);
         if (tags[offset >>> PAGE_BITS] != (position >>> PAGE_BITS) + 1) {
             load(position);

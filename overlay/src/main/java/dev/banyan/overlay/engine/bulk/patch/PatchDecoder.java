@@ -95,7 +95,7 @@ public final class PatchDecoder {
         for (long left = patch.readNumber(PatchFormat.PIECES, 1, Long.MAX_VALUE); left > 0; ) {
             int count = (int) Math.min(left, PatchFormat.WINDOW_BYTES);
             fillWindow(raw, 0, count);
-            target.bytes(window, 0, count);
+            target.writeBytes(window, 0, count);
             left -= count;
         }
     }
@@ -103,7 +103,7 @@ public final class PatchDecoder {
     private void restoreBlock() throws IOException {
         int headerBits = (int) patch.readNumber(PatchFormat.PIECES, 3, 8L * PatchFormat.BLOCK_HEADER_BYTES_MAX);
         byte[] header = new byte[(headerBits + 7) / 8];
-        patch.bytes(PatchFormat.BLOCK_HEADERS, header, 0, header.length);
+        patch.readBytes(PatchFormat.BLOCK_HEADERS, header, 0, header.length);
         target.startBlock(header, headerBits);
         int carried = 0;
         for (long left = patch.readNumber(PatchFormat.PIECES); left > 0; ) {
@@ -111,7 +111,7 @@ public final class PatchDecoder {
             int end = carried + count;
             fillWindow(tokens, carried, end);
             left -= count;
-            int used = target.tokens(window, left > 0 ? end - TOKEN_TAIL_BYTES : end);
+            int used = target.writeTokens(window, left > 0 ? end - TOKEN_TAIL_BYTES : end);
             if (used > end) {
                 throw new DeflateException("incomplete token");
             }
@@ -130,7 +130,7 @@ public final class PatchDecoder {
     private void fillWindow(Source source, int from, int end) throws IOException {
         for (int at = from; at < end; ) {
             int inserted = (int) patch.readNumber(PatchFormat.INSERTS, 0, end - at);
-            patch.bytes(PatchFormat.LITERALS, window, at, inserted);
+            patch.readBytes(PatchFormat.LITERALS, window, at, inserted);
             source.position += inserted;
             at += inserted;
             if (at < end) {
@@ -141,8 +141,9 @@ public final class PatchDecoder {
 
     /** Executes one copy instruction into the window, and returns its length. A stated length of 0 fills the room. */
     private int copy(Source source, int at, int room) throws IOException {
-        long stated = patch.readNumber(PatchFormat.COPIES);
-        int length = (int) ColumnReader.requireInRange(stated == 0 ? room : stated, PatchFormat.COPY_BYTES_MIN, room);
+        long statedLength = patch.readNumber(PatchFormat.COPIES);
+        int length = (int)
+                ColumnReader.requireInRange(statedLength == 0 ? room : statedLength, PatchFormat.COPY_BYTES_MIN, room);
         long move = patch.readNumber(PatchFormat.MOVES);
         // Bit 0 announces spans to tokenise; the other bits are the zigzag-encoded offset from source.position.
         if ((move & 1) != 0) {

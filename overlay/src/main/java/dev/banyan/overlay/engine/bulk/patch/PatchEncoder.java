@@ -5,7 +5,7 @@ import java.io.OutputStream;
 
 /** Computes the patch from which {@link PatchDecoder} restores a new version (the target) from the old version (the base). */
 public final class PatchEncoder {
-    private static final int SOURCE_CACHE_BYTES_MAX = 4 << 20;
+    private static final int BASE_CACHE_BYTES_MAX = 4 << 20;
     private static final int TARGET_CACHE_BYTES_MAX = 1 << 20;
 
     // The sizes of the hash indexes. At most two indexes exist at a time, with four bytes per slot.
@@ -34,7 +34,7 @@ public final class PatchEncoder {
     private final ColumnWriter patch;
     private final CopyFinder rawFinder;
     private CopyFinder tokenFinder;
-    private long copiedEndBit;
+    private long lastCopiedBlockEndBit;
 
     private PatchEncoder(
             PageCache base, PageCache target, TargetBlocks blocks, ScratchFile baseTokens, ColumnWriter patch) {
@@ -47,7 +47,7 @@ public final class PatchEncoder {
         unchangedBlocks = new UnchangedBlocks(base, target);
         spans = new BaseSpans(base, baseTokens, unchangedBlocks);
         rawFinder = new CopyFinder(base, OTHER_INDEX_SLOTS);
-        tokenFinder = finderIn(baseTokens, TOKEN_INDEX_SLOTS);
+        tokenFinder = newCopyFinder(baseTokens, TOKEN_INDEX_SLOTS);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class PatchEncoder {
                 TargetBlocks blocks = new TargetBlocks(scratch);
                 ColumnWriter columns = new ColumnWriter(patch, bytesMax)) {
             PatchEncoder encoder = new PatchEncoder(
-                    new PageCache(base, Math.min(base.sizeBytes(), SOURCE_CACHE_BYTES_MAX), baseSpill),
+                    new PageCache(base, Math.min(base.sizeBytes(), BASE_CACHE_BYTES_MAX), baseSpill),
                     new PageCache(target, Math.min(target.sizeBytes(), TARGET_CACHE_BYTES_MAX), targetSpill),
                     blocks,
                     baseTokens,
@@ -79,9 +79,9 @@ public final class PatchEncoder {
         }
     }
 
-    private static CopyFinder finderIn(ScratchFile tokens, int indexSlots) {
+    private static CopyFinder newCopyFinder(ScratchFile tokens, int indexSlots) {
         return new CopyFinder(
-                new PageCache(tokens, Math.min(tokens.sizeBytes(), SOURCE_CACHE_BYTES_MAX), null), indexSlots);
+                new PageCache(tokens, Math.min(tokens.sizeBytes(), BASE_CACHE_BYTES_MAX), null), indexSlots);
     }
 
     /**
@@ -97,8 +97,8 @@ public final class PatchEncoder {
             return 0;
         }
         while (true) {
-            boolean omitted = spans.tokeniseMembers(unchanged, finderIn(blocks.tokens, OTHER_INDEX_SLOTS));
-            tokenFinder = finderIn(baseTokens, TOKEN_INDEX_SLOTS);
+            boolean omitted = spans.tokeniseMembers(unchanged, newCopyFinder(blocks.tokens, OTHER_INDEX_SLOTS));
+            tokenFinder = newCopyFinder(baseTokens, TOKEN_INDEX_SLOTS);
             double share = tokenFinder.estimateCopyableShare(blocks.tokens, 0, blocks.tokens.sizeBytes());
             if (!omitted || share >= SUFFICIENT_TOKEN_SHARE || blocks.compressedBytes() < BaseSpans.SAMPLE_BYTES) {
                 return share;
@@ -117,7 +117,7 @@ public final class PatchEncoder {
     }
 
     private boolean writePieces() throws IOException {
-        patch.header(base.sizeBytes(), target.sizeBytes());
+        patch.writeHeader(base.sizeBytes(), target.sizeBytes());
         long bit = 0;
         for (long i = 0; i < blocks.blockCount() && !patch.isOverLimit(); i++) {
             Tokeniser.Block block = blocks.get(i);
@@ -151,9 +151,9 @@ public final class PatchEncoder {
         long baseBit = unchangedBlocks.findInBase(block);
         if (baseBit >= 0) {
             patch.writeNumber(PatchFormat.PIECES, PatchFormat.BASE_BITS);
-            patch.writeNumber(PatchFormat.PIECES, PatchFormat.zigzag(baseBit - copiedEndBit));
+            patch.writeNumber(PatchFormat.PIECES, PatchFormat.zigzag(baseBit - lastCopiedBlockEndBit));
             patch.writeNumber(PatchFormat.PIECES, block.bitCount());
-            copiedEndBit = baseBit + block.bitCount();
+            lastCopiedBlockEndBit = baseBit + block.bitCount();
             return;
         }
         targetBits.seek(block.startBit());
@@ -163,35 +163,35 @@ public final class PatchEncoder {
         }
         patch.writeNumber(PatchFormat.PIECES, PatchFormat.BLOCK);
         patch.writeNumber(PatchFormat.PIECES, block.headerBits());
-        patch.bytes(PatchFormat.BLOCK_HEADERS, window, 0, count);
+        patch.writeBytes(PatchFormat.BLOCK_HEADERS, window, 0, count);
         writeContent(true, block.tokenStart(), block.tokenEnd());
     }
 
     /** Encodes a range of the target's tokens or raw bytes as insertions and copies from the base. */
-    private void writeContent(boolean tokens, long from, long to) throws IOException {
-        PatchInput content = tokens ? blocks.tokens : target;
-        CopyFinder finder = tokens ? tokenFinder : rawFinder;
+    private void writeContent(boolean isTokenised, long from, long to) throws IOException {
+        PatchInput content = isTokenised ? blocks.tokens : target;
+        CopyFinder finder = isTokenised ? tokenFinder : rawFinder;
         patch.writeNumber(PatchFormat.PIECES, to - from);
         for (long start = from; start < to && !patch.isOverLimit(); start += window.length) {
             int end = (int) Math.min(window.length, to - start);
             content.read(start, window, 0, end);
-            int done = finder.find(window, end, (insertFrom, at, length, position, move) -> {
-                boolean declares = tokens && !spans.isDeclared(position, length);
+            int encodedBytes = finder.find(window, end, (insertFrom, at, length, position, move) -> {
+                boolean declaresBaseSpan = isTokenised && !spans.isDeclared(position, length);
                 writeInsertion(insertFrom, at);
                 patch.writeNumber(PatchFormat.COPIES, at + length == end ? 0 : length);
-                patch.writeNumber(PatchFormat.MOVES, (PatchFormat.zigzag(move) << 1) | (declares ? 1 : 0));
-                if (declares) {
+                patch.writeNumber(PatchFormat.MOVES, (PatchFormat.zigzag(move) << 1) | (declaresBaseSpan ? 1 : 0));
+                if (declaresBaseSpan) {
                     spans.declare(position, length, patch);
                 }
             });
-            if (done < end) {
-                writeInsertion(done, end);
+            if (encodedBytes < end) {
+                writeInsertion(encodedBytes, end);
             }
         }
     }
 
     private void writeInsertion(int from, int to) throws IOException {
         patch.writeNumber(PatchFormat.INSERTS, to - from);
-        patch.bytes(PatchFormat.LITERALS, window, from, to - from);
+        patch.writeBytes(PatchFormat.LITERALS, window, from, to - from);
     }
 }

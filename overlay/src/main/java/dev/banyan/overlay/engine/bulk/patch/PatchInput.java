@@ -10,5 +10,5 @@ public interface PatchInput {
     long sizeBytes();
 
     /** Reads exactly {@code length} bytes at {@code position}. An exception ends the encoding or decoding. */
-    void read(long position, byte[] into, int from, int length) throws IOException;
+    void read(long position, byte[] into, int offset, int length) throws IOException;
 }

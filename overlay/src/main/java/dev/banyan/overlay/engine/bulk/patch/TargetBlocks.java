@@ -26,7 +26,7 @@ final class TargetBlocks implements Closeable {
 
     final ScratchFile tokens;
     private final ScratchFile blockRecords;
-    private final byte[] record = new byte[RECORD_BYTES];
+    private final byte[] recordBuffer = new byte[RECORD_BYTES];
     private long compressedBytes;
 
     TargetBlocks(ScratchSpace scratch) {
@@ -59,8 +59,8 @@ final class TargetBlocks implements Closeable {
     }
 
     Tokeniser.Block get(long index) throws IOException {
-        blockRecords.read(index * RECORD_BYTES, record, 0, RECORD_BYTES);
-        ByteBuffer fields = ByteBuffer.wrap(record);
+        blockRecords.read(index * RECORD_BYTES, recordBuffer, 0, RECORD_BYTES);
+        ByteBuffer fields = ByteBuffer.wrap(recordBuffer);
         return new Tokeniser.Block(
                 fields.getLong(), fields.getLong(), fields.getInt(), fields.getLong(), fields.getLong());
     }
@@ -104,13 +104,13 @@ final class TargetBlocks implements Closeable {
         long recordsStart = blockRecords.sizeBytes();
         scanner.openMember(at);
         for (Tokeniser.Block block = scanner.nextBlock(); block != null; block = scanner.nextBlock()) {
-            ByteBuffer.wrap(record)
+            ByteBuffer.wrap(recordBuffer)
                     .putLong(block.startBit())
                     .putLong(block.endBit())
                     .putInt(block.headerBits())
                     .putLong(block.tokenStart())
                     .putLong(block.tokenEnd());
-            blockRecords.write(blockRecords.sizeBytes(), record, RECORD_BYTES);
+            blockRecords.write(blockRecords.sizeBytes(), recordBuffer, RECORD_BYTES);
         }
         boolean tiny = scanner.end() - at < GzipScanner.MEMBER_BYTES_MIN;
         if (tiny || scanner.end() <= unchangedEnd) {

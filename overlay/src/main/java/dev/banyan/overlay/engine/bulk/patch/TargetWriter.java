@@ -31,14 +31,14 @@ final class TargetWriter {
     private long remainingBytes;
     private int bufferedBytes;
     private long pendingWord;
-    private int pendingBits;
+    private int pendingBitCount;
 
     TargetWriter(OutputStream out, long targetBytes) {
         this.out = out;
         remainingBytes = targetBytes;
     }
 
-    void bytes(byte[] bytes, int from, int length) throws IOException {
+    void writeBytes(byte[] bytes, int from, int length) throws IOException {
         checkAligned();
         for (int done = 0; done < length; ) {
             flushIfFull();
@@ -50,30 +50,30 @@ final class TargetWriter {
     }
 
     void copyBits(BitReader in, long count) throws IOException {
-        for (long left = count; left > 0; left -= BitReader.WORD_BITS) {
-            int step = (int) Math.min(left, BitReader.WORD_BITS);
+        for (long left = count; left > 0; left -= BitReader.TAKE_BITS_MAX) {
+            int step = (int) Math.min(left, BitReader.TAKE_BITS_MAX);
             writeBits(in.takeLong(step), step);
         }
     }
 
     /** Fills the remaining bits of the current byte with {@code value}. */
     void pad(long value) throws IOException {
-        if (pendingBits == 0 || value >>> (8 - pendingBits) != 0) {
+        if (pendingBitCount == 0 || value >>> (8 - pendingBitCount) != 0) {
             throw new PatchException("the patch has invalid padding");
         }
-        writeBits(value, 8 - pendingBits);
+        writeBits(value, 8 - pendingBitCount);
     }
 
     void startBlock(byte[] headerBytes, int headerBits) throws IOException {
         BitReader in = new BitReader(new ArrayInput(headerBytes), headerBytes.length);
         header.read(in);
         // A stored block's 3 header bits are followed by padding to a whole byte, and 32 bits of length fields.
-        if (headerBits != in.position() + (header.isStored() ? (-(pendingBits + 3) & 7) + 32 : 0)) {
+        if (headerBits != in.position() + (header.isStored() ? (-(pendingBitCount + 3) & 7) + 32 : 0)) {
             throw new DeflateException("wrong header length");
         }
         in.seek(0);
         copyBits(in, headerBits);
-        System.arraycopy(header.symbols.encoding, 0, plainLiterals, 0, plainLiterals.length);
+        System.arraycopy(header.literalLengthCode.encoding, 0, plainLiterals, 0, plainLiterals.length);
         plainLiterals[PatchFormat.ESCAPE] = HuffmanCode.ABSENT;
     }
 
@@ -81,19 +81,19 @@ final class TargetWriter {
      * Writes the tokens that start before {@code end}, and returns the index after the last of these tokens. The array
      * must extend three bytes beyond {@code end}.
      */
-    int tokens(byte[] tokens, int end) throws IOException {
+    int writeTokens(byte[] tokens, int end) throws IOException {
         int at = 0;
         while (at < end) {
             flushIfFull();
             int limit = Math.min(end, at + STEP_BYTES);
-            at = header.isStored() ? unescape(tokens, at, limit) : encode(tokens, at, limit);
+            at = header.isStored() ? copyStoredTokens(tokens, at, limit) : encode(tokens, at, limit);
         }
         return at;
     }
 
     void endBlock() throws IOException {
         if (!header.isStored()) {
-            int entry = header.symbols.encoding[BlockHeader.END_OF_BLOCK];
+            int entry = header.literalLengthCode.encoding[BlockHeader.END_OF_BLOCK];
             if (entry == HuffmanCode.ABSENT) {
                 throw new DeflateException("no code for the end of the block");
             }
@@ -110,19 +110,19 @@ final class TargetWriter {
     }
 
     private void checkAligned() throws PatchException {
-        if (pendingBits != 0) {
+        if (pendingBitCount != 0) {
             throw new PatchException("the patch leaves a byte incomplete");
         }
     }
 
     private void writeBits(long value, int count) throws IOException {
         flushIfFull();
-        pendingWord |= value << pendingBits;
-        pendingBits += count;
+        pendingWord |= value << pendingBitCount;
+        pendingBitCount += count;
         Words.put(buffer, bufferedBytes, pendingWord);
-        bufferedBytes += pendingBits >>> 3;
-        pendingWord >>>= pendingBits & ~7;
-        pendingBits &= 7;
+        bufferedBytes += pendingBitCount >>> 3;
+        pendingWord >>>= pendingBitCount & ~7;
+        pendingBitCount &= 7;
     }
 
     private void flushIfFull() throws IOException {
@@ -140,7 +140,7 @@ final class TargetWriter {
         bufferedBytes = 0;
     }
 
-    private int unescape(byte[] tokens, int from, int end) throws DeflateException {
+    private int copyStoredTokens(byte[] tokens, int from, int end) throws DeflateException {
         int escape = Words.indexOf(tokens, from, end, PatchFormat.ESCAPE);
         System.arraycopy(tokens, from, buffer, bufferedBytes, escape - from);
         bufferedBytes += escape - from;
@@ -159,44 +159,46 @@ final class TargetWriter {
         int[] literals = plainLiterals;
         byte[] output = buffer;
         long word = pendingWord;
-        int count = pendingBits;
-        int to = bufferedBytes;
+        int bitCount = pendingBitCount;
+        int outputIndex = bufferedBytes;
         int at = from;
         while (at < end) {
             int entry = literals[tokens[at] & 255];
             if (entry != HuffmanCode.ABSENT) {
                 // Encode up to three literals at a time; three codes of 15 bits always fit into the word.
-                word |= (long) (entry >>> 8) << count;
-                count += entry & 255;
+                word |= (long) (entry >>> 8) << bitCount;
+                bitCount += entry & 255;
                 entry = literals[tokens[++at] & 255];
                 if (entry != HuffmanCode.ABSENT && at + 1 < end) {
-                    word |= (long) (entry >>> 8) << count;
-                    count += entry & 255;
+                    word |= (long) (entry >>> 8) << bitCount;
+                    bitCount += entry & 255;
                     entry = literals[tokens[++at] & 255];
                     if (entry != HuffmanCode.ABSENT) {
-                        word |= (long) (entry >>> 8) << count;
-                        count += entry & 255;
+                        word |= (long) (entry >>> 8) << bitCount;
+                        bitCount += entry & 255;
                         at++;
                     }
                 }
             } else {
-                boolean literal = tokens[at + 1] == (byte) PatchFormat.ESCAPED_LITERAL;
-                long code = literal ? header.symbols.encoding[PatchFormat.ESCAPE] : encodeMatch(tokens, at);
-                word |= (code >>> 8) << count;
-                count += (int) code & 255;
-                if (count >= HuffmanCode.ABSENT || tokens[at] != (byte) PatchFormat.ESCAPE) {
+                boolean isEscapedLiteral = tokens[at + 1] == (byte) PatchFormat.ESCAPED_LITERAL;
+                long code = isEscapedLiteral
+                        ? header.literalLengthCode.encoding[PatchFormat.ESCAPE]
+                        : encodeMatch(tokens, at);
+                word |= (code >>> 8) << bitCount;
+                bitCount += (int) code & 255;
+                if (bitCount >= HuffmanCode.ABSENT || tokens[at] != (byte) PatchFormat.ESCAPE) {
                     throw new DeflateException("a token has no Huffman code");
                 }
-                at += literal ? 2 : 4;
+                at += isEscapedLiteral ? 2 : 4;
             }
-            Words.put(output, to, word);
-            to += count >>> 3;
-            word >>>= count & ~7;
-            count &= 7;
+            Words.put(output, outputIndex, word);
+            outputIndex += bitCount >>> 3;
+            word >>>= bitCount & ~7;
+            bitCount &= 7;
         }
         pendingWord = word;
-        pendingBits = count;
-        bufferedBytes = to;
+        pendingBitCount = bitCount;
+        bufferedBytes = outputIndex;
         return at;
     }
 
@@ -205,15 +207,15 @@ final class TargetWriter {
         int distance = ((tokens[at + 1] & 255) << 8) | (tokens[at + 2] & 255);
         int length = tokens[at + 3] & 255;
         int symbol = MatchCodes.LENGTH_SYMBOL[length];
-        int entry = header.symbols.encoding[symbol];
-        int count = entry & 255;
-        long code = (entry >>> 8) | ((long) (length - MatchCodes.LENGTH_BASE[symbol]) << count);
-        count += MatchCodes.LENGTH_EXTRA_BITS[symbol];
+        int entry = header.literalLengthCode.encoding[symbol];
+        int bitCount = entry & 255;
+        long code = (entry >>> 8) | ((long) (length - MatchCodes.LENGTH_BASE[symbol]) << bitCount);
+        bitCount += MatchCodes.LENGTH_EXTRA_BITS[symbol];
         int extraBits = 30 - Integer.numberOfLeadingZeros(distance | 2);
-        entry = header.distances.encoding[2 * extraBits + (distance >>> extraBits)];
-        code |= (long) (entry >>> 8) << count;
-        count += entry & 255;
-        code |= (long) (distance & ((1 << extraBits) - 1)) << count;
-        return (code << 8) | (count + extraBits);
+        entry = header.distanceCode.encoding[2 * extraBits + (distance >>> extraBits)];
+        code |= (long) (entry >>> 8) << bitCount;
+        bitCount += entry & 255;
+        code |= (long) (distance & ((1 << extraBits) - 1)) << bitCount;
+        return (code << 8) | (bitCount + extraBits);
     }
 }

@@ -16,7 +16,7 @@ final class Tokeniser {
     }
 
     private static final int BUFFER_BYTES = 1 << 17;
-    private static final int INPUT_BYTES = 1 << 13;
+    private static final int INPUT_BUFFER_BYTES = 1 << 13;
 
     /**
      * The number of compressed bits that are decoded in one step, which is one call of {@link #decode}. The steps are
@@ -33,21 +33,21 @@ final class Tokeniser {
     private final byte[] buffer = new byte[BUFFER_BYTES + 2 * STEP_BITS + 32];
 
     private final BitReader in;
-    private final ScratchFile tokens;
+    private final ScratchFile tokenFile;
     private final long tokenBytesMax;
-    private long bufferStart;
+    private long bufferFilePosition;
     private int bufferedBytes;
 
-    Tokeniser(PatchInput input, ScratchFile tokens) {
-        this.tokens = tokens;
-        in = new BitReader(input, INPUT_BYTES);
+    Tokeniser(PatchInput input, ScratchFile tokenFile) {
+        this.tokenFile = tokenFile;
+        in = new BitReader(input, INPUT_BUFFER_BYTES);
         tokenBytesMax = PatchFormat.tokenBytesMax(input.sizeBytes());
     }
 
     /** Sets where the next block starts and where its tokens go. Unflushed tokens are discarded. */
     void seek(long bitPosition, long tokenPosition) {
         in.seek(bitPosition);
-        bufferStart = tokenPosition;
+        bufferFilePosition = tokenPosition;
         bufferedBytes = 0;
     }
 
@@ -56,10 +56,10 @@ final class Tokeniser {
     }
 
     long tokenPosition() {
-        return bufferStart + bufferedBytes;
+        return bufferFilePosition + bufferedBytes;
     }
 
-    boolean wasLastBlock() {
+    boolean wasFinalBlockOfStream() {
         return header.isLast();
     }
 
@@ -70,10 +70,11 @@ final class Tokeniser {
         int storedBytes = header.isStored() ? readStoredLength() : 0;
         int headerBits = (int) (in.position() - startBit);
         while (storedBytes > 0) {
-            storedBytes -= copyStored(storedBytes, prepareStep());
+            storedBytes -= copyStoredAsLiterals(storedBytes, prepareStep());
         }
         for (boolean ended = header.isStored(); !ended; ) {
-            ended = decode(header.symbols.decodingTable(), header.distances.decodingTable(), prepareStep());
+            ended = decode(
+                    header.literalLengthCode.decodingTable(), header.distanceCode.decodingTable(), prepareStep());
         }
         in.checkWithinInput();
         checkTokenLimit();
@@ -81,8 +82,9 @@ final class Tokeniser {
     }
 
     void flush() throws IOException {
-        tokens.write(bufferStart, buffer, (int) Math.max(0, Math.min(bufferedBytes, tokenBytesMax - bufferStart)));
-        bufferStart += bufferedBytes;
+        tokenFile.write(bufferFilePosition, buffer, (int)
+                Math.max(0, Math.min(bufferedBytes, tokenBytesMax - bufferFilePosition)));
+        bufferFilePosition += bufferedBytes;
         bufferedBytes = 0;
     }
 
@@ -98,8 +100,8 @@ final class Tokeniser {
             checkTokenLimit();
             flush();
         }
-        int limit = in.fill();
-        return Math.min(limit, in.bit + STEP_BITS);
+        int limitBit = in.fill();
+        return Math.min(limitBit, in.bit + STEP_BITS);
     }
 
     /** Skips to a byte boundary, and reads and checks the length of a stored (uncompressed) block. */
@@ -112,19 +114,19 @@ final class Tokeniser {
         return length;
     }
 
-    private int copyStored(int bytesMax, int limit) {
+    private int copyStoredAsLiterals(int bytesMax, int limitBit) {
         int at = in.bit >>> 3;
-        int count = Math.min(bytesMax, (limit >>> 3) - at);
+        int count = Math.min(bytesMax, (limitBit >>> 3) - at);
         int end = at + count;
         while (at < end) {
-            int escape = Words.indexOf(in.buffer, at, end, PatchFormat.ESCAPE);
-            System.arraycopy(in.buffer, at, buffer, bufferedBytes, escape - at);
-            bufferedBytes += escape - at;
-            if (escape < end) {
+            int escapeAt = Words.indexOf(in.buffer, at, end, PatchFormat.ESCAPE);
+            System.arraycopy(in.buffer, at, buffer, bufferedBytes, escapeAt - at);
+            bufferedBytes += escapeAt - at;
+            if (escapeAt < end) {
                 buffer[bufferedBytes++] = (byte) PatchFormat.ESCAPE;
                 buffer[bufferedBytes++] = (byte) PatchFormat.ESCAPED_LITERAL;
             }
-            at = escape + 1;
+            at = escapeAt + 1;
         }
         in.bit = 8 * end;
         return count;
@@ -134,29 +136,29 @@ final class Tokeniser {
      * Decodes symbols up to the bit {@code limitBit}, and returns whether the block ended. The method is not split up,
      * so that the loop's state stays in registers.
      */
-    private boolean decode(int[] symbols, int[] distances, int limit) throws DeflateException {
+    private boolean decode(int[] symbols, int[] distances, int limitBit) throws DeflateException {
         byte[] source = in.buffer;
         byte[] out = buffer;
         int bit = in.bit;
         int at = bufferedBytes;
         boolean ended = false;
-        while (bit < limit) {
+        while (bit < limitBit) {
             long word = Words.get(source, bit >>> 3) >>> (bit & 7);
             int entry = symbols[(int) word & SYMBOL_MASK];
             if (entry > 0) {
                 // A positive entry is a literal that needs no escape. Its low six bits hold the code's length, and Java
                 // uses only those bits of a shift distance, so the loop can shift by the entry itself.
-                int left = BitReader.WORD_BITS / BlockHeader.SYMBOL_TABLE_BITS;
+                int literalsLeft = BitReader.TAKE_BITS_MAX / BlockHeader.SYMBOL_TABLE_BITS;
                 do {
                     out[at++] = (byte) (entry >>> 8);
                     bit += entry & 15;
                     word >>>= entry;
                     entry = symbols[(int) word & SYMBOL_MASK];
-                } while (--left > 0 && entry > 0);
+                } while (--literalsLeft > 0 && entry > 0);
                 continue;
             }
             if (entry == 0) {
-                entry = header.symbols.decodeLong(word);
+                entry = header.literalLengthCode.decodeLong(word);
             }
             bit += entry & 15;
             word >>>= entry;
@@ -180,7 +182,7 @@ final class Tokeniser {
             word >>>= lengthBits;
             entry = distances[(int) word & DISTANCE_MASK];
             if (entry == 0) {
-                entry = header.distances.decodeLong(word);
+                entry = header.distanceCode.decodeLong(word);
             }
             int distanceBits = MatchCodes.DISTANCE_EXTRA_BITS[entry >>> 8];
             int distance = MatchCodes.DISTANCE_BASE[entry >>> 8] + ((int) (word >>> entry) & ((1 << distanceBits) - 1));

@@ -8,7 +8,7 @@ import java.io.IOException;
  */
 final class UnchangedBlocks {
     private static final int HASH_SLOTS_MAX = 1 << 18;
-    private static final int BLOCK_BITS_MIN = 1024;
+    private static final int HASHED_BLOCK_BITS_MIN = 1024;
 
     private final long[] startBits;
     private final int[] hashes;
@@ -19,7 +19,7 @@ final class UnchangedBlocks {
     /** The bit position of the last matched block in the base, minus its position in the target. */
     private long baseOffsetBits;
 
-    private boolean foundPrevious;
+    private boolean lastBlockMatched;
 
     UnchangedBlocks(PatchInput base, PatchInput target) {
         this.base = new BitReader(base, 1024);
@@ -30,7 +30,7 @@ final class UnchangedBlocks {
     }
 
     void addBaseBlock(Tokeniser.Block block) throws IOException {
-        if (block.bitCount() >= BLOCK_BITS_MIN) {
+        if (block.bitCount() >= HASHED_BLOCK_BITS_MIN) {
             int hash = hash(base, block);
             hashes[hash & (hashes.length - 1)] = hash;
             startBits[hash & (hashes.length - 1)] = block.startBit();
@@ -40,17 +40,17 @@ final class UnchangedBlocks {
     /**
      * Returns the bit position at which the base has the same bits as the target's block, or -1 if none is found. The
      * search is not exhaustive: it tries the position that the previous block's match predicts, and then, for a block
-     * of at least {@link #BLOCK_BITS_MIN} bits, one candidate from a hash table.
+     * of at least {@link #HASHED_BLOCK_BITS_MIN} bits, one candidate from a hash table.
      */
     long findInBase(Tokeniser.Block block) throws IOException {
-        foundPrevious = foundPrevious && baseMatchesAt(block.startBit() + baseOffsetBits, block);
-        if (!foundPrevious && block.bitCount() >= BLOCK_BITS_MIN) {
+        lastBlockMatched = lastBlockMatched && baseMatchesAt(block.startBit() + baseOffsetBits, block);
+        if (!lastBlockMatched && block.bitCount() >= HASHED_BLOCK_BITS_MIN) {
             int hash = hash(target, block);
             int slot = hash & (hashes.length - 1);
             baseOffsetBits = startBits[slot] - block.startBit();
-            foundPrevious = hashes[slot] == hash && baseMatchesAt(startBits[slot], block);
+            lastBlockMatched = hashes[slot] == hash && baseMatchesAt(startBits[slot], block);
         }
-        return foundPrevious ? block.startBit() + baseOffsetBits : -1;
+        return lastBlockMatched ? block.startBit() + baseOffsetBits : -1;
     }
 
     private boolean baseMatchesAt(long startBit, Tokeniser.Block block) throws IOException {
@@ -59,8 +59,8 @@ final class UnchangedBlocks {
         }
         base.seek(startBit);
         target.seek(block.startBit());
-        for (long left = block.bitCount(); left > 0; left -= BitReader.WORD_BITS) {
-            int count = (int) Math.min(left, BitReader.WORD_BITS);
+        for (long left = block.bitCount(); left > 0; left -= BitReader.TAKE_BITS_MAX) {
+            int count = (int) Math.min(left, BitReader.TAKE_BITS_MAX);
             if (base.takeLong(count) != target.takeLong(count)) {
                 return false;
             }
@@ -69,7 +69,7 @@ final class UnchangedBlocks {
     }
 
     private static int hash(BitReader in, Tokeniser.Block block) throws IOException {
-        in.seek(block.endBit() - BitReader.WORD_BITS);
-        return (int) (((in.takeLong(BitReader.WORD_BITS) + block.bitCount()) * Words.HASH_MULTIPLIER) >>> 32);
+        in.seek(block.endBit() - BitReader.TAKE_BITS_MAX);
+        return (int) (((in.takeLong(BitReader.TAKE_BITS_MAX) + block.bitCount()) * Words.HASH_MULTIPLIER) >>> 32);
     }
 }

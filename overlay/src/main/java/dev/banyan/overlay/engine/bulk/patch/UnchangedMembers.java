@@ -24,12 +24,12 @@ final class UnchangedMembers {
     private final byte[] buffer = new byte[1 << 12];
     private final PageCache base;
     private final PageCache target;
-    private long comparedBytesLeft;
+    private long comparisonBudgetBytes;
 
     UnchangedMembers(PageCache base, PageCache target) {
         this.base = base;
         this.target = target;
-        comparedBytesLeft = 2L * MEMBERS_PER_HASH_MAX * target.sizeBytes();
+        comparisonBudgetBytes = 2L * MEMBERS_PER_HASH_MAX * target.sizeBytes();
     }
 
     /**
@@ -81,11 +81,11 @@ final class UnchangedMembers {
     private long commonLength(long baseStart, long targetStart) throws IOException {
         long limit = Math.min(base.sizeBytes() - baseStart, target.sizeBytes() - targetStart);
         long length = 0;
-        while (length < limit && comparedBytesLeft > 0) {
+        while (length < limit && comparisonBudgetBytes > 0) {
             int count = (int) Math.min(buffer.length, limit - length);
             target.read(targetStart + length, buffer, 0, count);
             int equal = base.commonLength(baseStart + length, buffer, 0, count);
-            comparedBytesLeft -= count;
+            comparisonBudgetBytes -= count;
             length += equal;
             if (equal < count) {
                 break;

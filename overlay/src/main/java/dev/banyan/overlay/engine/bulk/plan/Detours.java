@@ -109,7 +109,7 @@ final class Detours {
     }
 
     /** Repairs the plan, and returns the given seats in their order, followed by the extra relays. */
-    List<Seat> seats() {
+    List<Seat> repair() {
         // Repeat until no extra relay is added, because a new relay also needs a parent in the stripes repaired
         // earlier.
         for (int before = 0; before < vertices.size(); ) {
@@ -118,12 +118,12 @@ final class Detours {
                 repairStripe(stripe);
             }
         }
-        Map<Integer, Set<Integer>> dials = new TreeMap<>();
+        Map<Integer, Set<Integer>> childrenToDial = new TreeMap<>();
         for (Vertex vertex : vertices) {
             for (int parent : vertex.parents) {
                 if (parent != StripePlan.NO_PARENT
                         && reachability.mustParentDial(vertices.get(parent).node(), vertex.node())) {
-                    dials.computeIfAbsent(parent, _ -> new TreeSet<>()).add(vertex.index);
+                    childrenToDial.computeIfAbsent(parent, _ -> new TreeSet<>()).add(vertex.index);
                 }
             }
         }
@@ -133,7 +133,7 @@ final class Detours {
                         vertex.seat.dataAddress(),
                         Arrays.stream(vertex.parents).boxed().toList(),
                         vertex.seat.site(),
-                        Optional.ofNullable(dials.get(vertex.index)).map(List::copyOf)))
+                        Optional.ofNullable(childrenToDial.get(vertex.index)).map(List::copyOf)))
                 .toList();
     }
 
@@ -167,12 +167,12 @@ final class Detours {
     }
 
     private static void markSubtreeConnected(Vertex top) {
-        ArrayDeque<Vertex> open = new ArrayDeque<>(List.of(top));
-        while (!open.isEmpty()) {
-            Vertex vertex = open.remove();
+        ArrayDeque<Vertex> pending = new ArrayDeque<>(List.of(top));
+        while (!pending.isEmpty()) {
+            Vertex vertex = pending.remove();
             if (!vertex.reachesSource) {
                 vertex.reachesSource = true;
-                open.addAll(vertex.children);
+                pending.addAll(vertex.children);
             }
         }
     }
@@ -221,10 +221,10 @@ final class Detours {
      * </ol>
      */
     private Optional<NodeId> chooseParent(Vertex vertex, int stripe, List<NodeId> path, boolean followsTree) {
-        List<NodeId> connected = path.stream()
+        List<NodeId> connectable = path.stream()
                 .filter(node -> reachability.canConnect(node, vertex.node()))
                 .toList();
-        List<NodeId> candidates = followsTree ? connected : preferOtherSites(vertex, stripe, connected);
+        List<NodeId> candidates = followsTree ? connectable : preferOtherSites(vertex, stripe, connectable);
         if (candidates.isEmpty()) {
             return Optional.empty();
         }
@@ -250,13 +250,13 @@ final class Detours {
      */
     private List<NodeId> preferOtherSites(Vertex vertex, int stripe, List<NodeId> all) {
         int parent = vertex.parents[stripe];
-        boolean isEntry = reachability.crossesSites(source, vertex.node())
+        boolean entersSiteHere = reachability.crossesSites(source, vertex.node())
                 && (parent == StripePlan.NO_PARENT
                         || reachability.crossesSites(vertices.get(parent).node(), vertex.node()));
         List<NodeId> outside = all.stream()
                 .filter(node -> reachability.crossesSites(node, vertex.node()))
                 .toList();
-        return isEntry && !outside.isEmpty() ? outside : all;
+        return entersSiteHere && !outside.isEmpty() ? outside : all;
     }
 
     private Optional<NodeId> formerParent(NodeId node, int stripe) {

@@ -34,36 +34,36 @@ public final class ExtraRelays {
             NodeId source,
             SortedMap<NodeId, RosterMember> roster,
             @Nullable StripePlan current) {
-        TreeMap<NodeId, Integer> parents = new TreeMap<>();
-        int outboundOnly = 0;
-        int relays = 0;
+        TreeMap<NodeId, Integer> outboundOnlyChildrenByParent = new TreeMap<>();
+        int outboundOnlyCount = 0;
+        int relayCount = 0;
         for (RosterMember member : participants.values()) {
             if (member.id().equals(source)) {
                 continue;
             }
-            relays += member.member().slots() > 0 ? 1 : 0;
+            relayCount += member.member().slots() > 0 ? 1 : 0;
             if (!member.id().isDialable()) {
-                outboundOnly++;
-                member.parent().ifPresent(parent -> parents.merge(parent, 1, Integer::sum));
+                outboundOnlyCount++;
+                member.parent().ifPresent(parent -> outboundOnlyChildrenByParent.merge(parent, 1, Integer::sum));
             }
         }
-        int relaysMin = outboundOnly > 0 && !source.isDialable() ? 1 : 0;
-        int missing = Math.max(relaysMin, outboundOnly / RECIPIENTS_PER_RELAY) - relays;
-        if (missing <= 0) {
+        int relaysMin = outboundOnlyCount > 0 && !source.isDialable() ? 1 : 0;
+        int missingRelays = Math.max(relaysMin, outboundOnlyCount / RECIPIENTS_PER_RELAY) - relayCount;
+        if (missingRelays <= 0) {
             return;
         }
         LinkedHashSet<NodeId> candidates = new LinkedHashSet<>();
         if (current != null) {
             current.seats().forEach(seat -> candidates.add(seat.node()));
         }
-        parents.entrySet().stream()
+        outboundOnlyChildrenByParent.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .forEach(parent -> candidates.add(parent.getKey()));
         for (NodeId candidate : candidates) {
             RosterMember member = roster.get(candidate);
             boolean canRelay = member != null && member.member().slots() > 0;
-            if (missing > 0 && canRelay && participants.putIfAbsent(candidate, member) == null) {
-                missing--;
+            if (missingRelays > 0 && canRelay && participants.putIfAbsent(candidate, member) == null) {
+                missingRelays--;
             }
         }
     }

@@ -91,12 +91,12 @@ final class OutboundSeats {
     private SortedMap<NodeId, Integer> relays(
             List<Seat> planned, SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
         SortedMap<NodeId, Integer> relays = new TreeMap<>();
-        SortedMap<NodeId, Integer> atSource = new TreeMap<>();
+        SortedMap<NodeId, Integer> sourceOnly = new TreeMap<>();
         IntStream.range(0, planned.size()).forEach(seat -> {
             NodeId node = planned.get(seat).node();
             RosterMember member = roster.get(node);
             if (node.equals(source)) {
-                atSource.put(node, seat);
+                sourceOnly.put(node, seat);
             } else if (member != null && member.member().slots() > 0) {
                 relays.put(node, seat);
             }
@@ -104,7 +104,7 @@ final class OutboundSeats {
         if (!weak.containsAll(relays.keySet())) {
             relays.keySet().removeAll(weak);
         }
-        return relays.isEmpty() && source.isDialable() ? atSource : relays;
+        return relays.isEmpty() && source.isDialable() ? sourceOnly : relays;
     }
 
     /**
@@ -113,27 +113,29 @@ final class OutboundSeats {
      */
     private SortedMap<NodeId, NodeId> assignSoleRelays(List<RosterMember> recipients, Set<NodeId> relays) {
         SortedMap<NodeId, NodeId> assigned = new TreeMap<>();
-        int share = relays.isEmpty() ? 0 : recipients.size() / relays.size();
-        if (share == 0) {
+        int recipientsPerRelay = relays.isEmpty() ? 0 : recipients.size() / relays.size();
+        if (recipientsPerRelay == 0) {
             return assigned;
         }
-        TreeMap<NodeId, Integer> room = new TreeMap<>();
-        relays.forEach(relay -> room.put(relay, share));
-        recipients.forEach(m -> assignIfRoom(m.id(), Optional.ofNullable(soleRelays.get(m.id())), room, assigned));
-        recipients.forEach(m -> assignIfRoom(m.id(), m.parent(), room, assigned));
-        recipients.forEach(m -> assignIfRoom(m.id(), room.keySet().stream().findFirst(), room, assigned));
+        TreeMap<NodeId, Integer> freeSlotsByRelay = new TreeMap<>();
+        relays.forEach(relay -> freeSlotsByRelay.put(relay, recipientsPerRelay));
+        recipients.forEach(
+                m -> assignIfRoom(m.id(), Optional.ofNullable(soleRelays.get(m.id())), freeSlotsByRelay, assigned));
+        recipients.forEach(m -> assignIfRoom(m.id(), m.parent(), freeSlotsByRelay, assigned));
+        recipients.forEach(
+                m -> assignIfRoom(m.id(), freeSlotsByRelay.keySet().stream().findFirst(), freeSlotsByRelay, assigned));
         return assigned;
     }
 
     private static void assignIfRoom(
             NodeId recipient,
             Optional<NodeId> relay,
-            SortedMap<NodeId, Integer> room,
+            SortedMap<NodeId, Integer> freeSlotsByRelay,
             SortedMap<NodeId, NodeId> assigned) {
         if (relay.isPresent()
-                && room.containsKey(relay.get())
+                && freeSlotsByRelay.containsKey(relay.get())
                 && assigned.putIfAbsent(recipient, relay.get()) == null) {
-            room.computeIfPresent(relay.get(), (_, free) -> free > 1 ? free - 1 : null);
+            freeSlotsByRelay.computeIfPresent(relay.get(), (_, free) -> free > 1 ? free - 1 : null);
         }
     }
 

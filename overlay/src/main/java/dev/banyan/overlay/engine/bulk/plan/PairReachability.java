@@ -120,11 +120,11 @@ public final class PairReachability {
         if (dialler.parent().equals(Optional.of(to))) {
             return true;
         }
-        Presumptions scope = crossesSites(from, to) ? betweenSites : insideSites;
+        Presumptions presumptions = crossesSites(from, to) ? betweenSites : insideSites;
         return !isHiddenByNat(dialler, target)
                 && !failures.contains(new FailedDial(from, to))
-                && !scope.cannotAccept.contains(to)
-                && !scope.cannotDial.contains(from);
+                && !presumptions.cannotAccept.contains(to)
+                && !presumptions.cannotDial.contains(from);
     }
 
     /** Whether the target is behind NAT in another site than the dialler. */
@@ -181,20 +181,20 @@ public final class PairReachability {
 
     /** Returns the member and its ancestors, ending with the root. */
     private List<NodeId> ancestors(NodeId node) {
-        List<NodeId> line = new ArrayList<>();
+        List<NodeId> chain = new ArrayList<>();
         RosterMember at = roster.get(node);
-        while (at != null && line.size() < DEPTH_MAX && !line.contains(at.id())) {
-            line.add(at.id());
+        while (at != null && chain.size() < DEPTH_MAX && !chain.contains(at.id())) {
+            chain.add(at.id());
             if (at.parent().isEmpty()) {
-                return line;
+                return chain;
             }
             at = roster.get(at.parent().get());
         }
         roster.values().stream()
                 .filter(member -> member.parent().isEmpty())
                 .limit(1)
-                .forEach(root -> line.add(root.id()));
-        return line;
+                .forEach(root -> chain.add(root.id()));
+        return chain;
     }
 
     /**

@@ -67,11 +67,11 @@ public final class PlanJob implements Runnable {
         }
     }
 
-    private void extractRoutes(StripePlan made) {
+    private void extractRoutes(StripePlan newPlan) {
         Predicate<NodeId> recipients = isRecipient;
         if (recipients != null) {
             routes = RosterOrder.depthFirst(roster).stream()
-                    .map(member -> Route.of(made, member, recipients.test(member.id()), _ -> false))
+                    .map(member -> Route.of(newPlan, member, recipients.test(member.id()), _ -> false))
                     .toList();
         }
     }

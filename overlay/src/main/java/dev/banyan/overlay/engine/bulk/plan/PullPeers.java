@@ -30,14 +30,14 @@ final class PullPeers {
     private final Map<Site, List<Integer>> rings = new TreeMap<>();
 
     /** For each site, the seat indices of the recipients that only dial out. */
-    private final Map<Site, List<Integer>> outbound = new TreeMap<>();
+    private final Map<Site, List<Integer>> undialableSeats = new TreeMap<>();
 
     PullPeers(StripePlan plan) {
         this.plan = plan;
         for (int index = 0; index < plan.seats().size(); index++) {
             StripePlan.Seat seat = plan.seats().get(index);
             if (seat.parents().getFirst() != StripePlan.NO_PARENT) {
-                (seat.node().isDialable() ? rings : outbound)
+                (seat.node().isDialable() ? rings : undialableSeats)
                         .computeIfAbsent(seat.siteOrNone(), _ -> new ArrayList<>())
                         .add(index);
             }
@@ -48,8 +48,8 @@ final class PullPeers {
     List<Routing.Peer> of(NodeId member, Site site, TransferHeader header) {
         int seat = plan.seatOf(member).orElse(-1);
         List<Integer> ring = rings.getOrDefault(site, List.of());
-        List<Integer> sameKindSeats = member.isDialable() ? ring : outbound.getOrDefault(site, List.of());
-        int position = Collections.binarySearch(sameKindSeats, seat);
+        List<Integer> seatsOfOwnKind = member.isDialable() ? ring : undialableSeats.getOrDefault(site, List.of());
+        int position = Collections.binarySearch(seatsOfOwnKind, seat);
         Set<Integer> chosen = new TreeSet<>();
         if (position >= 0 && member.isDialable()) {
             addSuccessors(ring, position, chosen);
@@ -57,15 +57,15 @@ final class PullPeers {
             // Ring members accept a limited number of links, and may be far outnumbered by the members outside the
             // ring. Each outside member therefore dials fewer peers as the number of outside members grows.
             int count = Math.min(
-                    DIALLED_PEERS_MAX, 2 * DIALLED_PEERS_MAX * ring.size() / Math.max(1, sameKindSeats.size()));
+                    DIALLED_PEERS_MAX, 2 * DIALLED_PEERS_MAX * ring.size() / Math.max(1, seatsOfOwnKind.size()));
             for (int i = 0; i < count; i++) {
                 chosen.add(ring.get(Math.floorMod(member.digest() + i, ring.size())));
             }
         }
         // The members that dial the source are evenly spaced in their list of seats.
-        int sample = header.sourcePeerCount();
+        int sampleSize = header.sourcePeerCount();
         if (position >= 0
-                && (long) position * sample % sameKindSeats.size() < sample
+                && (long) position * sampleSize % seatsOfOwnKind.size() < sampleSize
                 && header.source().isDialable()) {
             plan.seatOf(header.source())
                     .filter(source -> plan.seats().get(source).siteOrNone().equals(site))
@@ -80,9 +80,9 @@ final class PullPeers {
 
     /** Chooses successors on the ring at geometrically growing distances, so that few hops connect any two members. */
     private static void addSuccessors(List<Integer> ring, int position, Set<Integer> chosen) {
-        int half = (2 * position < ring.size() ? ring.size() : ring.size() - 1) / 2;
+        int distanceMax = (2 * position < ring.size() ? ring.size() : ring.size() - 1) / 2;
         int distance = 0;
-        for (int i = 1; i <= DIALLED_PEERS_MAX && distance < half; i++) {
+        for (int i = 1; i <= DIALLED_PEERS_MAX && distance < distanceMax; i++) {
             distance = Math.max(distance + 1, (int) StrictMath.pow(ring.size() / 2.5, (double) i / DIALLED_PEERS_MAX));
             chosen.add(ring.get((position + distance) % ring.size()));
         }

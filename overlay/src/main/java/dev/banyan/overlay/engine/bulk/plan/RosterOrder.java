@@ -20,25 +20,25 @@ final class RosterOrder {
      */
     static List<RosterMember> depthFirst(SortedMap<NodeId, RosterMember> roster) {
         Map<NodeId, List<RosterMember>> children = new LinkedHashMap<>();
-        Set<NodeId> known = new LinkedHashSet<>(roster.keySet());
-        List<RosterMember> tops = new ArrayList<>();
+        Set<NodeId> rosterIds = new LinkedHashSet<>(roster.keySet());
+        List<RosterMember> startingPoints = new ArrayList<>();
         for (RosterMember member : roster.values()) {
             NodeId parent = member.parent().orElse(null);
-            if (parent != null && known.contains(parent)) {
+            if (parent != null && rosterIds.contains(parent)) {
                 children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(member);
             } else {
-                tops.add(member);
+                startingPoints.add(member);
             }
         }
         // Members report their parents at different times, so the roster can contain a cycle. No subtree includes the
         // members of a cycle, so append all members as further starting points.
-        tops.addAll(roster.values());
+        startingPoints.addAll(roster.values());
         Map<NodeId, RosterMember> visited = new LinkedHashMap<>();
-        ArrayDeque<RosterMember> open = new ArrayDeque<>(tops);
-        while (!open.isEmpty()) {
-            RosterMember member = open.removeFirst();
+        ArrayDeque<RosterMember> stack = new ArrayDeque<>(startingPoints);
+        while (!stack.isEmpty()) {
+            RosterMember member = stack.removeFirst();
             if (visited.putIfAbsent(member.id(), member) == null) {
-                children.getOrDefault(member.id(), List.of()).forEach(open::addFirst);
+                children.getOrDefault(member.id(), List.of()).forEach(stack::addFirst);
             }
         }
         return List.copyOf(visited.values());

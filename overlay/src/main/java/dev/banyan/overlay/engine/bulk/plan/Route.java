@@ -55,23 +55,23 @@ public record Route(
     /** Extracts a member's route. Members of the plan that are {@code gone} are skipped as candidates. */
     public static Route of(StripePlan plan, RosterMember member, boolean recipient, Predicate<NodeId> gone) {
         NodeId node = member.id();
-        Routing whole = Routing.of(plan, node, member.site());
+        Routing fullRouting = Routing.of(plan, node, member.site());
         Optional<Integer> seat = plan.seatOf(node);
         List<List<Peer>> candidates = new ArrayList<>();
         Set<NodeId> candidateIds = new LinkedHashSet<>();
         for (int stripe = 0; stripe < plan.stripeCount(); stripe++) {
             List<NodeId> found = new ArrayList<>();
-            Predicate<NodeId> lost = peer -> found.contains(peer) || gone.test(peer);
+            Predicate<NodeId> isExcluded = peer -> found.contains(peer) || gone.test(peer);
             for (int i = 0; i < CANDIDATES_MAX && found.size() == i; i++) {
                 Optional<NodeId> next = seat.isPresent()
-                        ? plan.parentOrBackup(seat.get(), stripe, lost)
-                        : plan.substitutes().upstreamForNewcomer(node, member.site(), stripe, lost);
+                        ? plan.parentOrBackup(seat.get(), stripe, isExcluded)
+                        : plan.substitutes().upstreamForNewcomer(node, member.site(), stripe, isExcluded);
                 next.ifPresent(found::add);
             }
             candidateIds.addAll(found);
             List<Peer> peers = new ArrayList<>(found.size());
             for (NodeId peer : found) {
-                peers.add(whole.peer(peer).orElseThrow());
+                peers.add(fullRouting.peer(peer).orElseThrow());
             }
             candidates.add(List.copyOf(peers));
         }
@@ -94,20 +94,20 @@ public record Route(
                 candidates,
                 children,
                 Optional.empty(),
-                reversals(whole, candidateIds));
+                reversals(fullRouting, candidateIds));
     }
 
-    private static Reversals reversals(Routing whole, Set<NodeId> upstreams) {
+    private static Reversals reversals(Routing fullRouting, Set<NodeId> candidateIds) {
         List<Peer> children = new ArrayList<>();
-        for (NodeId child : whole.dialledChildren()) {
+        for (NodeId child : fullRouting.dialledChildren()) {
             if (children.size() < CHILDREN_MAX) {
-                children.add(whole.peer(child).orElseThrow());
+                children.add(fullRouting.peer(child).orElseThrow());
             }
         }
         List<Peer> parents = new ArrayList<>();
-        for (NodeId parent : upstreams) {
-            if (whole.isDialledBy(parent)) {
-                parents.add(whole.peer(parent).orElseThrow());
+        for (NodeId parent : candidateIds) {
+            if (fullRouting.isDialledBy(parent)) {
+                parents.add(fullRouting.peer(parent).orElseThrow());
             }
         }
         return children.isEmpty() && parents.isEmpty() ? Reversals.NONE : new Reversals(children, parents);

@@ -59,12 +59,13 @@ public interface Routing {
 
             @Override
             public List<Optional<NodeId>> upstreams(Set<NodeId> lost) {
-                return seat.map(own -> plan.parentsOf(own, lost)).orElseGet(() -> plan.parentsOf(self, site, lost));
+                return seat.map(ownSeat -> plan.parentsOf(ownSeat, lost))
+                        .orElseGet(() -> plan.parentsOf(self, site, lost));
             }
 
             @Override
             public boolean isChild(NodeId peer) {
-                return seat.flatMap(own -> plan.seatOf(peer).filter(other -> plan.isParent(own, other)))
+                return seat.flatMap(ownSeat -> plan.seatOf(peer).filter(otherSeat -> plan.isParent(ownSeat, otherSeat)))
                         .isPresent();
             }
 
@@ -77,15 +78,15 @@ public interface Routing {
 
             @Override
             public List<NodeId> dialledChildren() {
-                return seat.flatMap(own -> plan.seats().get(own).dialledChildren()).orElse(List.of()).stream()
+                return seat.flatMap(ownSeat -> plan.seats().get(ownSeat).dialledChildren()).orElse(List.of()).stream()
                         .map(child -> plan.seats().get(child).node())
                         .toList();
             }
 
             @Override
             public boolean isDialledBy(NodeId peer) {
-                return seat.flatMap(own -> plan.seatOf(peer)
-                                .filter(other -> plan.seats().get(other).dials(own)))
+                return seat.flatMap(ownSeat -> plan.seatOf(peer)
+                                .filter(otherSeat -> plan.seats().get(otherSeat).dials(ownSeat)))
                         .isPresent();
             }
 
@@ -98,7 +99,7 @@ public interface Routing {
             public Optional<Peer> peer(NodeId node) {
                 return plan.seatOf(node)
                         .map(plan.seats()::get)
-                        .map(other -> new Peer(node, other.dataAddress(), other.site()));
+                        .map(otherSeat -> new Peer(node, otherSeat.dataAddress(), otherSeat.site()));
             }
         };
     }

@@ -107,28 +107,30 @@ final class SitePlanner {
                 return;
             }
             Map<String, Role> roles = new LinkedHashMap<>();
-            Map<String, List<List<String>>> exports = new LinkedHashMap<>();
+            Map<String, List<List<String>>> targetsOfPart = new LinkedHashMap<>();
             boolean hasHub = !parts.values().stream().allMatch(Unit::hasOnlySpokes);
             parts.forEach((key, part) -> {
                 Role role = part.role();
                 roles.put(key, hasHub && role != Role.SOURCE && part.hasOnlySpokes() ? Role.LEAF : role);
-                exports.put(key, noExports());
+                targetsOfPart.put(key, noExports());
             });
             partTrees.update(roles, exported);
             for (int stripe = 0; stripe < stripes; stripe++) {
                 for (String target : exported.get(stripe)) {
-                    Objects.requireNonNull(exports.get(partTrees.exporter(target, stripe)))
+                    Objects.requireNonNull(targetsOfPart.get(partTrees.exporter(target, stripe)))
                             .get(stripe)
                             .add(target);
                 }
                 for (String part : parts.keySet()) {
                     String parent = partTrees.parent(part, stripe);
                     if (parent != null) {
-                        Objects.requireNonNull(exports.get(parent)).get(stripe).add(part);
+                        Objects.requireNonNull(targetsOfPart.get(parent))
+                                .get(stripe)
+                                .add(part);
                     }
                 }
             }
-            exports.forEach((key, targets) -> partAt(key).plan(targets));
+            targetsOfPart.forEach((key, targets) -> partAt(key).plan(targets));
         }
 
         /** Returns the member of this unit that sends the stripe to the outside unit with the path {@code target}. */
@@ -201,10 +203,10 @@ final class SitePlanner {
         Map<NodeId, Integer> seatIndices = new LinkedHashMap<>();
         parents.keySet().forEach(node -> seatIndices.put(node, seatIndices.size()));
         List<Seat> seats = new ArrayList<>();
-        parents.forEach((node, ofStripes) -> {
+        parents.forEach((node, parentPerStripe) -> {
             Member member = Objects.requireNonNull(roster.get(node)).member();
             List<Integer> indices = new ArrayList<>();
-            for (NodeId parent : ofStripes) {
+            for (NodeId parent : parentPerStripe) {
                 boolean connects = parent != null && (parent.isDialable() || node.isDialable());
                 indices.add(connects ? seatIndices.getOrDefault(parent, StripePlan.NO_PARENT) : StripePlan.NO_PARENT);
             }
@@ -235,28 +237,28 @@ final class SitePlanner {
      * is never moved.
      */
     private SortedMap<Site, List<RosterMember>> bySite(SortedMap<NodeId, RosterMember> roster) {
-        Site home = Objects.requireNonNull(roster.get(source)).site();
-        SortedSet<Site> hostSites = new TreeSet<>();
-        Map<Site, Site> hosts = new LinkedHashMap<>();
+        Site sourceSite = Objects.requireNonNull(roster.get(source)).site();
+        SortedSet<Site> adoptingSites = new TreeSet<>();
+        Map<Site, Site> plannedSiteOf = new LinkedHashMap<>();
         for (RosterMember member : roster.values()) {
             if (canSend(member)) {
-                hosts.put(member.site(), member.site());
+                plannedSiteOf.put(member.site(), member.site());
                 if (!member.member().isBehindNat()) {
-                    hostSites.add(member.site());
+                    adoptingSites.add(member.site());
                 }
             }
         }
         SortedMap<Site, List<RosterMember>> sites = new TreeMap<>();
         for (RosterMember member : RosterOrder.depthFirst(roster)) {
-            Site host = member.id().equals(source)
-                    ? home
-                    : hosts.computeIfAbsent(
+            Site plannedSite = member.id().equals(source)
+                    ? sourceSite
+                    : plannedSiteOf.computeIfAbsent(
                             member.site(),
-                            site -> hostSites.stream()
+                            site -> adoptingSites.stream()
                                     .min(Comparator.comparingInt(site::distanceTo)
-                                            .thenComparingInt(home::distanceTo))
-                                    .orElse(home));
-            sites.computeIfAbsent(host, _ -> new ArrayList<>()).add(member);
+                                            .thenComparingInt(sourceSite::distanceTo))
+                                    .orElse(sourceSite));
+            sites.computeIfAbsent(plannedSite, _ -> new ArrayList<>()).add(member);
         }
         return sites;
     }
@@ -268,9 +270,9 @@ final class SitePlanner {
         }
         // Put the site's own blocks into a part named "", to separate the blocks of "eu" from subsites such as
         // "eu/west". The name cannot clash, because no level of a site path is empty.
-        Unit own = unit.part("");
-        own.spoke = spoke;
-        addBlocks(own, members, weak);
+        Unit siteUnit = unit.part("");
+        siteUnit.spoke = spoke;
+        addBlocks(siteUnit, members, weak);
     }
 
     /**
@@ -287,13 +289,13 @@ final class SitePlanner {
         addBlocks(branch, members, weak);
     }
 
-    private void addBlocks(Unit own, List<RosterMember> members, Set<NodeId> weak) {
+    private void addBlocks(Unit siteUnit, List<RosterMember> members, Set<NodeId> weak) {
         assignBlocks(members);
         Map<Integer, Unit> units = new TreeMap<>();
         for (RosterMember member : members) {
-            units.computeIfAbsent(blockOfMember.get(member.id()), block -> own.part(String.valueOf(block)))
+            units.computeIfAbsent(blockOfMember.get(member.id()), block -> siteUnit.part(String.valueOf(block)))
                     .members
-                    .put(member.id(), member.id().equals(own.gateway) ? Role.HOLDER : roleOf(member, weak));
+                    .put(member.id(), member.id().equals(siteUnit.gateway) ? Role.HOLDER : roleOf(member, weak));
         }
     }
 
@@ -303,21 +305,23 @@ final class SitePlanner {
      * instead. Thus every block has a member that can send, unless the whole list has none.
      */
     private void assignBlocks(List<RosterMember> members) {
-        NavigableMap<Integer, Integer> sizes = new TreeMap<>();
+        NavigableMap<Integer, Integer> sendersPerBlock = new TreeMap<>();
         for (RosterMember member : members) {
             Integer block = blockOfMember.get(member.id());
             if (block != null && canSend(member)) {
-                sizes.merge(block, 1, Integer::sum);
+                sendersPerBlock.merge(block, 1, Integer::sum);
             }
         }
-        int current = sizes.isEmpty() ? 0 : sizes.firstKey();
+        int current = sendersPerBlock.isEmpty() ? 0 : sendersPerBlock.firstKey();
         for (RosterMember member : members) {
             Integer block = blockOfMember.get(member.id());
-            if (block != null && sizes.containsKey(block)) {
+            if (block != null && sendersPerBlock.containsKey(block)) {
                 current = block;
             } else if (canSend(member)) {
-                current = sizes.getOrDefault(current, 0) < SENDERS_PER_BLOCK_MAX ? current : sizes.lastKey() + 1;
-                sizes.merge(current, 1, Integer::sum);
+                current = sendersPerBlock.getOrDefault(current, 0) < SENDERS_PER_BLOCK_MAX
+                        ? current
+                        : sendersPerBlock.lastKey() + 1;
+                sendersPerBlock.merge(current, 1, Integer::sum);
             }
             blockOfMember.put(member.id(), current);
         }

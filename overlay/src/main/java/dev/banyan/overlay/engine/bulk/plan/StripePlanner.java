@@ -150,7 +150,7 @@ public final class StripePlanner {
     }
 
     /** Sets which members can connect to which. Initially, every member that accepts connections is reachable by all. */
-    public void reachability(PairReachability known) {
+    public void setReachability(PairReachability known) {
         reachability = known;
     }
 
@@ -197,11 +197,11 @@ public final class StripePlanner {
                 && (roster.keySet().stream()
                                 .anyMatch(node -> reachability.isInFailedDial(node)
                                         && plan.seatOf(node).isEmpty())
-                        || (hasRestrictedMember(plan.seats())
+                        || (hasMemberWithLimitedConnectivity(plan.seats())
                                 && Detours.areNeeded(plan, header.source(), reachability)));
     }
 
-    private boolean hasRestrictedMember(List<StripePlan.Seat> seats) {
+    private boolean hasMemberWithLimitedConnectivity(List<StripePlan.Seat> seats) {
         return seats.stream().anyMatch(seat -> reachability.hasLimitedConnectivity(seat.node()));
     }
 
@@ -264,8 +264,8 @@ public final class StripePlanner {
         }
         // A plan with one stripe is replaced after any departure or join. Its tree is a chain, and a local repair that
         // gives a member two children halves the rate.
-        double least = planned.stripeCount() == 1 ? 0 : REPLAN_SHARE * planned.stripeCount() * (roster.size() - 1);
-        return affected > 0 && affected >= least;
+        double threshold = planned.stripeCount() == 1 ? 0 : REPLAN_SHARE * planned.stripeCount() * (roster.size() - 1);
+        return affected > 0 && affected >= threshold;
     }
 
     /** Computes a plan for the roster; empty if the roster lacks the source or contains no other member. */
@@ -273,14 +273,15 @@ public final class StripePlanner {
         if (roster.size() < 2 || !roster.containsKey(header.source())) {
             return Optional.empty();
         }
-        SortedMap<NodeId, RosterMember> others = outbound.withoutOutbound(roster);
-        Set<NodeId> weak = weakMembers.update(others);
+        SortedMap<NodeId, RosterMember> withoutOutbound = outbound.withoutOutbound(roster);
+        Set<NodeId> weak = weakMembers.update(withoutOutbound);
         StripePlan plan = new StripePlan(
-                version, usesSitePlanner(roster) ? planBySites(roster, weak) : planOneSite(roster, others, weak));
+                version,
+                usesSitePlanner(roster) ? planBySites(roster, weak) : planOneSite(roster, withoutOutbound, weak));
         rateChangePlanCount += planWithoutDetours != null && onlyRatesChanged ? 1 : 0;
         planWithoutDetours = plan;
-        published = hasRestrictedMember(plan.seats())
-                ? new StripePlan(version, new Detours(plan.seats(), header.source(), reachability, published).seats())
+        published = hasMemberWithLimitedConnectivity(plan.seats())
+                ? new StripePlan(version, new Detours(plan.seats(), header.source(), reachability, published).repair())
                 : plan;
         return Optional.of(published);
     }
@@ -310,10 +311,11 @@ public final class StripePlanner {
     }
 
     private List<StripePlan.Seat> planOneSite(
-            SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, RosterMember> others, Set<NodeId> weak) {
+            SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, RosterMember> withoutOutbound, Set<NodeId> weak) {
 
-        List<StripePlan.Seat> seats =
-                others.size() == 1 ? relays.seats(others, List.of()) : planRelaysOrForest(others, weak);
+        List<StripePlan.Seat> seats = withoutOutbound.size() == 1
+                ? relays.seats(withoutOutbound, List.of())
+                : planRelaysOrForest(withoutOutbound, weak);
         return outbound.addTo(seats, roster, weak);
     }
 
@@ -340,11 +342,11 @@ public final class StripePlanner {
             boolean better = estimatedTime(count, eligible, receivers) < estimatedTime(best, eligible, receivers);
             best = better ? count : best;
         }
-        double now = estimatedTime(stripes, eligible, receivers);
-        double saved = now - estimatedTime(best, eligible, receivers);
+        double currentTime = estimatedTime(stripes, eligible, receivers);
+        double saved = currentTime - estimatedTime(best, eligible, receivers);
         boolean worthIt = planWithoutDetours == null
-                ? saved > INITIAL_RESTRIPE_SHARE * now
-                : saved > RESTRIPE_SHARE * now && saved * copySeconds(roster) > RESTRIPE_SAVING_SECONDS_MIN;
+                ? saved > INITIAL_RESTRIPE_SHARE * currentTime
+                : saved > RESTRIPE_SHARE * currentTime && saved * copySeconds(roster) > RESTRIPE_SAVING_SECONDS_MIN;
         if (worthIt) {
             stripes = best;
             relays = new StripeRelays(header.source(), stripes);
@@ -376,22 +378,24 @@ public final class StripePlanner {
             SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, int interiors) {
         TreeMap<NodeId, RosterMember> strong = new TreeMap<>(roster);
         strong.keySet().removeAll(weak);
-        Forest planned = forest(strong, interiors);
+        Forest planned = planForest(strong, interiors);
         return seats(roster, weak, planned);
     }
 
-    private Forest forest(SortedMap<NodeId, RosterMember> roster, int interiors) {
-        index(roster);
+    private Forest planForest(SortedMap<NodeId, RosterMember> roster, int interiors) {
+        assignForestIndices(roster);
         int limit = childLimit(roster.size() - 1, interiors);
         boolean small = roster.size() <= OPTIMISED_MEMBERS_MAX;
         ForestSettings settings =
                 new ForestSettings(stripes, small ? IMPROVEMENT_ROUNDS : 0, small ? OPTIMISED_EDGES_SHARE : 0);
         DelayFunction delays = new TreeDistance(roster, forestIndices);
-        Optional<Forest> kept = Optional.empty();
-        for (int wider = limit; forest != null && kept.isEmpty() && wider <= CHILD_LIMIT_FACTOR_MAX * limit; wider++) {
-            kept = forest.tryReplan(delays, childLimits(roster, wider), settings);
+        Optional<Forest> replanned = Optional.empty();
+        for (int raisedLimit = limit;
+                forest != null && replanned.isEmpty() && raisedLimit <= CHILD_LIMIT_FACTOR_MAX * limit;
+                raisedLimit++) {
+            replanned = forest.tryReplan(delays, childLimits(roster, raisedLimit), settings);
         }
-        Forest planned = kept.orElseGet(() -> Forest.plan(delays, childLimits(roster, limit), settings));
+        Forest planned = replanned.orElseGet(() -> Forest.plan(delays, childLimits(roster, limit), settings));
         forest = planned;
         return planned;
     }
@@ -400,7 +404,7 @@ public final class StripePlanner {
      * Assigns each member the stable number that identifies it in the {@link Forest}. A freed number is not reused
      * until the following plan, so a new member never inherits old edges.
      */
-    private void index(SortedMap<NodeId, RosterMember> roster) {
+    private void assignForestIndices(SortedMap<NodeId, RosterMember> roster) {
         TreeSet<Integer> taken = new TreeSet<>(forestIndices.values());
         forestIndices.keySet().retainAll(roster.keySet());
         int free = 0;
@@ -435,7 +439,7 @@ public final class StripePlanner {
         List<List<Integer>> parents = new ArrayList<>();
         nodes.forEach(_ -> parents.add(new ArrayList<>()));
         for (int stripe = 0; stripe < stripes; stripe++) {
-            TreeMap<Integer, Integer> children = new TreeMap<>();
+            TreeMap<Integer, Integer> childCounts = new TreeMap<>();
             for (Map.Entry<Integer, Integer> member : seatOfIndex.entrySet()) {
                 int parent = planned.parent(stripe, member.getKey());
                 int seat = parent == Forest.NONE
@@ -443,12 +447,12 @@ public final class StripePlanner {
                         : seatOfIndex.getOrDefault(parent, StripePlan.NO_PARENT);
                 parents.get(member.getValue()).add(seat);
                 if (seat != StripePlan.NO_PARENT && !nodes.get(seat).equals(header.source())) {
-                    children.merge(seat, 1, Integer::sum);
+                    childCounts.merge(seat, 1, Integer::sum);
                 }
             }
             for (int seat = 0; seat < nodes.size(); seat++) {
                 if (weak.contains(nodes.get(seat))) {
-                    parents.get(seat).add(addChildToLeastLoaded(children));
+                    parents.get(seat).add(addChildToLeastLoaded(childCounts));
                 }
             }
         }
@@ -460,10 +464,10 @@ public final class StripePlanner {
     }
 
     /** Returns the interior member with the fewest children, and increments its count. */
-    private static int addChildToLeastLoaded(SortedMap<Integer, Integer> children) {
-        int least = Collections.min(children.entrySet(), Map.Entry.comparingByValue())
+    private static int addChildToLeastLoaded(SortedMap<Integer, Integer> childCounts) {
+        int least = Collections.min(childCounts.entrySet(), Map.Entry.comparingByValue())
                 .getKey();
-        children.merge(least, 1, Integer::sum);
+        childCounts.merge(least, 1, Integer::sum);
         return least;
     }
 
@@ -478,7 +482,7 @@ public final class StripePlanner {
     /** Estimates the delay between two members from their hop count in the group's tree. */
     private static final class TreeDistance implements DelayFunction {
         /** The nominal delay of one hop in the group's tree. */
-        private static final long LINK_NANOS = 1_000_000;
+        private static final long HOP_NANOS = 1_000_000;
         /** Bounds the walk up the tree, because the roster may briefly contain a cycle. */
         private static final int DEPTH_MAX = 40;
 
@@ -514,16 +518,16 @@ public final class StripePlanner {
         public long oneWayNanos(int from, int to) {
             int a = from;
             int b = to;
-            int links = 0;
-            while (a != b && links < 2 * DEPTH_MAX) {
+            int hops = 0;
+            while (a != b && hops < 2 * DEPTH_MAX) {
                 if (a != Forest.NONE && (b == Forest.NONE || depths[a] >= depths[b])) {
                     a = parents[a];
                 } else {
                     b = parents[b];
                 }
-                links++;
+                hops++;
             }
-            return Math.max(1, links) * LINK_NANOS;
+            return Math.max(1, hops) * HOP_NANOS;
         }
     }
 }

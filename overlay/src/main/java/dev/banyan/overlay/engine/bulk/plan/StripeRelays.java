@@ -78,10 +78,10 @@ final class StripeRelays {
         relays.values().forEach(node -> loads.merge(node, 1, Integer::sum));
         for (int stripe = 0; stripe < stripes && !loads.isEmpty(); stripe++) {
             if (!relays.containsKey(stripe)) {
-                NodeId least = Collections.min(loads.entrySet(), Map.Entry.comparingByValue())
+                NodeId leastLoaded = Collections.min(loads.entrySet(), Map.Entry.comparingByValue())
                         .getKey();
-                relays.put(stripe, least);
-                loads.merge(least, 1, Integer::sum);
+                relays.put(stripe, leastLoaded);
+                loads.merge(leastLoaded, 1, Integer::sum);
             }
         }
     }

@@ -57,7 +57,7 @@ final class StripeTrees<T> {
                 new ArrayList<@Nullable Vertex>(Collections.<@Nullable Vertex>nCopies(stripes, null));
         Role role = Role.LEAF;
         boolean present;
-        boolean relays;
+        boolean canRelay;
         int home = NO_HOME;
 
         /** The number of children, summed over all stripes. */
@@ -147,8 +147,8 @@ final class StripeTrees<T> {
             Vertex vertex = vertices.computeIfAbsent(key, Vertex::new);
             vertex.present = true;
             vertex.role = role;
-            vertex.relays = role == Role.RELAY || role == Role.HOLDER || (role == Role.WEAK && !hasStrong);
-            vertex.home = vertex.relays ? vertex.home : NO_HOME;
+            vertex.canRelay = role == Role.RELAY || role == Role.HOLDER || (role == Role.WEAK && !hasStrong);
+            vertex.home = vertex.canRelay ? vertex.home : NO_HOME;
             vertex.load = 0;
         });
     }
@@ -157,7 +157,7 @@ final class StripeTrees<T> {
         int[] counts = new int[stripes];
         vertices.values().stream().filter(vertex -> vertex.home != NO_HOME).forEach(vertex -> counts[vertex.home]++);
         for (Vertex vertex : vertices.values()) {
-            if (vertex.relays && vertex.home == NO_HOME) {
+            if (vertex.canRelay && vertex.home == NO_HOME) {
                 vertex.home = indexOfLeast(counts);
                 counts[vertex.home]++;
             }
@@ -167,7 +167,7 @@ final class StripeTrees<T> {
         Collections.reverse(youngestFirst);
         for (Vertex vertex : youngestFirst) {
             int rarestHome = indexOfLeast(counts);
-            if (vertex.relays && counts[vertex.home] > counts[rarestHome] + 1) {
+            if (vertex.canRelay && counts[vertex.home] > counts[rarestHome] + 1) {
                 counts[vertex.home]--;
                 vertex.home = rarestHome;
                 counts[rarestHome]++;
@@ -191,23 +191,23 @@ final class StripeTrees<T> {
      */
     private void chooseEntries() {
         List<Vertex> relays =
-                vertices.values().stream().filter(vertex -> vertex.relays).toList();
+                vertices.values().stream().filter(vertex -> vertex.canRelay).toList();
         Optional<Vertex> source = vertices.values().stream()
                 .filter(vertex -> vertex.role == Role.SOURCE)
                 .findFirst();
         Optional<Vertex> holder =
                 relays.stream().filter(vertex -> vertex.role == Role.HOLDER).findFirst();
         for (int stripe = 0; stripe < stripes; stripe++) {
-            int current = stripe;
+            int currentStripe = stripe;
             entries.set(
                     stripe,
                     source.or(() -> holder)
-                            .or(() -> Optional.ofNullable(entries.get(current))
-                                    .filter(entry -> entry.present && entry.relays))
+                            .or(() -> Optional.ofNullable(entries.get(currentStripe))
+                                    .filter(entry -> entry.present && entry.canRelay))
                             .or(() -> relays.stream()
-                                    .filter(relay -> relay.home == current)
+                                    .filter(relay -> relay.home == currentStripe)
                                     .findFirst())
-                            .orElseGet(() -> relays.get(current % relays.size())));
+                            .orElseGet(() -> relays.get(currentStripe % relays.size())));
         }
     }
 
@@ -229,7 +229,7 @@ final class StripeTrees<T> {
             vertex.keptChildren.clear();
             if (!vertex.equals(entry) && vertex.role != Role.OUTBOUND) {
                 others.add(vertex);
-                if (vertex.relays) {
+                if (vertex.canRelay) {
                     relays.add(vertex);
                 }
             }
@@ -240,14 +240,14 @@ final class StripeTrees<T> {
             // forward the stripe.
             relays.get(stripe % relays.size()).freeSlots = 1;
         }
-        List<Vertex> withRoom = new ArrayList<>();
+        List<Vertex> withSlots = new ArrayList<>();
         List<Vertex> leaves = new ArrayList<>();
         for (Vertex vertex : others) {
-            (vertex.freeSlots > 0 ? withRoom : leaves).add(vertex);
+            (vertex.freeSlots > 0 ? withSlots : leaves).add(vertex);
         }
         // Among the leaves, attach lightly loaded relays first: attachUnplaced may still give them children.
-        leaves.sort(Comparator.comparingInt(vertex -> vertex.relays ? vertex.load : Integer.MAX_VALUE));
-        if (entry.home != stripe && !withRoom.isEmpty()) {
+        leaves.sort(Comparator.comparingInt(vertex -> vertex.canRelay ? vertex.load : Integer.MAX_VALUE));
+        if (entry.home != stripe && !withSlots.isEmpty()) {
             // The entry has only one slot. Free it for a vertex that can take children.
             stripeExports.stream()
                     .filter(export -> entry.equals(export.parents.get(stripe)))
@@ -258,7 +258,7 @@ final class StripeTrees<T> {
         // Place the vertices that can take children first. Otherwise a leaf that keeps its parent could occupy the slot
         // that such a vertex needs. Interleave the exports with the relays, so that a stripe passes through the unit in
         // few hops.
-        place(stripe, interleave(withRoom, stripeExports), attached, unplaced);
+        place(stripe, interleave(withSlots, stripeExports), attached, unplaced);
         place(stripe, leaves, attached, unplaced);
         return unplaced;
     }
@@ -269,7 +269,7 @@ final class StripeTrees<T> {
      * {@code unplaced}.
      */
     private void place(int stripe, List<Vertex> order, List<Vertex> attached, List<Vertex> unplaced) {
-        List<Vertex> loose = new ArrayList<>();
+        List<Vertex> parentless = new ArrayList<>();
         for (Vertex vertex : order) {
             Vertex parent = vertex.parents.get(stripe);
             if (parent != null && parent.present && parent.role != Role.OUTBOUND && parent.freeSlots > 0) {
@@ -277,12 +277,12 @@ final class StripeTrees<T> {
                 parent.load++;
                 parent.keptChildren.add(vertex);
             } else {
-                loose.add(vertex);
+                parentless.add(vertex);
             }
         }
         addKeptSubtrees(attached, 0);
         int next = 0;
-        for (Vertex vertex : loose) {
+        for (Vertex vertex : parentless) {
             while (next < attached.size() && attached.get(next).freeSlots == 0) {
                 next++;
             }
@@ -335,14 +335,14 @@ final class StripeTrees<T> {
             return;
         }
         Set<Vertex> relayVertices = new LinkedHashSet<>();
-        attached.stream().filter(vertex -> vertex.relays).forEach(relayVertices::add);
+        attached.stream().filter(vertex -> vertex.canRelay).forEach(relayVertices::add);
         PriorityQueue<Candidate<Vertex>> candidates = byLoad(relayVertices);
 
         for (Vertex vertex : unplaced) {
             Vertex parent = formerOrLeastLoaded(vertex.parents.get(stripe), relayVertices, candidates, childrenMax)
                     .orElse(attached.getFirst());
             setParent(vertex, parent, stripe);
-            if (vertex.relays) {
+            if (vertex.canRelay) {
                 relayVertices.add(vertex);
                 candidates.add(new Candidate<>(vertex, vertex.load, relayVertices.size()));
             }
@@ -362,14 +362,15 @@ final class StripeTrees<T> {
             return;
         }
         Set<Vertex> relayVertices = new LinkedHashSet<>();
-        vertices.values().stream().filter(vertex -> vertex.relays).forEach(relayVertices::add);
+        vertices.values().stream().filter(vertex -> vertex.canRelay).forEach(relayVertices::add);
         PriorityQueue<Candidate<Vertex>> candidates = byLoad(relayVertices);
-        int whole = relayVertices.isEmpty() ? 0 : outbound.size() / relayVertices.size() * relayVertices.size();
+        int evenlyDividedCount =
+                relayVertices.isEmpty() ? 0 : outbound.size() / relayVertices.size() * relayVertices.size();
         int fairLoad = childrenMax + (relayVertices.isEmpty() ? 0 : stripes * outbound.size() / relayVertices.size());
         for (int i = 0; i < outbound.size(); i++) {
             Vertex vertex = outbound.get(i);
             for (int stripe = 0; stripe < stripes; stripe++) {
-                Optional<Vertex> parent = i < whole && stripe > 0
+                Optional<Vertex> parent = i < evenlyDividedCount && stripe > 0
                         ? Optional.ofNullable(vertex.parents.getFirst())
                         : formerOrLeastLoaded(vertex.parents.get(stripe), relayVertices, candidates, fairLoad);
                 setParent(vertex, parent.orElse(Objects.requireNonNull(entries.get(stripe))), stripe);

@@ -34,7 +34,7 @@ final class Substitutes {
     /** Maps each parent's seat to its children in any stripe, in seat order. */
     private final Map<Integer, List<Integer>> children = new LinkedHashMap<>();
 
-    private final BitSet relaying = new BitSet();
+    private final BitSet relaySeats = new BitSet();
 
     private final Site[] sites;
 
@@ -45,18 +45,18 @@ final class Substitutes {
         this.seats = seats;
         for (int seat = 0; seat < seats.size(); seat++) {
             for (int parent : seats.get(seat).parents()) {
-                List<Integer> known = parent == StripePlan.NO_PARENT
+                List<Integer> childSeats = parent == StripePlan.NO_PARENT
                         ? null
                         : children.computeIfAbsent(parent, _ -> new ArrayList<>());
-                if (known != null && (known.isEmpty() || known.getLast() != seat)) {
-                    known.add(seat);
+                if (childSeats != null && (childSeats.isEmpty() || childSeats.getLast() != seat)) {
+                    childSeats.add(seat);
                 }
             }
         }
         this.sites = new Site[seats.size()];
         for (int seat = 0; seat < seats.size(); seat++) {
             sites[seat] = seats.get(seat).siteOrNone();
-            relaying.set(seat, children.containsKey(seat));
+            relaySeats.set(seat, children.containsKey(seat));
         }
     }
 
@@ -64,8 +64,8 @@ final class Substitutes {
         return children.getOrDefault(seat, List.of());
     }
 
-    private boolean relays(int seat) {
-        return relaying.get(seat);
+    private boolean isRelay(int seat) {
+        return relaySeats.get(seat);
     }
 
     private Site site(int seat) {
@@ -110,31 +110,31 @@ final class Substitutes {
     private Optional<NodeId> siblingBackup(int seat, int stripe, Predicate<NodeId> lost) {
         int parent = parent(seat, stripe);
         List<Integer> relays = new ArrayList<>();
-        List<Integer> leavesInFront = new ArrayList<>();
-        List<Integer> elsewhere = new ArrayList<>();
+        List<Integer> earlierLeaves = new ArrayList<>();
+        List<Integer> siblingsInOtherSites = new ArrayList<>();
         for (int other : childrenOf(parent)) {
             if (other == seat || parent(other, stripe) != parent) {
                 continue;
             }
             if (!site(other).equals(site(seat))) {
-                elsewhere.add(other);
-            } else if (!relays(other) && other < seat) {
-                leavesInFront.add(other);
-            } else if (relays(other) && (other < seat || !relays(seat)) && !lost.test(node(other))) {
+                siblingsInOtherSites.add(other);
+            } else if (!isRelay(other) && other < seat) {
+                earlierLeaves.add(other);
+            } else if (isRelay(other) && (other < seat || !isRelay(seat)) && !lost.test(node(other))) {
                 relays.add(other);
             }
         }
         if (!relays.isEmpty()) {
             return Optional.of(
-                    node(relays.get(relays(seat) ? relays.size() - 1 : leavesInFront.size() % relays.size())));
+                    node(relays.get(isRelay(seat) ? relays.size() - 1 : earlierLeaves.size() % relays.size())));
         }
         // If the stripe entered this site through the lost parent, use a sibling leaf in the same site as the backup.
         // Otherwise each leaf would receive its own copy from another site.
         boolean leafServes =
-                !relays(seat) && isSiteEntry(parent, stripe) && site(parent).equals(site(seat));
+                !isRelay(seat) && isSiteEntry(parent, stripe) && site(parent).equals(site(seat));
         Optional<NodeId> leaf =
-                leafServes ? lastUsable(leavesInFront, Comparator.naturalOrder(), lost) : Optional.empty();
-        return leaf.isPresent() ? leaf : backupInEarlierSite(seat, parent, elsewhere, lost);
+                leafServes ? lastUsable(earlierLeaves, Comparator.naturalOrder(), lost) : Optional.empty();
+        return leaf.isPresent() ? leaf : backupInEarlierSite(seat, parent, siblingsInOtherSites, lost);
     }
 
     private boolean isSiteEntry(int seat, int stripe) {
@@ -150,7 +150,7 @@ final class Substitutes {
                         other -> site(parent).distanceTo(site(other)))
                 .thenComparing(this::site);
         List<Integer> earlier = siblings.stream()
-                .filter(other -> relays(other) && bySite.compare(other, seat) < 0)
+                .filter(other -> isRelay(other) && bySite.compare(other, seat) < 0)
                 .toList();
         return lastUsable(earlier, bySite.thenComparing(Comparator.naturalOrder()), lost);
     }
@@ -173,17 +173,17 @@ final class Substitutes {
      *     that used the lost member
      */
     Optional<NodeId> upstreamForNewcomer(NodeId newcomer, Site site, int stripe, Predicate<NodeId> lost) {
-        int first = newcomer.name().hashCode() + stripe;
+        int startIndex = newcomer.name().hashCode() + stripe;
         Optional<NodeId> usual = firstNotLost(
-                newcomerUpstreams.computeIfAbsent(site, _ -> newcomerUpstreams(site, _ -> false)), first, lost);
+                newcomerUpstreams.computeIfAbsent(site, _ -> newcomerUpstreams(site, _ -> false)), startIndex, lost);
         return usual.isPresent() || seats.getFirst().site().isEmpty()
                 ? usual
-                : firstNotLost(newcomerUpstreams(site, lost), first, lost);
+                : firstNotLost(newcomerUpstreams(site, lost), startIndex, lost);
     }
 
-    private static Optional<NodeId> firstNotLost(List<NodeId> choices, int first, Predicate<NodeId> lost) {
+    private static Optional<NodeId> firstNotLost(List<NodeId> choices, int startIndex, Predicate<NodeId> lost) {
         return IntStream.range(0, choices.size())
-                .mapToObj(next -> choices.get(Math.floorMod(first + next, choices.size())))
+                .mapToObj(next -> choices.get(Math.floorMod(startIndex + next, choices.size())))
                 .filter(lost.negate())
                 .findFirst();
     }
@@ -196,19 +196,19 @@ final class Substitutes {
                 .map(seat -> site.distanceTo(site(seat)))
                 .min()
                 .orElse(0);
-        boolean isChain = seats.getFirst().parents().size() == 1;
-        List<NodeId> receivers = new ArrayList<>();
-        List<NodeId> relays = new ArrayList<>();
+        boolean hasOneStripe = seats.getFirst().parents().size() == 1;
+        List<NodeId> recipients = new ArrayList<>();
+        List<NodeId> candidates = new ArrayList<>();
         List<NodeId> sources = new ArrayList<>();
         for (int seat : usable) {
             if (site.distanceTo(site(seat)) == nearest) {
                 boolean source = seats.get(seat).parents().contains(StripePlan.NO_PARENT);
-                (source ? sources : receivers).add(node(seat));
-                if (!source && relays(seat) != isChain) {
-                    relays.add(node(seat));
+                (source ? sources : recipients).add(node(seat));
+                if (!source && isRelay(seat) != hasOneStripe) {
+                    candidates.add(node(seat));
                 }
             }
         }
-        return !relays.isEmpty() ? relays : receivers.isEmpty() ? sources : receivers;
+        return !candidates.isEmpty() ? candidates : recipients.isEmpty() ? sources : recipients;
     }
 }

@@ -23,11 +23,11 @@ final class WeakMembers {
      * rate in its site. The uplink rate is ignored if the member sent to only one peer and that peer's downlink may
      * have been the bottleneck.
      */
-    private static final double WEAK_SHARE = 0.5;
+    private static final double WEAK_FRACTION = 0.5;
 
-    private static final double DOWNLINK_QUANTILE = 0.5;
+    private static final double TYPICAL_DOWNLINK_QUANTILE = 0.5;
     /** Above the median, because most members have not had to send at full capacity and report too low a rate. */
-    private static final double UPLINK_QUANTILE = 0.75;
+    private static final double TYPICAL_UPLINK_QUANTILE = 0.75;
     /**
      * Hysteresis: a weak member must exceed the threshold by this factor to recover, so that borderline rates do not
      * change the set of weak members in every plan.
@@ -74,32 +74,33 @@ final class WeakMembers {
     }
 
     private NavigableSet<NodeId> findInSite(SortedMap<NodeId, RosterMember> roster) {
-        NavigableSet<NodeId> weak = slowReceivers(roster);
-        Set<NodeId> receivingLittle = new TreeSet<>(weak);
-        double threshold = WEAK_SHARE * KnownRates.of(roster, AccessRate::up).quantile(UPLINK_QUANTILE);
-        roster.forEach((node, m) -> {
-            AccessRate access = m.access();
-            boolean sendsLittle = access.upFull() && access.up() < hysteresisFactor(node) * threshold;
-            boolean isOwnBottleneck = access.onlyTo()
-                    .map(peer -> !receivingLittle.contains(peer) && canReceiveMore(roster.get(peer), access.up()))
+        NavigableSet<NodeId> weak = findSlowReceivers(roster);
+        Set<NodeId> slowReceivers = new TreeSet<>(weak);
+        double threshold = WEAK_FRACTION * KnownRates.of(roster, AccessRate::up).quantile(TYPICAL_UPLINK_QUANTILE);
+        roster.forEach((node, member) -> {
+            AccessRate access = member.access();
+            boolean sendsSlowly = access.upFull() && access.up() < hysteresisFactor(node) * threshold;
+            boolean isUplinkBottleneck = access.onlyTo()
+                    .map(peer -> !slowReceivers.contains(peer) && canReceiveMore(roster.get(peer), access.up()))
                     .orElse(true);
-            if (sendsLittle && isOwnBottleneck && !node.equals(source)) {
+            if (sendsSlowly && isUplinkBottleneck && !node.equals(source)) {
                 weak.add(node);
             }
         });
         return weak;
     }
 
-    private NavigableSet<NodeId> slowReceivers(SortedMap<NodeId, RosterMember> roster) {
-        double threshold = WEAK_SHARE * KnownRates.of(roster, AccessRate::down).quantile(DOWNLINK_QUANTILE);
-        NavigableSet<NodeId> little = new TreeSet<>();
-        roster.forEach((node, m) -> {
-            long rate = m.access().down();
+    private NavigableSet<NodeId> findSlowReceivers(SortedMap<NodeId, RosterMember> roster) {
+        double threshold =
+                WEAK_FRACTION * KnownRates.of(roster, AccessRate::down).quantile(TYPICAL_DOWNLINK_QUANTILE);
+        NavigableSet<NodeId> slowReceivers = new TreeSet<>();
+        roster.forEach((node, member) -> {
+            long rate = member.access().down();
             if (rate > 0 && rate < hysteresisFactor(node) * threshold && !node.equals(source)) {
-                little.add(node);
+                slowReceivers.add(node);
             }
         });
-        return little;
+        return slowReceivers;
     }
 
     private double hysteresisFactor(NodeId node) {

@@ -22,17 +22,17 @@ final class AccessMeter {
         this.state = state;
     }
 
-    void sent(int bytes) {
-        startWindow();
+    void recordSent(int bytes) {
+        startWindowIfIdle();
         sentBytes += bytes;
     }
 
-    void received(int bytes) {
-        startWindow();
+    void recordReceived(int bytes) {
+        startWindowIfIdle();
         receivedBytes += bytes;
     }
 
-    private void startWindow() {
+    private void startWindowIfIdle() {
         if (!windowStarted) {
             windowStarted = true;
             windowStartNanos = state.nowNanos;
@@ -46,7 +46,7 @@ final class AccessMeter {
             link.uplinkKeptUp = link.uplinkKeptUp || (!hasWaitingChunks(link) && countsForSaturation(link));
         }
         if (windowStarted && state.nowNanos - windowStartNanos >= AccessRate.WINDOW_NANOS) {
-            report();
+            emitRatesAndResetPeers();
             windowStarted = false;
             receivedBytes = 0;
             sentBytes = 0;
@@ -66,20 +66,21 @@ final class AccessMeter {
         return link.downstream.toPushCount() > 0 && !state.load.hasRoom(link);
     }
 
-    private void report() {
+    private void emitRatesAndResetPeers() {
         List<NodeId> peers = new ArrayList<>();
-        boolean full = true;
+        boolean allPeersWaited = true;
         for (BulkPeer link : state.links.values()) {
             if (countsForSaturation(link)) {
                 peers.add(link.peer);
-                full &= !link.uplinkKeptUp;
+                allPeersWaited &= !link.uplinkKeptUp;
             }
             link.uplinkKeptUp = false;
         }
-        boolean upFull = full && !peers.isEmpty();
-        Optional<NodeId> onlyTo = upFull && peers.size() == 1 ? Optional.of(peers.getFirst()) : Optional.empty();
-        state.emit(new TransferEffect.Measured(
-                new AccessRate(bitsPerSecond(receivedBytes), bitsPerSecond(sentBytes), upFull, onlyTo)));
+        boolean uplinkSaturated = allPeersWaited && !peers.isEmpty();
+        Optional<NodeId> soleDownstream =
+                uplinkSaturated && peers.size() == 1 ? Optional.of(peers.getFirst()) : Optional.empty();
+        state.emit(new TransferEffect.Measured(new AccessRate(
+                bitsPerSecond(receivedBytes), bitsPerSecond(sentBytes), uplinkSaturated, soleDownstream)));
     }
 
     private long bitsPerSecond(long bytes) {

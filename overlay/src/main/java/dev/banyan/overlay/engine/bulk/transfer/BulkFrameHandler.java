@@ -19,10 +19,10 @@ final class BulkFrameHandler {
         boolean mayComeFirst = frame instanceof BulkFrame.HaveMap
                 || frame instanceof BulkFrame.PureRelay
                 || frame instanceof BulkFrame.End;
-        Optional<String> fault = link.haveMapReceived || mayComeFirst
+        Optional<String> violation = link.haveMapReceived || mayComeFirst
                 ? new FrameApplier(link).apply(frame)
                 : Optional.of("the first frame must be a have-map");
-        fault.ifPresent(reason -> state.closeForProtocolError(link, reason));
+        violation.ifPresent(reason -> state.closeForProtocolError(link, reason));
     }
 
     /** Applies a frame. Each method returns the protocol violation, or empty if the frame is valid. */
@@ -127,7 +127,7 @@ final class BulkFrameHandler {
             // report it in the belief that it is in this site.
             link.status = link.canExchangePulls ? frame : BulkFrame.Status.withoutLoad(frame.lossy());
             link.hasSeenPulls |= link.isPulling();
-            link.hasServedPulls |= link.status.serves();
+            link.hasOfferedToServePulls |= link.status.serves();
             return Optional.empty();
         }
 
@@ -138,7 +138,7 @@ final class BulkFrameHandler {
             }
             frame.indexes()
                     .forEach(index ->
-                            link.pullQueue.putIfAbsent(index, state.nowNanos + LowPrioritySender.PULL_WAIT_NANOS));
+                            link.pullQueue.putIfAbsent(index, state.nowNanos + LowPrioritySender.PULL_TIMEOUT_NANOS));
             return Optional.empty();
         }
 

@@ -35,13 +35,14 @@ final class BulkPeer {
     /** Whether either end has ever reported that it pulls. From then on, the peer reports whether it serves pulls. */
     boolean hasSeenPulls;
 
-    boolean hasServedPulls;
+    boolean hasOfferedToServePulls;
 
     /** Whether packet loss has limited this link, so that the peer is asked to open {@link ParallelLinks}. */
     boolean lossy;
 
     /** The status that the peer last sent. */
     BulkFrame.Status status = BulkFrame.Status.NONE;
+
     BulkFrame.Status sentStatus = BulkFrame.Status.NONE;
 
     /**
@@ -72,7 +73,7 @@ final class BulkPeer {
     long lastPushArrivalNanos = Long.MIN_VALUE;
 
     boolean haveMapReceived;
-    boolean endSent;
+    boolean pipedInputEndSent;
     /** The number of digest pages that the peer has requested ahead of their chunks; see {@link EarlyPages}. */
     int pagesRequestedByPeer;
     /** The number of digest pages that this node has requested from the peer ahead of their chunks. */
@@ -89,6 +90,7 @@ final class BulkPeer {
 
     /** Whether the peer is suspected of having failed. */
     boolean suspected;
+
     boolean pureRelay;
     /**
      * The chunks from the peer that failed verification. The peer considers them delivered, and sends them again only
@@ -172,7 +174,7 @@ final class BulkPeer {
      * resort.
      */
     boolean isLeaf() {
-        return hasSeenPulls && !hasServedPulls && !toSource && !pureRelay;
+        return hasSeenPulls && !hasOfferedToServePulls && !toSource && !pureRelay;
     }
 
     boolean isPulling() {

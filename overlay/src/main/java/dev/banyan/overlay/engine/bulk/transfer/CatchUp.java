@@ -23,7 +23,7 @@ final class CatchUp {
      * How long a neighbour is preferred over the source after the grace period, as a multiple of {@link #graceNanos}.
      * The time is limited because the neighbour may be much slower than the source.
      */
-    private static final int GRACE_PERIODS_MAX = 15;
+    private static final int CATCH_UP_GRACE_FACTOR = 15;
 
     private final TransferState state;
     private final long graceNanos;
@@ -32,8 +32,8 @@ final class CatchUp {
     private @Nullable BulkPeer sourceLink;
     private @Nullable BulkPeer lastUpstream;
     private boolean isCatchingUp;
-    private boolean expectsSource;
-    private long beganNanos = Long.MAX_VALUE;
+    private boolean expectsInitialSourceLink;
+    private long firstUpdateNanos = Long.MAX_VALUE;
     private long receivedBytesAtGraceStart = -1;
     private long graceEndsNanos = Long.MIN_VALUE;
 
@@ -48,7 +48,7 @@ final class CatchUp {
      */
     CatchUp(TransferState state, boolean announcedBySource, long graceNanos, long silentUpstreamWaitNanos) {
         this.state = state;
-        this.expectsSource = announcedBySource;
+        this.expectsInitialSourceLink = announcedBySource;
         this.graceNanos = graceNanos;
         this.silentUpstreamWaitNanos = silentUpstreamWaitNanos;
     }
@@ -60,7 +60,7 @@ final class CatchUp {
      * @param current this node's current upstream; null if it has none
      */
     void update(@Nullable BulkPeer current) {
-        beganNanos = Math.min(beganNanos, state.nowNanos);
+        firstUpdateNanos = Math.min(firstUpdateNanos, state.nowNanos);
         lastUpstream = current == null ? lastUpstream : current;
         if (state.header.isPlanned() || (sourceLink != null && state.links.containsKey(sourceLink.number))) {
             return;
@@ -72,9 +72,9 @@ final class CatchUp {
         if (sourceLink == null) {
             return;
         }
-        boolean isOrphan = !expectsSource && (current == null || current.suspected);
+        boolean isOrphan = !expectsInitialSourceLink && (current == null || current.suspected);
         boolean isRepair = isOrphan || state.counters.receivedBytes > 0;
-        expectsSource = false;
+        expectsInitialSourceLink = false;
         // Start another grace period only if data has arrived since the last one began. Otherwise a flapping link would
         // renew the grace period indefinitely.
         if (isRepair && state.counters.receivedBytes > receivedBytesAtGraceStart && isRemainderLarge()) {
@@ -103,7 +103,7 @@ final class CatchUp {
     }
 
     private long lastProgressNanos() {
-        return Math.max(beganNanos, state.arrivalNanos[STRIPE]);
+        return Math.max(firstUpdateNanos, state.lastArrivalNanos[STRIPE]);
     }
 
     private boolean isRemainderLarge() {
@@ -121,14 +121,14 @@ final class CatchUp {
      * the source, returns instead a neighbour that offers chunks that this node lacks, if one passes {@link
      * #mayReplaceSource}. Unless that neighbour is already the upstream, it must offer more such chunks than this node
      * may request at once. A neighbour that offers chunks but stops sending them is marked as stalled, and is not
-     * preferred again. When catching up ends ({@link #GRACE_PERIODS_MAX}), the node returns to the source.
+     * preferred again. When catching up ends ({@link #CATCH_UP_GRACE_FACTOR}), the node returns to the source.
      *
      * @param current this node's current upstream; null if it has none
      * @param chosen the upstream that the caller would otherwise use
      */
     @Nullable
     BulkPeer overrideUpstream(@Nullable BulkPeer current, @Nullable BulkPeer chosen) {
-        if (isCatchingUp && state.nowNanos >= graceEndsNanos + GRACE_PERIODS_MAX * graceNanos) {
+        if (isCatchingUp && state.nowNanos >= graceEndsNanos + CATCH_UP_GRACE_FACTOR * graceNanos) {
             isCatchingUp = false;
             return sourceLink != null && sourceLink.isUsable() ? sourceLink : chosen;
         }
@@ -154,7 +154,7 @@ final class CatchUp {
      * period.
      */
     private long stallDeadlineNanos() {
-        return state.activeNanos[STRIPE] + graceNanos;
+        return state.lastActiveNanos[STRIPE] + graceNanos;
     }
 
     private boolean mayReplaceSource(BulkPeer link) {

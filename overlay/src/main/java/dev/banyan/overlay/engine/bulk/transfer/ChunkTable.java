@@ -129,7 +129,7 @@ final class ChunkTable {
     }
 
     /** Records that a verified chunk has been written to the file. */
-    void stored(int index) {
+    void markStored(int index) {
         stored.set(index);
         unstoredBytes -= header.chunkLength(index);
     }
@@ -179,7 +179,7 @@ final class ChunkTable {
     }
 
     boolean hasRequests(int link) {
-        return !requests.isEmpty() && requests.values().stream().anyMatch(open -> open.link() == link);
+        return !requests.isEmpty() && requests.values().stream().anyMatch(request -> request.link() == link);
     }
 
     /** Returns the set, not a copy, of received chunks. Callers must not modify it. */

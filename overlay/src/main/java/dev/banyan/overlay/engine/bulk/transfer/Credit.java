@@ -27,7 +27,7 @@ final class Credit {
     /** Only a source on a fast LAN, or with a file of more than a terabyte, chooses chunks of this size. */
     private static final int LAN_CHUNK_BYTES_MIN = 2 << 20;
 
-    private static final int AHEAD_CHUNKS_MAX = 4;
+    private static final int STRIPE_LEAD_CHUNKS_MAX = 4;
 
     private final TransferState state;
     private final HoldBack holdBack;
@@ -119,7 +119,7 @@ final class Credit {
             lackingInStripes = stripes.has(stripe) ? Math.max(lackingInStripes, lacking) : lackingInStripes;
             maxLacking = Math.max(maxLacking, lacking);
         }
-        return maxLacking - lackingInStripes > AHEAD_CHUNKS_MAX;
+        return maxLacking - lackingInStripes > STRIPE_LEAD_CHUNKS_MAX;
     }
 
     /**
@@ -151,29 +151,30 @@ final class Credit {
      * allowance is charged for no more bytes than this node lacks.
      */
     private long chargeAllowance(BulkPeer upstream, StripeSet stripes, long extension) {
-        long chunk = state.header.chunkBytes();
+        long chunkBytes = state.header.chunkBytes();
         long credit = upstream.creditBytes();
         long lacking = state.lackingBytes(stripes);
         long maxBytes = Math.max(
-                REMOTE_CREDIT_CHUNKS_MIN * chunk,
+                REMOTE_CREDIT_CHUNKS_MIN * chunkBytes,
                 state.inboundAllowance.bytesIn(REMOTE_CREDIT_NANOS) / state.stripeCount() * stripes.size());
-        long target = Math.min(Math.min(credit + extension, maxBytes), lacking + chunk - 1) / chunk * chunk;
-        long price = Math.min(target, lacking) - credit;
-        if (price <= 0 || state.inboundAllowance.trySpend(upstream, price)) {
+        long target =
+                Math.min(Math.min(credit + extension, maxBytes), lacking + chunkBytes - 1) / chunkBytes * chunkBytes;
+        long chargeBytes = Math.min(target, lacking) - credit;
+        if (chargeBytes <= 0 || state.inboundAllowance.trySpend(upstream, chargeBytes)) {
             return target - credit;
         }
-        long part = state.inboundAllowance.balanceBytes() / chunk * chunk;
-        allowanceShortfallBytes += price - part;
-        return part > 0 && state.inboundAllowance.trySpend(upstream, part) ? part : 0;
+        long affordableBytes = state.inboundAllowance.balanceBytes() / chunkBytes * chunkBytes;
+        allowanceShortfallBytes += chargeBytes - affordableBytes;
+        return affordableBytes > 0 && state.inboundAllowance.trySpend(upstream, affordableBytes) ? affordableBytes : 0;
     }
 
     private boolean isWorthAFrame(long extension, long credit, StripeSet stripes) {
-        int chunk = state.header.chunkBytes();
+        int chunkBytes = state.header.chunkBytes();
         // The remaining credit and the extension may each be less than a chunk. Grant the extension if their sum is
         // enough for a chunk.
-        boolean completesChunk = credit < chunk && credit + extension >= chunk;
+        boolean completesChunk = credit < chunkBytes && credit + extension >= chunkBytes;
         long step = state.windowBytes() / GRANTS_PER_WINDOW / state.stripeCount() * stripes.size();
-        return completesChunk || extension >= Math.max(chunk, step);
+        return completesChunk || extension >= Math.max(chunkBytes, step);
     }
 
     /**

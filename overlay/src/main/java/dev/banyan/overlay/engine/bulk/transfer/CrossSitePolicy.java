@@ -112,14 +112,14 @@ final class CrossSitePolicy {
             return currentIsIdle ? null : current;
         }
         BulkPeer best = null;
-        int most = current != null && current.remote ? SWITCH_THRESHOLD_CHUNKS : 0;
+        int offeredCountToBeat = current != null && current.remote ? SWITCH_THRESHOLD_CHUNKS : 0;
         for (BulkPeer link : state.links.values()) {
-            int offers = link.remote || !link.isUsable() || state.faultyPeers.contains(link.peer)
+            int offeredCount = link.remote || !link.isUsable() || state.faultyPeers.contains(link.peer)
                     ? 0
                     : link.offeredCount(missing);
-            if (offers > most) {
+            if (offeredCount > offeredCountToBeat) {
                 best = link;
-                most = offers;
+                offeredCountToBeat = offeredCount;
             }
         }
         return best;

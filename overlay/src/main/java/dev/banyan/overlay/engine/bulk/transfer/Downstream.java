@@ -22,7 +22,7 @@ final class Downstream {
     /** The chunks that were handed to the link but not yet sent, with the credit in bytes that each has used. */
     private final TreeMap<Integer, Integer> unsent = new TreeMap<>();
 
-    private final BitSet sent = new BitSet();
+    private final BitSet handedToLink = new BitSet();
     /** All chunks of the pushed stripes; computed lazily. */
     private @Nullable BitSet ofPushedStripes;
 
@@ -30,6 +30,7 @@ final class Downstream {
     private StripeSet stripes = StripeSet.NONE;
     /** The cumulative credit that the peer has granted; {@link #sentBytes} is the part that has been used. */
     private long grantBytes;
+
     private long sentBytes;
 
     /** Whether this node pushes any stripe to the peer. */
@@ -173,13 +174,13 @@ final class Downstream {
     void markSending(int index, int creditBytes) {
         remove(index);
         unsent.put(index, creditBytes);
-        sent.set(index);
+        handedToLink.set(index);
         sentBytes += creditBytes;
     }
 
     /** The index after the highest chunk that was handed to the link. */
     int sentEnd() {
-        return sent.length();
+        return handedToLink.length();
     }
 
     /** Whether the chunk is being sent in response to a {@link BulkFrame.Pull}. */
@@ -194,18 +195,18 @@ final class Downstream {
 
     /** Adds the chunks that were handed to the link, and not requested again, to the given set. */
     void addSentTo(BitSet chunks) {
-        chunks.or(sent);
+        chunks.or(handedToLink);
     }
 
     /** Marks the chunk as not sent, because the peer has requested it. */
     void clearSent(int index) {
-        sent.clear(index);
+        handedToLink.clear(index);
     }
 
     /**
      * Records that the link has finished sending the chunk, and returns whether the link had been handed that chunk.
      */
-    boolean sent(int index) {
+    boolean finishSending(int index) {
         return unsent.remove(index) != null;
     }
 
@@ -216,7 +217,7 @@ final class Downstream {
     boolean revertSending(int index) {
         Integer creditBytes = unsent.remove(index);
         if (creditBytes != null) {
-            sent.clear(index);
+            handedToLink.clear(index);
             sentBytes -= creditBytes;
         }
         return creditBytes != null;

@@ -29,11 +29,11 @@ final class EarlyPages {
     int wantedCount() {
         int end = 0;
         if (locallyWantedCount > 0) {
-            int held = state.pages.nextClearBit(0);
-            end = Math.min(locallyWantedCount, held / STEP_PAGES * STEP_PAGES + OUTSTANDING_PAGES_MAX);
+            int firstMissingPage = state.pages.nextClearBit(0);
+            end = Math.min(locallyWantedCount, firstMissingPage / STEP_PAGES * STEP_PAGES + OUTSTANDING_PAGES_MAX);
         }
-        for (BulkPeer link : state.links.values()) {
-            end = Math.max(end, link.pagesRequestedByPeer);
+        for (BulkPeer peer : state.links.values()) {
+            end = Math.max(end, peer.pagesRequestedByPeer);
         }
         return end;
     }
@@ -55,9 +55,9 @@ final class EarlyPages {
             upstream.pagesRequestedFromPeer = end;
             state.send(upstream, new BulkFrame.PagesWanted(end));
         }
-        for (BulkPeer link : state.links.values()) {
-            if (link.pagesRequestedByPeer > 0 && link.haveMapReceived) {
-                state.sendPages(link, 0, link.pagesRequestedByPeer);
+        for (BulkPeer peer : state.links.values()) {
+            if (peer.pagesRequestedByPeer > 0 && peer.haveMapReceived) {
+                state.sendPages(peer, 0, peer.pagesRequestedByPeer);
             }
         }
     }

@@ -32,7 +32,7 @@ final class EndGame {
     /** The chunks being verified that were both due from their upstream and requested from a neighbour. */
     private final BitSet expectedTwice = new BitSet();
 
-    private long receivedCount;
+    private long receivedChunks;
     /**
      * The start of the period over which the average interval between chunks is measured. It lies just before the
      * arrival of the first chunk, and is moved forward by any time that this node spends without an upstream. The
@@ -62,8 +62,8 @@ final class EndGame {
 
     private void updateAveragingPeriod() {
         long count = state.counters.receivedBytes / state.header.chunkBytes();
-        if (count > receivedCount) {
-            receivedCount = count;
+        if (count > receivedChunks) {
+            receivedChunks = count;
             lastArrivalNanos = state.nowNanos;
         }
         if (lacksUpstream || count == 0) {
@@ -82,7 +82,7 @@ final class EndGame {
     private boolean hasBegun() {
         int count = state.chunks.lackingCount();
         int endGameChunks = Math.min(state.settings.endGameChunks(), state.header.chunkCount() / CHUNK_COUNT_DIVISOR);
-        return count > 0 && count <= endGameChunks && count <= receivedCount && !state.pureRelay;
+        return count > 0 && count <= endGameChunks && count <= receivedChunks && !state.pureRelay;
     }
 
     private void update(int index) {
@@ -97,9 +97,10 @@ final class EndGame {
 
     /** Returns the timeout for the remaining chunks of the stripe. */
     private long timeoutNanos(int stripe) {
-        long gapNanos = (lastArrivalNanos - averagingStartNanos) / receivedCount * state.stripeCount();
+        long stripeIntervalNanos = (lastArrivalNanos - averagingStartNanos) / receivedChunks * state.stripeCount();
         return Math.max(
-                state.settings.upstreamIdle().toNanos(), LATE_FACTOR * gapNanos * state.chunks.lackingCountOf(stripe));
+                state.settings.upstreamIdle().toNanos(),
+                LATE_FACTOR * stripeIntervalNanos * state.chunks.lackingCountOf(stripe));
     }
 
     /**
@@ -109,8 +110,8 @@ final class EndGame {
     NavigableSet<Integer> lateChunks() {
         TreeSet<Integer> late = new TreeSet<>(Comparator.reverseOrder());
         deadlines.forEach((index, deadline) -> {
-            boolean asked = state.chunks.requests().containsKey(index) || state.chunksToRetry.containsKey(index);
-            if (!asked && isLate(index, deadline.link())) {
+            boolean isRequested = state.chunks.requests().containsKey(index) || state.chunksToRetry.containsKey(index);
+            if (!isRequested && isLate(index, deadline.link())) {
                 late.add(index);
             }
         });

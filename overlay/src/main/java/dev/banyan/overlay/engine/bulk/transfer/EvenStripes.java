@@ -38,19 +38,19 @@ final class EvenStripes {
         if (!state.isSource || state.stripeCount() == 1) {
             return;
         }
-        int lead = 0;
+        int leadingIndex = 0;
         for (BulkPeer link : state.links.values()) {
-            lead = takesAllStripes(link) ? lead : Math.max(lead, link.downstream.firstToPush());
+            leadingIndex = takesAllStripes(link) ? leadingIndex : Math.max(leadingIndex, link.downstream.firstToPush());
         }
         for (BulkPeer link : state.links.values()) {
             int first = link.downstream.firstToPush();
-            long stallsNanos = link.lastSentNanos + STALL_NANOS;
+            long stallDeadlineNanos = link.lastSentNanos + STALL_NANOS;
             if (!takesAllStripes(link)
                     && first >= 0
-                    && first > lead - indexSpan(state, LATE_QUEUES, link)
-                    && state.nowNanos < stallsNanos) {
+                    && first > leadingIndex - indexSpan(state, LATE_QUEUES, link)
+                    && state.nowNanos < stallDeadlineNanos) {
                 pushLimit = Math.min(pushLimit, first + indexSpan(state, AHEAD_QUEUES, link));
-                wakeNanos = Math.min(wakeNanos, stallsNanos);
+                wakeNanos = Math.min(wakeNanos, stallDeadlineNanos);
             }
         }
     }
@@ -61,12 +61,12 @@ final class EvenStripes {
      * that takes all stripes.
      */
     static boolean trailsOtherStripes(TransferState state, BulkPeer link) {
-        int pushLimit = link.downstream.firstToPush()
+        int trailingThreshold = link.downstream.firstToPush()
                 + indexSpan(state, AHEAD_QUEUES, link)
                 - 2 * link.downstream.stripes().count();
         return !takesAllStripes(link)
                 && state.links.values().stream()
-                        .anyMatch(other -> !other.remote && other.downstream.sentEnd() > pushLimit);
+                        .anyMatch(other -> !other.remote && other.downstream.sentEnd() > trailingThreshold);
     }
 
     /**

@@ -27,7 +27,7 @@ final class FreshChunks {
      * At the source: the bytes dealt to relays that cannot forward them fast enough. The other members will probably
      * pull these chunks from the source again.
      */
-    private long surplusBytes;
+    private long backloggedDealtBytes;
 
     FreshChunks(TransferState state) {
         this.state = state;
@@ -91,7 +91,7 @@ final class FreshChunks {
      * Makes the source begin to deal if a relay has fallen behind. Dealing does not begin if a neighbour in this site cannot
      * pull, as in a transfer without a plan.
      */
-    void update() {
+    void startDealingIfRelayLags() {
         if (!state.isSource || dealing) {
             return;
         }
@@ -110,7 +110,7 @@ final class FreshChunks {
                 && link.isPulling()
                 && link.servesPulls()
                 && (!link.status.backlogged()
-                        || isWithinCopiesLimit(surplusBytes * (state.links.size() - 1))
+                        || isWithinCopiesLimit(backloggedDealtBytes * (state.links.size() - 1))
                         || isOnlyRelay(link));
     }
 
@@ -131,13 +131,13 @@ final class FreshChunks {
     /** Whether a relay that still follows the plan is about to be sent the chunk. */
     private boolean isPushedSoon(int index) {
         for (BulkPeer link : state.links.values()) {
-            Downstream pushed = link.downstream;
-            if (pushed.isInPushedStripes(index)
+            Downstream downstream = link.downstream;
+            if (downstream.isInPushedStripes(index)
                     && isRelay(link)
                     && link.isUsable()
-                    && pushed.hasCreditFor(state.header.chunkLength(index))
-                    && index - pushed.firstToPush()
-                            < PUSHED_SOON_CHUNKS * pushed.stripes().count()) {
+                    && downstream.hasCreditFor(state.header.chunkLength(index))
+                    && index - downstream.firstToPush()
+                            < PUSHED_SOON_CHUNKS * downstream.stripes().count()) {
                 return true;
             }
         }
@@ -145,7 +145,7 @@ final class FreshChunks {
     }
 
     void recordDealt(BulkPeer link, int bytes) {
-        surplusBytes += link.status.backlogged() ? bytes : 0;
+        backloggedDealtBytes += link.status.backlogged() ? bytes : 0;
     }
 
     void recordPulled(int bytes) {
@@ -158,8 +158,9 @@ final class FreshChunks {
      * pulled bytes, plus one copy of the file, reach {@code max-source-copies} copies. A setting of 0 means no limit.
      */
     boolean allowsPulls(BulkPeer link) {
-        boolean awaitsPage = state.header.kind().isCompleteAtStart() && state.pages.length() < state.header.pageCount();
-        return ((fresh.isEmpty() && !awaitsPage) || !isRelay(link)) && isWithinCopiesLimit(pulledBytes);
+        boolean hasUncomputedPages =
+                state.header.kind().isCompleteAtStart() && state.pages.length() < state.header.pageCount();
+        return ((fresh.isEmpty() && !hasUncomputedPages) || !isRelay(link)) && isWithinCopiesLimit(pulledBytes);
     }
 
     /** Whether a dealing source would decline pulls because it has reached {@code max-source-copies}. */

@@ -15,40 +15,40 @@ import java.util.BitSet;
 final class HoldBack {
     private final TransferState state;
     private final long timeoutNanos;
-    private BitSet mayHave = new BitSet();
-    private long progressNanos;
+    private BitSet mayBeOnDisk = new BitSet();
+    private long lastProgressNanos;
 
     HoldBack(TransferState state) {
         this.state = state;
         this.timeoutNanos = state.settings.comparePatience().toNanos();
     }
 
-    void set(BitSet chunks) {
-        mayHave = (BitSet) chunks.clone();
+    void setHeldBack(BitSet chunks) {
+        mayBeOnDisk = (BitSet) chunks.clone();
         restartTimeout();
     }
 
     /** Restarts the timeout after a digest page or chunk has arrived, or local data has been compared. */
     void restartTimeout() {
-        progressNanos = state.nowNanos;
+        lastProgressNanos = state.nowNanos;
     }
 
     /** Stops holding back chunks once the timeout has expired. */
     void update() {
-        if (state.nowNanos - progressNanos >= timeoutNanos) {
-            mayHave.clear();
+        if (state.nowNanos - lastProgressNanos >= timeoutNanos) {
+            mayBeOnDisk.clear();
         }
     }
 
     /** Whether any unverified chunk may be on disk. */
     boolean isActive() {
-        mayHave.andNot(state.chunks.verified());
-        return !mayHave.isEmpty();
+        mayBeOnDisk.andNot(state.chunks.verified());
+        return !mayBeOnDisk.isEmpty();
     }
 
     /** Whether the chunk may be on disk, and therefore must not be requested yet. */
     boolean isHeldBack(int index) {
-        return mayHave.get(index);
+        return mayBeOnDisk.get(index);
     }
 
     /**
@@ -59,7 +59,7 @@ final class HoldBack {
      * @return bytes, at most {@code maxBytes}
      */
     long pushableBytes(StripeSet stripes, long maxBytes) {
-        if (mayHave.isEmpty()) {
+        if (mayBeOnDisk.isEmpty()) {
             return maxBytes;
         }
         BitSet received = state.chunks.received();
@@ -68,7 +68,7 @@ final class HoldBack {
                 index < state.header.chunkCount() && bytes < maxBytes;
                 index = received.nextClearBit(index + 1)) {
             if (stripes.has(index)) {
-                if (mayHave.get(index)) {
+                if (mayBeOnDisk.get(index)) {
                     return bytes;
                 }
                 bytes += state.header.chunkBytes();
@@ -79,6 +79,6 @@ final class HoldBack {
 
     /** When the timeout expires, or {@link TreeProtocol#NEVER} if nothing is held back. */
     long nextWakeNanos() {
-        return mayHave.isEmpty() ? TreeProtocol.NEVER : progressNanos + timeoutNanos;
+        return mayBeOnDisk.isEmpty() ? TreeProtocol.NEVER : lastProgressNanos + timeoutNanos;
     }
 }

@@ -21,7 +21,7 @@ final class Intake {
     }
 
     /** Handles a received digest page, and returns whether it is kept. */
-    boolean page(int linkNumber, int page, int bytes, long handle) {
+    boolean acceptPage(int linkNumber, int page, int bytes, long handle) {
         BulkPeer link = state.links.get(linkNumber);
         if (link == null) {
             return drop(handle, TransferEffect.DropReason.LINK_CLOSED);
@@ -63,7 +63,7 @@ final class Intake {
         link.unreported.clear(index);
         link.downstream.remove(index);
         state.counters.receivedBytes += bytes;
-        meter.received(wireBytes);
+        meter.recordReceived(wireBytes);
         if (state.chunks.isReceived(index)) {
             state.counters.duplicateBytes += bytes;
             return drop(handle, TransferEffect.DropReason.DUPLICATE);
@@ -111,15 +111,15 @@ final class Intake {
      * @return the reason to fail the transfer if the chunk has failed so often that the expected digest itself may be
      *     wrong; otherwise empty
      */
-    Optional<String> rejected(int index) {
+    Optional<String> onVerificationFailed(int index) {
         int from = state.chunks.markRejected(index);
         state.counters.rejectedChunks++;
         state.chunksToRetry.put(index, from);
         BulkPeer link = state.links.get(from);
-        int times = failureCounts.merge(index, 1, Integer::sum);
-        if (times >= CHUNK_FAILURES_FACTOR * state.settings.badChunkLimit()) {
+        int failureCount = failureCounts.merge(index, 1, Integer::sum);
+        if (failureCount >= CHUNK_FAILURES_FACTOR * state.settings.badChunkLimit()) {
             failureCounts.remove(index);
-            return Optional.of("chunk " + index + " failed verification " + times + " times"
+            return Optional.of("chunk " + index + " failed verification " + failureCount + " times"
                     + (link == null ? "" : ", most recently from " + link.peer) + "; send the file again");
         }
         if (link != null) {
@@ -129,7 +129,7 @@ final class Intake {
     }
 
     /** Resets the failure count of a chunk that has passed verification. */
-    void verified(int index) {
+    void onVerified(int index) {
         failureCounts.remove(index);
     }
 

@@ -25,9 +25,9 @@ final class LinkLimits {
 
     /** Whether there is room for another link. The first link to a planned parent is always admitted. */
     static boolean admits(TransferState state, BulkPeer link) {
-        PeerClass own = classOf(link);
+        PeerClass linkClass = classOf(link);
         long count = state.links.values().stream()
-                .filter(other -> classOf(other) == own)
+                .filter(other -> classOf(other) == linkClass)
                 .count();
         return count < limitFor(state, link)
                 || (state.plannedParents.contains(Optional.of(link.peer))

@@ -12,7 +12,7 @@ final class LinkLoad {
      */
     private static final int MUCH_SLOWER_FACTOR = 3;
 
-    private static final int BURST_COUNT_MAX = 8;
+    private static final int BURST_CHUNKS_MAX = 8;
 
     /** Caps the estimated duration of a burst in {@link #yieldsTo}, unless a single chunk takes longer. */
     private static final long BURST_NANOS_MAX = 125_000_000;
@@ -26,7 +26,7 @@ final class LinkLoad {
     int pathLimitedHistory;
 
     /** One bit per period, set if the peer reported that it is backlogged. Bit 0 is the period that ended last. */
-    int backloggedHistory;
+    int peerBackloggedHistory;
 
     /** The number of consecutive periods in which the link had a backlog of chunks to push. */
     int backlogPeriods;
@@ -48,16 +48,16 @@ final class LinkLoad {
      * accepts the first chunks of a burst at once, but they still count, because they occupy the uplink for as long as
      * the others do.
      */
-    private int burstCount;
+    private int burstChunks;
 
     /** Records that an idle link begins to send a chunk. */
     void resumed(long nowNanos) {
-        burstCount = nowNanos - lastActivityNanos > chunkNanos ? 0 : burstCount;
+        burstChunks = nowNanos - lastActivityNanos > chunkNanos ? 0 : burstChunks;
         lastActivityNanos = nowNanos;
     }
 
-    void sent(long nowNanos) {
-        burstCount = Math.min(BURST_COUNT_MAX, burstCount + 1);
+    void recordChunkSent(long nowNanos) {
+        burstChunks = Math.min(BURST_CHUNKS_MAX, burstChunks + 1);
         sentInPeriod++;
         chunkNanos = (chunkNanos + nowNanos - lastActivityNanos) / 2;
         lastActivityNanos = nowNanos;
@@ -88,7 +88,7 @@ final class LinkLoad {
      */
     boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
         return nowNanos - lastActivityNanos
-                        < Math.min(weight * chunkNanos * burstCount, weight * Math.max(BURST_NANOS_MAX, chunkNanos))
+                        < Math.min(weight * chunkNanos * burstChunks, weight * Math.max(BURST_NANOS_MAX, chunkNanos))
                 && Math.max(busy.chunkNanos, nowNanos - busy.lastActivityNanos) <= MUCH_SLOWER_FACTOR * chunkNanos;
     }
 }

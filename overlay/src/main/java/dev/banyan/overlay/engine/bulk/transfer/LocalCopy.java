@@ -15,7 +15,7 @@ final class LocalCopy {
     private final EndGame endGame;
     private final HoldBack holdBack;
     private final PureRelay relay;
-    private final PageScheduler pageMaker;
+    private final PageScheduler pageScheduler;
     private final ProgressNotifier notifier;
     private MemberState memberState;
     private boolean committing;
@@ -27,7 +27,7 @@ final class LocalCopy {
             EndGame endGame,
             HoldBack holdBack,
             PureRelay relay,
-            PageScheduler pageMaker,
+            PageScheduler pageScheduler,
             ProgressNotifier notifier) {
         this.state = state;
         this.intake = intake;
@@ -35,7 +35,7 @@ final class LocalCopy {
         this.endGame = endGame;
         this.holdBack = holdBack;
         this.relay = relay;
-        this.pageMaker = pageMaker;
+        this.pageScheduler = pageScheduler;
         this.notifier = notifier;
         this.memberState = state.isSource ? new MemberState.Verified() : new MemberState.Receiving(0);
     }
@@ -81,7 +81,7 @@ final class LocalCopy {
     /** Keeps peers from sending these chunks, which may already be on disk; see {@link HoldBack}. */
     void holdBackChunks(Bitmap chunks) {
         if (!state.over && !state.pureRelay) {
-            holdBack.set(chunks.toBitSet());
+            holdBack.setHeldBack(chunks.toBitSet());
         }
     }
 
@@ -98,7 +98,7 @@ final class LocalCopy {
         }
         state.chunks.addStored(found);
         found.stream().forEach(index -> {
-            intake.verified(index);
+            intake.onVerified(index);
             state.chunks.cancelRequest(index);
             pusher.queueVerified(index, NO_LINK);
         });
@@ -110,7 +110,7 @@ final class LocalCopy {
 
     void verified(int index) {
         if (!state.over) {
-            intake.verified(index);
+            intake.onVerified(index);
             int from = state.chunks.verified(index);
             pusher.queueVerified(index, from);
             endGame.verified(index);
@@ -119,7 +119,7 @@ final class LocalCopy {
 
     void rejected(int index) {
         if (!state.over) {
-            intake.rejected(index).ifPresent(this::abandon);
+            intake.onVerificationFailed(index).ifPresent(this::abandon);
         }
     }
 
@@ -131,7 +131,7 @@ final class LocalCopy {
         if (!state.chunks.awaitsStoring(index)) {
             throw new IllegalStateException("chunk " + index + " was stored unexpectedly");
         }
-        state.chunks.stored(index);
+        state.chunks.markStored(index);
     }
 
     /** Source only: records a computed digest page, and makes its chunks available to the peers. */
@@ -139,7 +139,7 @@ final class LocalCopy {
         if (state.over) {
             return;
         }
-        if (!pageMaker.recordComputed(page)) {
+        if (!pageScheduler.recordComputed(page)) {
             throw new IllegalStateException("page " + page + " of " + state.header.id() + " was not requested");
         }
         state.pages.set(page);
@@ -195,13 +195,13 @@ final class LocalCopy {
         if (state.over || state.pureRelay) {
             return;
         }
-        boolean hadFile = memberState.isFinal();
-        holdBack.set(new BitSet());
+        boolean hadFinalResult = memberState.isFinal();
+        holdBack.setHeldBack(new BitSet());
         relay.begin();
         if (state.recovering) {
             endRecovery();
         }
-        if (!hadFile) {
+        if (!hadFinalResult) {
             setMemberState(new MemberState.Failed(reason));
         }
     }
@@ -222,6 +222,6 @@ final class LocalCopy {
             state.closeLink(link, TransferEffect.CloseCause.TRANSFER_OVER, reason);
         }
         state.over = true;
-        holdBack.set(new BitSet());
+        holdBack.setHeldBack(new BitSet());
     }
 }

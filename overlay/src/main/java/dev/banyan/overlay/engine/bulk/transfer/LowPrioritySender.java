@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class LowPrioritySender {
     /** The longest time for which a pull waits for its turn. */
-    static final long PULL_WAIT_NANOS = 500_000_000;
+    static final long PULL_TIMEOUT_NANOS = 500_000_000;
 
     /** The {@link #weight} of a link that carries pushed stripes or dealt chunks. */
     private static final int PLANNED_WEIGHT = 16;
@@ -45,7 +45,7 @@ final class LowPrioritySender {
         }
         while (!waiting.isEmpty()) {
             BulkPeer link = Collections.min(waiting, this::compareUrgency);
-            if (!mayStart(link) || !sendNext(link) || !hasWork(link)) {
+            if (!maySendNow(link) || !sendNext(link) || !hasWork(link)) {
                 waiting.remove(link);
             }
         }
@@ -106,7 +106,7 @@ final class LowPrioritySender {
         return link.pullQueue.keySet().iterator().next();
     }
 
-    private boolean mayStart(BulkPeer link) {
+    private boolean maySendNow(BulkPeer link) {
         if (link.downstream.unsentCount() == 0 && !state.load.allowsAnotherLink()) {
             return false;
         }
@@ -128,16 +128,16 @@ final class LowPrioritySender {
      * @param link a link on which this node is about to send a low-priority chunk
      */
     private int weight(BulkPeer busy, BulkPeer link) {
-        int preferred = state.load.isContended() ? PREFERRED_WEIGHT : 0;
+        int preferredWeight = state.load.isContended() ? PREFERRED_WEIGHT : 0;
         boolean busyForwardsBetter = busy.servesPulls() && !busy.status.saturated() && link.status.saturated();
         if (awaitsFresh(link)) {
-            return awaitsFresh(busy) && busyForwardsBetter ? preferred : 0;
+            return awaitsFresh(busy) && busyForwardsBetter ? preferredWeight : 0;
         }
         if (busy.downstream.toPushCount() > 0 || awaitsFresh(busy)) {
             return PLANNED_WEIGHT;
         }
         boolean isPreferred = (busyForwardsBetter || busy.load.peerIsStraggler) && !link.load.peerIsStraggler;
-        return isPreferred && !busy.pullQueue.isEmpty() ? preferred : 0;
+        return isPreferred && !busy.pullQueue.isEmpty() ? preferredWeight : 0;
     }
 
     /** Whether the source deals to the peer, which has no backlog and may not pull. */

@@ -7,13 +7,13 @@ package dev.banyan.overlay.engine.bulk.transfer;
  */
 final class PageScheduler {
     private final TransferState state;
-    private final EarlyPages early;
+    private final EarlyPages earlyPages;
     private int nextPage;
     private boolean computing;
 
-    PageScheduler(TransferState state, EarlyPages early) {
+    PageScheduler(TransferState state, EarlyPages earlyPages) {
         this.state = state;
-        this.early = early;
+        this.earlyPages = earlyPages;
     }
 
     /** Records a computed page. Returns false, without effect, unless it is the page that was requested. */
@@ -36,7 +36,7 @@ final class PageScheduler {
 
     private boolean isDue() {
         return nextPage < state.pagesAhead()
-                || nextPage < early.wantedCount()
+                || nextPage < earlyPages.wantedCount()
                 || (state.fresh.isDealing() && state.fresh.count() < state.pagesAhead() * state.header.chunksPerPage())
                 || state.links.values().stream().anyMatch(this::needsPage);
     }
@@ -48,9 +48,9 @@ final class PageScheduler {
      * source can offer. That applies even if the peer gets its chunks from other members, because it can switch to the
      * source only if the source has more chunks to offer.
      */
-    private boolean needsPage(BulkPeer link) {
-        boolean isRunningOut = link.downstream.isPushing()
-                && link.downstream.toPushCount() < state.pagesAhead() * state.header.chunksPerPage();
-        return isRunningOut || (link.haveMapReceived && !link.pureRelay && link.downstream.isEmpty());
+    private boolean needsPage(BulkPeer peer) {
+        boolean isRunningOut = peer.downstream.isPushing()
+                && peer.downstream.toPushCount() < state.pagesAhead() * state.header.chunksPerPage();
+        return isRunningOut || (peer.haveMapReceived && !peer.pureRelay && peer.downstream.isEmpty());
     }
 }

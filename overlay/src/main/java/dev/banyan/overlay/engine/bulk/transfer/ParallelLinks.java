@@ -51,8 +51,8 @@ public final class ParallelLinks {
 
     /** Returns the parent of each stripe. If the stripes are split, the list has an entry for each smaller stripe. */
     List<Optional<NodeId>> parents() {
-        int copies = lossyParents.isEmpty() || plannedParents.size() > STRIPES_MAX ? 1 : LINKS_PER_PEER;
-        return Collections.nCopies(copies, plannedParents).stream()
+        int splitFactor = lossyParents.isEmpty() || plannedParents.size() > STRIPES_MAX ? 1 : LINKS_PER_PEER;
+        return Collections.nCopies(splitFactor, plannedParents).stream()
                 .flatMap(List::stream)
                 .toList();
     }

@@ -17,7 +17,7 @@ final class ProgressNotifier {
     private static final int RANGES_MAX = 64;
 
     /** Pulled chunks are scattered, so up to this many are listed in one frame. */
-    private static final int LISTED_MAX = 1024;
+    private static final int HAVE_LIST_CHUNKS_MAX = 1024;
 
     /**
      * A pulling peer that already has all the reported chunks uses the report only to estimate their rarity. Such
@@ -29,15 +29,15 @@ final class ProgressNotifier {
     private long lastFlushNanos;
     private int flushCount;
     private long reportedBytes;
-    private boolean begun;
+    private boolean isTimerStarted;
 
     ProgressNotifier(TransferState state) {
         this.state = state;
     }
 
     void update() {
-        if (!begun) {
-            begun = true;
+        if (!isTimerStarted) {
+            isTimerStarted = true;
             lastFlushNanos = state.nowNanos;
         }
         if (state.nowNanos < nextWakeNanos()) {
@@ -92,7 +92,7 @@ final class ProgressNotifier {
                 && (link.isPulling() || !state.puller.stripes().isEmpty())
                 && !state.pureRelay
                 && !due.isEmpty()
-                && due.cardinality() <= LISTED_MAX) {
+                && due.cardinality() <= HAVE_LIST_CHUNKS_MAX) {
             List<Integer> indexes = due.stream().boxed().toList();
             state.send(link, new BulkFrame.HaveList(indexes));
             indexes.forEach(link.unreported::clear);

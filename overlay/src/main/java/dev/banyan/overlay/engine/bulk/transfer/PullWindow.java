@@ -40,12 +40,12 @@ final class PullWindow {
 
     /** Records the arrival of a chunk, which may resize the window, and returns whether the chunk was pulled. */
     boolean recordArrival(int index, long nowNanos) {
-        Long sinceNanos = outstanding.isEmpty() ? null : outstanding.remove(index);
-        if (sinceNanos == null) {
+        Long pulledNanos = outstanding.isEmpty() ? null : outstanding.remove(index);
+        if (pulledNanos == null) {
             recordPush(nowNanos);
             return false;
         }
-        latencyNanos += (nowNanos - sinceNanos - latencyNanos) / (latencyNanos == 0 ? 1 : 4);
+        latencyNanos += (nowNanos - pulledNanos - latencyNanos) / (latencyNanos == 0 ? 1 : 4);
         if (nowNanos >= mayGrowFromNanos && 2 * (outstanding.size() + 1) > size) {
             size = Math.min(SIZE_MAX, size + 1);
         }
@@ -54,7 +54,7 @@ final class PullWindow {
 
     /**
      * Records a chunk that the peer sent without a pull. While no pull is outstanding and none has been delivered yet,
-     * the window is set to the number of such chunks that arrive within a period of {@link LowPrioritySender#PULL_WAIT_NANOS}.
+     * the window is set to the number of such chunks that arrive within a period of {@link LowPrioritySender#PULL_TIMEOUT_NANOS}.
      * Pulls then begin at the rate that the link has already reached, and need not ramp up on a path with a long round
      * trip.
      */
@@ -63,7 +63,7 @@ final class PullWindow {
             if (nowNanos >= pushPeriodEndNanos) {
                 size = Math.max(INITIAL_SIZE, pushedCount);
                 pushedCount = 0;
-                pushPeriodEndNanos = nowNanos + LowPrioritySender.PULL_WAIT_NANOS;
+                pushPeriodEndNanos = nowNanos + LowPrioritySender.PULL_TIMEOUT_NANOS;
             }
             pushedCount = Math.min(SIZE_MAX, pushedCount + 1);
             size = Math.max(size, pushedCount);

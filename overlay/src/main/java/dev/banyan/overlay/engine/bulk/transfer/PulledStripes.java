@@ -27,20 +27,20 @@ final class PulledStripes {
     private static final long OUTSTANDING_STALL_NANOS = 30_000_000_000L;
 
     /** The back-off after each stall, during which all stripes are pushed instead of pulled. */
-    private static final Backoff PAUSE = Backoff.of(Duration.ofSeconds(10), Duration.ofMinutes(5));
+    private static final Backoff PAUSE_BACKOFF = Backoff.of(Duration.ofSeconds(10), Duration.ofMinutes(5));
 
     private final TransferState state;
     private StripeSet stripes = StripeSet.NONE;
     private long progressNanos;
     private long pauseEndsNanos = Long.MIN_VALUE;
     private long pauseNanos;
-    private boolean hasPulled;
+    private boolean pullPeersRequested;
 
     PulledStripes(TransferState state) {
         this.state = state;
     }
 
-    StripeSet get() {
+    StripeSet current() {
         return stripes;
     }
 
@@ -50,8 +50,8 @@ final class PulledStripes {
     }
 
     /** Records progress. Resets the back-off once pulling has lasted longer than the last pause. */
-    void received(int index) {
-        if (stripes.has(index)) {
+    void chunkReceived(int chunkIndex) {
+        if (stripes.has(chunkIndex)) {
             progressNanos = state.nowNanos;
             pauseNanos = state.nowNanos - pauseNanos > pauseEndsNanos ? 0 : pauseNanos;
         }
@@ -65,7 +65,7 @@ final class PulledStripes {
      */
     boolean update(boolean needsPush) {
         if (state.nowNanos >= nextWakeNanos()) {
-            handleStall();
+            closeStalledLinksAndPause();
         }
         boolean mayPull = !state.isSource && !state.pureRelay && !needsPush && state.nowNanos >= pauseEndsNanos;
         long chosen = mayPull && (!stripes.isEmpty() || anyPeerLagsOrPulls()) ? chooseStripeMask() : 0;
@@ -74,25 +74,25 @@ final class PulledStripes {
         }
         stripes = chosen == 0 ? StripeSet.NONE : new StripeSet(state.stripeCount(), chosen);
         progressNanos = state.nowNanos;
-        if (!hasPulled) {
-            hasPulled = true;
+        if (!pullPeersRequested) {
+            pullPeersRequested = true;
             state.emit(new TransferEffect.PullPeersWanted());
         }
         return true;
     }
 
-    private void handleStall() {
+    private void closeStalledLinksAndPause() {
         BitSet lacking = state.ofStripes(state.chunks.lacking(), stripes);
-        boolean chunksExist = state.header.kind().isCompleteAtStart();
+        boolean chunksAvailable = state.header.kind().isCompleteAtStart();
         for (BulkPeer link : state.links.values()) {
-            chunksExist |= link.offeredCount(lacking) > 0;
+            chunksAvailable |= link.offeredCount(lacking) > 0;
             if (link.pulls.oldestPullNanos() <= state.nowNanos - OUTSTANDING_STALL_NANOS) {
                 state.closeLink(link, TransferEffect.CloseCause.STALLED, link.peer + " does not respond to pulls");
             }
         }
         // Lengthen the pause only if the source or a peer has chunks that this node lacks. Otherwise the pulls are not
         // at fault: the source is still waiting for the content, which it reads from a pipe or downloads.
-        pauseNanos = PAUSE.nextNanos(chunksExist ? pauseNanos : 0);
+        pauseNanos = PAUSE_BACKOFF.nextNanos(chunksAvailable ? pauseNanos : 0);
         pauseEndsNanos = state.nowNanos + pauseNanos;
     }
 
@@ -108,11 +108,11 @@ final class PulledStripes {
     private long chooseStripeMask() {
         long chosen = 0;
         boolean sourceDeals = false;
-        boolean hasPeers = false;
+        boolean hasPeerToPullFrom = false;
         for (BulkPeer link : state.links.values()) {
             // A source announces that it deals by reporting stripes as pulled.
             sourceDeals |= link.toSource && link.isPulling();
-            hasPeers |= !link.toSource && link.canExchangePulls;
+            hasPeerToPullFrom |= !link.toSource && link.canExchangePulls;
         }
         for (int stripe = 0; stripe < state.plannedParents.size(); stripe++) {
             BulkPeer upstream = state.upstreams[stripe];
@@ -121,7 +121,7 @@ final class PulledStripes {
                     || (upstream != null
                             && (upstream.status.lagging()
                                     || upstream.status.pulled().has(stripe)));
-            if (wanted && hasPeers && !mustStayPushed(stripe, sourceDeals)) {
+            if (wanted && hasPeerToPullFrom && !mustStayPushed(stripe, sourceDeals)) {
                 chosen |= 1L << stripe;
             }
         }

@@ -29,7 +29,7 @@ final class Puller {
      * The minimum time after which a pull that is neither delivered nor declined counts as late. The timeout is twice
      * the latency of the peer that would take over the pull, if that is longer.
      */
-    private static final long LATE_NANOS = LowPrioritySender.PULL_WAIT_NANOS + SendLoad.PERIOD_NANOS;
+    private static final long LATE_NANOS = LowPrioritySender.PULL_TIMEOUT_NANOS + SendLoad.PERIOD_NANOS;
 
     /**
      * A chunk is pulled again from another peer only after this multiple of the timeout for a late pull ({@link #LATE_NANOS}).
@@ -43,7 +43,7 @@ final class Puller {
 
     private final TransferState state;
     private final PulledStripes stripes;
-    private final SourcePullPolicy source;
+    private final SourcePullPolicy sourcePolicy;
 
     /** The <em>wanted</em> chunks: the missing chunks of the pulled stripes that are not expected from any peer. */
     private BitSet wanted = new BitSet();
@@ -56,14 +56,14 @@ final class Puller {
     Puller(TransferState state) {
         this.state = state;
         this.stripes = new PulledStripes(state);
-        this.source = new SourcePullPolicy(state);
+        this.sourcePolicy = new SourcePullPolicy(state);
     }
 
     StripeSet stripes() {
-        return stripes.get();
+        return stripes.current();
     }
 
-    long progressNanos() {
+    long lastProgressNanos() {
         return stripes.progressNanos();
     }
 
@@ -86,8 +86,8 @@ final class Puller {
     /** Records the arrival of a lacking chunk, whether or not it was pulled. */
     void received(int index) {
         wanted.clear(index);
-        stripes.received(index);
-        source.received();
+        stripes.chunkReceived(index);
+        sourcePolicy.countReceivedChunk();
     }
 
     void declined(int index) {
@@ -102,13 +102,13 @@ final class Puller {
     /** Sends new pulls to the peers that have free slots, as far as the window allows. */
     void update(Credit credit) {
         if (!isActive()) {
-            source.restartMeasurement();
+            sourcePolicy.restartMeasurement();
             return;
         }
         boolean isNewPeriod = state.nowNanos >= periodEndsNanos;
         if (isNewPeriod) {
             periodEndsNanos = state.nowNanos + SendLoad.PERIOD_NANOS;
-            source.endPeriod();
+            sourcePolicy.endPeriod();
         }
         boolean isNearEnd = state.chunks.lackingCount() <= CANDIDATE_CHUNKS || wanted.isEmpty();
         List<BulkPeer> holders = new ArrayList<>(0);
@@ -120,23 +120,24 @@ final class Puller {
             }
         }
         holders.sort(Comparator.comparingLong(link -> link.pulls.latencyNanos));
-        long freeCount = holders.isEmpty() ? 0 : credit.pullableBytes() / state.header.chunkBytes();
+        long pullsAllowed = holders.isEmpty() ? 0 : credit.pullableBytes() / state.header.chunkBytes();
         // Limit each peer to half of the window, so that no single peer can occupy all of it.
-        long linkCountMax = state.windowBytes() / 2 / state.header.chunkBytes();
+        long pullsPerLinkMax = state.windowBytes() / 2 / state.header.chunkBytes();
         for (BulkPeer link : holders) {
-            int room = (int)
-                    Math.min(Math.min(link.pulls.freeSlots(), linkCountMax - link.pulls.outstanding.size()), freeCount);
+            int room = (int) Math.min(
+                    Math.min(link.pulls.freeSlots(), pullsPerLinkMax - link.pulls.outstanding.size()), pullsAllowed);
             if (room <= 0) {
                 continue;
             }
-            BitSet offered =
-                    link.toSource ? source.selectPullable(link, pullableFrom(link)) : link.offered(pullableFrom(link));
+            BitSet offered = link.toSource
+                    ? sourcePolicy.selectPullable(link, pullableFrom(link))
+                    : link.offered(pullableFrom(link));
             // Do not pull a chunk twice on one link. A chunk can be wanted although a pull for it is outstanding on
             // this link, because recomputeWanted() ignores the pulls of a link that is suspected of having failed.
             link.pulls.outstanding.keySet().forEach(offered::clear);
             List<Integer> indexes = rarest(offered, room);
             indexes = indexes.isEmpty() ? takeOverLatePull(link, isNearEnd ? 1 : STUCK_FACTOR) : indexes;
-            freeCount -= indexes.size();
+            pullsAllowed -= indexes.size();
             pull(link, indexes);
         }
     }
@@ -211,17 +212,17 @@ final class Puller {
      * SourcePullPolicy#shouldPullFromSource} does not allow pulls from it.
      */
     private List<Integer> takeOverLatePull(BulkPeer idle, int factor) {
-        if (!idle.pulls.outstanding.isEmpty() || (idle.toSource && !source.shouldPullFromSource())) {
+        if (!idle.pulls.outstanding.isEmpty() || (idle.toSource && !sourcePolicy.shouldPullFromSource())) {
             return List.of();
         }
-        long beforeNanos = state.nowNanos - factor * Math.max(LATE_NANOS, 2 * idle.pulls.latencyNanos);
+        long cutoffNanos = state.nowNanos - factor * Math.max(LATE_NANOS, 2 * idle.pulls.latencyNanos);
         for (BulkPeer link : state.links.values()) {
-            if (link.pulls.oldestPullNanos() > beforeNanos) {
+            if (link.pulls.oldestPullNanos() > cutoffNanos) {
                 continue;
             }
             for (Map.Entry<Integer, Long> pull : link.pulls.outstanding.entrySet()) {
                 int index = pull.getKey();
-                if (pull.getValue() <= beforeNanos
+                if (pull.getValue() <= cutoffNanos
                         && !isAboutToArrive(link, pull.getValue(), idle)
                         && !pulledTwice.get(index)
                         && state.chunks.lacks(index)

@@ -72,19 +72,19 @@ final class PureRelay {
 
     /** Requests those of the chunks that are in the upstream's stripes, and not yet requested or queued for a retry. */
     private void requestChunks(BulkPeer upstream, BitSet chunks) {
-        List<Integer> asked = new ArrayList<>();
+        List<Integer> batch = new ArrayList<>();
         for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
             boolean isRequested = state.chunks.requests().containsKey(index) || state.chunksToRetry.containsKey(index);
             if (!isRequested && state.upstreams[state.stripeOf(index)] == upstream) {
-                asked.add(index);
+                batch.add(index);
             }
-            if (asked.size() == TransferSettings.REQUEST_WINDOW_MAX) {
-                state.send(upstream, new BulkFrame.Request(asked));
-                asked.clear();
+            if (batch.size() == TransferSettings.REQUEST_WINDOW_MAX) {
+                state.send(upstream, new BulkFrame.Request(batch));
+                batch.clear();
             }
         }
-        if (!asked.isEmpty()) {
-            state.send(upstream, new BulkFrame.Request(asked));
+        if (!batch.isEmpty()) {
+            state.send(upstream, new BulkFrame.Request(batch));
         }
     }
 

@@ -48,20 +48,20 @@ final class Repairs {
 
     /** Cancels the requests that have timed out, and queues their chunks for a retry. */
     void expireRequests() {
-        List<Integer> late = new ArrayList<>();
-        state.chunks.requests().forEach((index, asked) -> {
-            if (asked.deadlineNanos() <= state.nowNanos) {
-                late.add(index);
+        List<Integer> expired = new ArrayList<>();
+        state.chunks.requests().forEach((index, request) -> {
+            if (request.deadlineNanos() <= state.nowNanos) {
+                expired.add(index);
             }
         });
-        timeoutDoublings = late.isEmpty() ? timeoutDoublings : Math.min(timeoutDoublings + 1, DOUBLINGS_MAX);
-        for (int index : late) {
-            ChunkTable.Request asked = state.chunks.requests().get(index);
-            if (asked != null) {
+        timeoutDoublings = expired.isEmpty() ? timeoutDoublings : Math.min(timeoutDoublings + 1, DOUBLINGS_MAX);
+        for (int index : expired) {
+            ChunkTable.Request request = state.chunks.requests().get(index);
+            if (request != null) {
                 state.chunks.cancelRequest(index);
-                state.chunksToRetry.put(index, asked.link());
+                state.chunksToRetry.put(index, request.link());
                 state.counters.expiredRequests++;
-                state.reclaimCredit(state.links.get(asked.link()));
+                state.reclaimCredit(state.links.get(request.link()));
             }
         }
     }
@@ -70,8 +70,8 @@ final class Repairs {
      * Records the arrival of a chunk. If the chunk was requested on that link, resets the request timeout.
      */
     void arrived(int index, int link) {
-        ChunkTable.Request asked = state.chunks.requests().get(index);
-        if (asked != null && asked.link() == link) {
+        ChunkTable.Request request = state.chunks.requests().get(index);
+        if (request != null && request.link() == link) {
             timeoutDoublings = 0;
         }
         endGame.arrived(index);
@@ -80,23 +80,23 @@ final class Repairs {
     /** Sends the requests that are due: retries, chunks that idle upstreams lack, and late chunks. */
     void update() {
         reclaimIdleCredit();
-        NavigableMap<Integer, List<Integer>> requests = new TreeMap<>();
+        NavigableMap<Integer, List<Integer>> indexesByLink = new TreeMap<>();
         if (!state.chunksToRetry.isEmpty()) {
-            requestRetries(requests);
+            requestRetries(indexesByLink);
         }
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
-            BulkPeer current = state.upstreams[stripe];
-            if (current != null && state.links.size() > 1 && upstreams.isIdle(stripe, current)) {
-                requestMissingElsewhere(stripe, current, requests);
+            BulkPeer upstream = state.upstreams[stripe];
+            if (upstream != null && state.links.size() > 1 && upstreams.isIdle(stripe, upstream)) {
+                requestMissingElsewhere(stripe, upstream, indexesByLink);
             }
         }
         endGame.update();
         for (int index : endGame.lateChunks()) {
             if (!holdBack.isHeldBack(index)) {
-                requestFromSecondPeer(index, requests);
+                requestFromSecondPeer(index, indexesByLink);
             }
         }
-        requests.forEach((number, indexes) -> {
+        indexesByLink.forEach((number, indexes) -> {
             BulkPeer link = state.links.get(number);
             if (link != null) {
                 state.send(link, new BulkFrame.Request(indexes.stream().sorted().toList()));
@@ -104,11 +104,11 @@ final class Repairs {
         });
     }
 
-    private void requestRetries(NavigableMap<Integer, List<Integer>> requests) {
+    private void requestRetries(NavigableMap<Integer, List<Integer>> indexesByLink) {
         state.chunksToRetry.keySet().removeIf(index -> !state.chunks.lacks(index));
         for (Map.Entry<Integer, Integer> entry : new TreeMap<>(state.chunksToRetry).entrySet()) {
             BulkPeer link = retryLinkFor(entry.getKey(), entry.getValue());
-            if (link != null && tryRequest(entry.getKey(), link, requests)) {
+            if (link != null && tryRequest(entry.getKey(), link, indexesByLink)) {
                 state.chunksToRetry.remove(entry.getKey());
             }
         }
@@ -125,20 +125,24 @@ final class Repairs {
 
     long nextWakeNanos() {
         long next = TreeProtocol.NEVER;
-        for (ChunkTable.Request asked : state.chunks.requests().values()) {
-            next = Math.min(next, asked.deadlineNanos());
+        for (ChunkTable.Request request : state.chunks.requests().values()) {
+            next = Math.min(next, request.deadlineNanos());
         }
         return next;
     }
 
-    private void requestMissingElsewhere(int stripe, BulkPeer current, NavigableMap<Integer, List<Integer>> requests) {
+    private void requestMissingElsewhere(
+            int stripe, BulkPeer upstream, NavigableMap<Integer, List<Integer>> indexesByLink) {
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
-        if (current.offeredCount(missing) > 0) {
+        if (upstream.offeredCount(missing) > 0) {
             return;
         }
         for (BulkPeer link : linksByPreference()) {
-            boolean tooSoon = link.toSource && !upstreams.mayUseSource(stripe);
-            if (link == current || tooSoon || !canRequestFrom(link) || upstreams.isAvoidedLeaf(stripe, link)) {
+            boolean isTooSoonForSource = link.toSource && !upstreams.mayUseSource(stripe);
+            if (link == upstream
+                    || isTooSoonForSource
+                    || !canRequestFrom(link)
+                    || upstreams.isAvoidedLeaf(stripe, link)) {
                 continue;
             }
             BitSet offered = link.offered(missing);
@@ -149,7 +153,7 @@ final class Repairs {
                 if (holdBack.isHeldBack(index)) {
                     continue;
                 }
-                if (!tryRequest(index, link, requests)) {
+                if (!tryRequest(index, link, indexesByLink)) {
                     return;
                 }
                 missing.clear(index);
@@ -162,14 +166,14 @@ final class Repairs {
      * this node is skipped, because it may be slow itself and serves other members too. The source is not asked while
      * such a busy neighbour has the chunk.
      */
-    private void requestFromSecondPeer(int index, NavigableMap<Integer, List<Integer>> requests) {
+    private void requestFromSecondPeer(int index, NavigableMap<Integer, List<Integer>> indexesByLink) {
         boolean awaitsBusyPeer = false;
         for (BulkPeer link : linksByPreference()) {
             if (awaitsBusyPeer && link.toSource) {
                 return;
             }
-            boolean tried = endGame.isLate(index, link.number) || link.corrupt.get(index);
-            if (tried
+            boolean wasLateOrCorrupt = endGame.isLate(index, link.number) || link.corrupt.get(index);
+            if (wasLateOrCorrupt
                     || !link.isUsable()
                     || link.isLeaf()
                     || !link.offers(index)
@@ -178,21 +182,21 @@ final class Repairs {
             }
             if (link.unconfirmedStops > 0 || state.chunks.hasRequests(link.number)) {
                 awaitsBusyPeer = true;
-            } else if (tryRequest(index, link, requests)) {
+            } else if (tryRequest(index, link, indexesByLink)) {
                 return;
             }
         }
     }
 
-    private boolean tryRequest(int index, BulkPeer link, NavigableMap<Integer, List<Integer>> requests) {
+    private boolean tryRequest(int index, BulkPeer link, NavigableMap<Integer, List<Integer>> indexesByLink) {
         if (state.chunks.requests().size() >= state.settings.requestWindow()) {
             return false;
         }
         long bytes = state.header.chunkLength(index);
-        for (Map.Entry<Integer, ChunkTable.Request> open :
+        for (Map.Entry<Integer, ChunkTable.Request> outstanding :
                 state.chunks.requests().entrySet()) {
-            if (open.getValue().link() == link.number) {
-                bytes += state.header.chunkLength(open.getKey());
+            if (outstanding.getValue().link() == link.number) {
+                bytes += state.header.chunkLength(outstanding.getKey());
             }
         }
         // An upstream already receives credit for its stripes, so only other peers need credit for a request.
@@ -208,7 +212,7 @@ final class Repairs {
                                         state.settings.requestTimeout().toNanos()),
                                 timeoutDoublings));
         state.counters.requestedChunks++;
-        requests.computeIfAbsent(link.number, _ -> new ArrayList<>()).add(index);
+        indexesByLink.computeIfAbsent(link.number, _ -> new ArrayList<>()).add(index);
         return true;
     }
 
@@ -221,8 +225,8 @@ final class Repairs {
         BulkPeer lastResort = null;
         boolean awaitsBusyPeer = false;
         for (BulkPeer link : linksByPreference()) {
-            boolean gives = link.offers(index) || mayPureRelayDeliver(link, index);
-            if (!gives
+            boolean maySupply = link.offers(index) || mayPureRelayDeliver(link, index);
+            if (!maySupply
                     || !link.isUsable()
                     || endGame.isLate(index, link.number)
                     || isLeftToUpstream(index, link)
@@ -265,14 +269,14 @@ final class Repairs {
      * peers that sent invalid data. Within each class, links with fewer outstanding requests come first.
      */
     private List<BulkPeer> linksByPreference() {
-        NavigableMap<Integer, Integer> open = new TreeMap<>();
-        state.chunks.requests().values().forEach(asked -> open.merge(asked.link(), 1, Integer::sum));
+        NavigableMap<Integer, Integer> outstanding = new TreeMap<>();
+        state.chunks.requests().values().forEach(request -> outstanding.merge(request.link(), 1, Integer::sum));
         List<BulkPeer> order = new ArrayList<>(state.links.values());
         order.sort(Comparator.comparing((BulkPeer link) -> state.faultyPeers.contains(link.peer))
                 .thenComparing(BulkPeer::isLeaf)
                 .thenComparing(link -> link.remote)
                 .thenComparing(link -> link.toSource)
-                .thenComparing(link -> open.getOrDefault(link.number, 0)));
+                .thenComparing(link -> outstanding.getOrDefault(link.number, 0)));
         return order;
     }
 

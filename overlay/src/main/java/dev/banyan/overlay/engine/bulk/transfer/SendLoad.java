@@ -67,7 +67,8 @@ final class SendLoad {
     private double peakChunksPerPeriod;
     private double unitsPerPeriod;
     /** One bit per period, set if this node's uplink was full. Bit 0 is the latest period. */
-    private int limitedHistory;
+    private int uplinkFullHistory;
+
     private boolean saturated;
     private boolean backlogged;
     private boolean hasSlowRelay;
@@ -78,7 +79,7 @@ final class SendLoad {
     }
 
     /** Records that a chunk is about to be handed to the link. */
-    void sending(BulkPeer link) {
+    void beforeSend(BulkPeer link) {
         if (link.downstream.unsentCount() == 0) {
             link.load.resumed(state.nowNanos);
         }
@@ -105,13 +106,14 @@ final class SendLoad {
      * would be queued behind those chunks.
      */
     boolean allowsAnotherLink() {
-        int free = (stragglers.includesSelf() && !hasDownstream() ? 1 : CONCURRENT_LINKS_MIN) + (int) unitsPerPeriod;
+        int spareLinks =
+                (stragglers.isSelfStraggler() && !hasDownstream() ? 1 : CONCURRENT_LINKS_MIN) + (int) unitsPerPeriod;
         for (BulkPeer link : state.links.values()) {
-            boolean hasTurn = link.downstream.unsentCount() > 0
+            boolean isSending = link.downstream.unsentCount() > 0
                     && state.nowNanos - link.load.lastActivityNanos < STUCK_LINK_NANOS * unitsPerChunk();
-            free -= hasTurn && !link.lossy ? 1 : 0;
+            spareLinks -= isSending && !link.lossy ? 1 : 0;
         }
-        return free > 0;
+        return spareLinks > 0;
     }
 
     private boolean hasDownstream() {
@@ -172,21 +174,21 @@ final class SendLoad {
     }
 
     private void endPeriod() {
-        double chunks = 0;
-        int limitedCount = 0;
+        double chunksPerPeriod = 0;
+        int pathLimitedLinks = 0;
         int sentCount = 0;
-        boolean hasWaiting = false;
+        boolean hasWaitingPulls = false;
         for (BulkPeer link : state.links.values()) {
-            limitedCount += link.load.pathLimitedHistory & 1;
+            pathLimitedLinks += link.load.pathLimitedHistory & 1;
             sentCount += link.load.sentInPeriod;
-            hasWaiting |= !link.pullQueue.isEmpty() && link.downstream.unsentCount() == 0;
+            hasWaitingPulls |= !link.pullQueue.isEmpty() && link.downstream.unsentCount() == 0;
             link.load.endPeriod();
             link.load.backlogPeriods = hasBacklog(link) ? link.load.backlogPeriods + 1 : 0;
-            link.load.backloggedHistory = link.load.backloggedHistory << 1 | (link.status.backlogged() ? 1 : 0);
+            link.load.peerBackloggedHistory = link.load.peerBackloggedHistory << 1 | (link.status.backlogged() ? 1 : 0);
             hasSlowRelay |=
-                    state.isSource && Integer.bitCount(link.load.backloggedHistory & 0xff) >= SLOW_RELAY_PERIODS;
+                    state.isSource && Integer.bitCount(link.load.peerBackloggedHistory & 0xff) >= SLOW_RELAY_PERIODS;
             link.load.peerChunkCount = link.peerHas.cardinality();
-            chunks += link.load.chunksPerPeriod;
+            chunksPerPeriod += link.load.chunksPerPeriod;
             if (link.downstream.unsentCount() > 0) {
                 idlePeriods = 0;
                 state.emit(new TransferEffect.CheckPath(link.number));
@@ -196,20 +198,21 @@ final class SendLoad {
         // Update the moving average of the send rate. It decays more slowly with large chunks, because fewer of them
         // finish in each period.
         unitsPerPeriod += (sentCount - unitsPerPeriod / unitsPerChunk()) / 2;
-        peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
-        rate.endPeriod(sentCount, chunks);
-        boolean delaysOtherPulls = hasWaiting && !allowsAnotherLink();
+        peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunksPerPeriod);
+        rate.endPeriod(sentCount, chunksPerPeriod);
+        boolean delaysOtherPulls = hasWaitingPulls && !allowsAnotherLink();
         // If only one link waits for the network, the bottleneck may be its peer. In that case, count the uplink as
         // full only if this node sends at least half its peak rate, or if allowsAnotherLink() keeps pulls on other
         // links waiting.
-        boolean limited =
-                limitedCount > 1 || (limitedCount == 1 && (delaysOtherPulls || 2 * chunks >= peakChunksPerPeriod));
-        limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
-        saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
+        boolean isUplinkFull = pathLimitedLinks > 1
+                || (pathLimitedLinks == 1 && (delaysOtherPulls || 2 * chunksPerPeriod >= peakChunksPerPeriod));
+        uplinkFullHistory = uplinkFullHistory << 1 | (isUplinkFull ? 1 : 0);
+        saturated = Integer.bitCount(uplinkFullHistory & 0b111) >= 2;
         // Estimate how many fresh chunks (see FreshChunks) this node will forward soon. Several peers pull each one, so
         // a full uplink forwards fewer distinct chunks than it sends.
-        double clearedSoon = saturated && !state.puller.stripes().isEmpty() ? chunks / 2 : 2 * chunks;
-        backlogged = !state.isSource && state.fresh.count() > 2 + clearedSoon;
+        double forwardedSoon =
+                saturated && !state.puller.stripes().isEmpty() ? chunksPerPeriod / 2 : 2 * chunksPerPeriod;
+        backlogged = !state.isSource && state.fresh.count() > 2 + forwardedSoon;
         periodEndsNanos = ++idlePeriods > IDLE_PERIODS ? TreeProtocol.NEVER : state.nowNanos + PERIOD_NANOS;
     }
 

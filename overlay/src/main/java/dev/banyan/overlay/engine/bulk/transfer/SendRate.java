@@ -10,8 +10,9 @@ final class SendRate {
 
     /** The time constant, in periods, of the exponential moving average {@link #sustained}. */
     private static final int SUSTAINED_PERIODS = 4;
-    private static final double LOW_SHARE = 0.8;
-    private static final double NEAR_SHARE = 0.9;
+
+    private static final double LOW_FRACTION_OF_PEAK = 0.8;
+    private static final double NEAR_FRACTION_OF_PEAK = 0.9;
 
     private double current;
     private double sustained;
@@ -24,10 +25,10 @@ final class SendRate {
     }
 
     boolean isLow() {
-        return current < LOW_SHARE * peak;
+        return current < LOW_FRACTION_OF_PEAK * peak;
     }
 
     boolean isNearPeak() {
-        return current >= NEAR_SHARE * peak;
+        return current >= NEAR_FRACTION_OF_PEAK * peak;
     }
 }

@@ -37,11 +37,11 @@ final class SourcePullPolicy {
     private final int[] sourceChunkEnds = new int[BACKLOG_PERIODS];
 
     private int receivedCount;
-    private double chunksPerPeriod;
-    private double usualChunksPerPeriod;
+    private double recentChunksPerPeriod;
+    private double longTermChunksPerPeriod;
     private double peakChunksPerPeriod;
     private int periodCount;
-    private boolean behind;
+    private boolean pullsFromSource;
     private boolean hasSlowRelay;
 
     SourcePullPolicy(TransferState state) {
@@ -53,7 +53,7 @@ final class SourcePullPolicy {
         periodCount = 0;
     }
 
-    void received() {
+    void countReceivedChunk() {
         receivedCount++;
     }
 
@@ -61,32 +61,35 @@ final class SourcePullPolicy {
     void endPeriod() {
         // Skip the count of the first period, which includes all chunks that arrived before the measurement started.
         if (periodCount++ > 0) {
-            chunksPerPeriod += (receivedCount - chunksPerPeriod) / Math.min(2, periodCount - 1);
-            usualChunksPerPeriod += (receivedCount - usualChunksPerPeriod) / Math.min(STEADY_PERIODS, periodCount - 1);
+            recentChunksPerPeriod += (receivedCount - recentChunksPerPeriod) / Math.min(2, periodCount - 1);
+            longTermChunksPerPeriod +=
+                    (receivedCount - longTermChunksPerPeriod) / Math.min(STEADY_PERIODS, periodCount - 1);
         }
         peakChunksPerPeriod = periodCount <= BACKLOG_PERIODS
                 ? 0
-                : Math.max(SendRate.PEAK_DECAY * peakChunksPerPeriod, usualChunksPerPeriod);
+                : Math.max(SendRate.PEAK_DECAY * peakChunksPerPeriod, longTermChunksPerPeriod);
         receivedCount = 0;
         System.arraycopy(sourceChunkEnds, 1, sourceChunkEnds, 0, BACKLOG_PERIODS - 1);
-        boolean serves = false;
+        boolean sourceServesPulls = false;
         hasSlowRelay = false;
         for (BulkPeer link : state.links.values()) {
             if (link.toSource) {
                 sourceChunkEnds[BACKLOG_PERIODS - 1] = link.peerHas.length();
-                serves |= link.servesPulls();
+                sourceServesPulls |= link.servesPulls();
                 hasSlowRelay |= link.status.backlogged();
             }
         }
         int backlog = sourceChunkEnds[0]
                 - state.chunks.received().get(0, sourceChunkEnds[0]).cardinality();
-        int periods = hasSlowRelay || 2 * chunksPerPeriod < usualChunksPerPeriod ? BACKLOG_PERIODS : STEADY_PERIODS;
-        behind = serves && backlog > (behind ? 0 : periods * chunksPerPeriod);
+        int thresholdPeriods =
+                hasSlowRelay || 2 * recentChunksPerPeriod < longTermChunksPerPeriod ? BACKLOG_PERIODS : STEADY_PERIODS;
+        pullsFromSource =
+                sourceServesPulls && backlog > (pullsFromSource ? 0 : thresholdPeriods * recentChunksPerPeriod);
     }
 
     /** Whether the source accepts pulls, and the backlog is large enough for this node to pull from the source. */
     boolean shouldPullFromSource() {
-        return behind;
+        return pullsFromSource;
     }
 
     /**
@@ -94,37 +97,37 @@ final class SourcePullPolicy {
      * excluded: if they arrive slowly, this node is the bottleneck.
      */
     BitSet selectPullable(BulkPeer source, BitSet wanted) {
-        if (!behind) {
+        if (!pullsFromSource) {
             return new BitSet();
         }
         BitSet chunks = source.offered(wanted).get(0, sourceChunkEnds[0]);
-        BitSet atSaturated = new BitSet();
-        BitSet atIdle = new BitSet();
+        BitSet heldBySaturatedPeers = new BitSet();
+        BitSet heldByIdlePeers = new BitSet();
         // If this node has earlier received chunks at more than twice the current rate, its downlink is not the
         // bottleneck. A peer that reports delays on its link to this node is then limited elsewhere, for example by
         // another transfer, and is treated as saturated.
-        boolean hasSlowed = 2 * chunksPerPeriod < peakChunksPerPeriod;
+        boolean hasSlowed = 2 * recentChunksPerPeriod < peakChunksPerPeriod;
         for (BulkPeer link : state.links.values()) {
             if (!link.toSource && link.servesPulls()) {
                 if (link.status.saturated() || (link.status.lagging() && hasSlowed)) {
-                    atSaturated.or(link.peerHas);
+                    heldBySaturatedPeers.or(link.peerHas);
                 } else {
-                    atIdle.or(link.peerHas);
+                    heldByIdlePeers.or(link.peerHas);
                 }
             }
         }
         // If the source reports a slow relay, upload capacity is scarce and a peer is rarely idle for long. Chunks that
         // a saturated peer has may then be pulled from the source even if an idle peer has them too.
         if (hasSlowRelay) {
-            atIdle.andNot(atSaturated);
+            heldByIdlePeers.andNot(heldBySaturatedPeers);
         }
-        chunks.andNot(atIdle);
+        chunks.andNot(heldByIdlePeers);
         // Chunks that only the source offers are pulled in two cases only: if this node relays chunks and has
         // a saturated peer, or if it lacks no more chunks than the setting end-game-chunks.
-        boolean pullsSourceOnlyChunks = (state.canRelay && !atSaturated.isEmpty())
+        boolean pullsSourceOnlyChunks = (state.canRelay && !heldBySaturatedPeers.isEmpty())
                 || state.chunks.lackingCount() <= state.settings.endGameChunks();
         if (!pullsSourceOnlyChunks) {
-            chunks.and(atSaturated);
+            chunks.and(heldBySaturatedPeers);
         }
         return chunks;
     }

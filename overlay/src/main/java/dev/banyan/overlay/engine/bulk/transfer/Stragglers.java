@@ -16,17 +16,17 @@ final class Stragglers {
     private static final int MARGIN_CHUNKS = 3;
 
     private final TransferState state;
-    private int medianCount;
+    private int previousMedian;
     private int periodCount;
     private double chunksPerPeriod;
-    private boolean includesSelf;
+    private boolean isSelfStraggler;
 
     Stragglers(TransferState state) {
         this.state = state;
     }
 
-    boolean includesSelf() {
-        return includesSelf;
+    boolean isSelfStraggler() {
+        return isSelfStraggler;
     }
 
     /**
@@ -39,15 +39,15 @@ final class Stragglers {
                 .sorted()
                 .toArray();
         int median = counts.length == 0 ? 0 : counts[counts.length / 2];
-        if (medianCount > 0) {
+        if (previousMedian > 0) {
             periodCount = Math.min(PERIODS, periodCount + 1);
-            chunksPerPeriod += (Math.max(0, median - medianCount) - chunksPerPeriod) / periodCount;
+            chunksPerPeriod += (Math.max(0, median - previousMedian) - chunksPerPeriod) / periodCount;
         }
-        medianCount = median;
-        double leastCount = periodCount < PERIODS ? 0 : median - MARGIN_CHUNKS - PERIODS * chunksPerPeriod;
-        includesSelf = !state.isSource && state.chunks.verified().cardinality() < leastCount;
+        previousMedian = median;
+        double stragglerThreshold = periodCount < PERIODS ? 0 : median - MARGIN_CHUNKS - PERIODS * chunksPerPeriod;
+        isSelfStraggler = !state.isSource && state.chunks.verified().cardinality() < stragglerThreshold;
         for (BulkPeer link : state.links.values()) {
-            link.load.peerIsStraggler = link.load.peerChunkCount < leastCount;
+            link.load.peerIsStraggler = link.load.peerChunkCount < stragglerThreshold;
         }
     }
 }

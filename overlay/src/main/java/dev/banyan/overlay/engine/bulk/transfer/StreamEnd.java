@@ -35,26 +35,26 @@ final class StreamEnd {
         if (frame.fileBytes() > header.fileBytes()) {
             return Optional.of("it ended a stream of at most " + header.fileBytes() + " bytes at " + frame.fileBytes());
         }
-        TransferHeader exact = header.withExactLength(frame.fileBytes());
-        if (contradictsReceivedData(exact)) {
+        TransferHeader exactHeader = header.withExactLength(frame.fileBytes());
+        if (contradictsReceivedData(exactHeader)) {
             return Optional.of("it ended the stream at " + frame.fileBytes() + " bytes, but more has been received");
         }
         end = frame;
-        state.setExactLength(exact);
+        state.setExactLength(exactHeader);
         state.emit(new TransferEffect.StreamEnds(frame));
         return Optional.empty();
     }
 
-    private boolean contradictsReceivedData(TransferHeader exact) {
-        int last = exact.chunkCount() - 1;
+    private boolean contradictsReceivedData(TransferHeader exactHeader) {
+        int last = exactHeader.chunkCount() - 1;
         boolean receivedLastChunkIsTooLong = state.chunks.isReceived(Math.max(0, last))
-                && exact.fileBytes() < (long) exact.chunkCount() * exact.chunkBytes();
-        return state.chunks.received().length() > exact.chunkCount()
-                || state.pages.length() > exact.pageCount()
+                && exactHeader.fileBytes() < (long) exactHeader.chunkCount() * exactHeader.chunkBytes();
+        return state.chunks.received().length() > exactHeader.chunkCount()
+                || state.pages.length() > exactHeader.pageCount()
                 || receivedLastChunkIsTooLong;
     }
 
-    void update() {
+    void sendToAllPeers() {
         if (end != null) {
             state.links.values().forEach(this::sendTo);
         }
@@ -62,8 +62,8 @@ final class StreamEnd {
 
     /** Sends the end to the peer, if the end is known and the peer has not been sent it yet. */
     void sendTo(BulkPeer link) {
-        if (end != null && !link.endSent) {
-            link.endSent = true;
+        if (end != null && !link.pipedInputEndSent) {
+            link.pipedInputEndSent = true;
             state.send(link, end);
         }
     }

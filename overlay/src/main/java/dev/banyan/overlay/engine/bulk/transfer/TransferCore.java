@@ -37,13 +37,13 @@ public final class TransferCore {
     private final Repairs repairs;
     private final Intake intake;
     private final Pusher pusher;
-    private final LowPrioritySender spare;
+    private final LowPrioritySender lowPrioritySender;
     private final AccessMeter meter;
     private final EarlyPages earlyPages;
-    private final PageScheduler pageMaker;
+    private final PageScheduler pageScheduler;
     private final PureRelay relay;
     private final ProgressNotifier notifier;
-    private final CompletedLinkCloser completion;
+    private final CompletedLinkCloser linkCloser;
     private final HoldBack holdBack;
     private final LocalCopy copy;
     private boolean batching;
@@ -58,15 +58,15 @@ public final class TransferCore {
         endGame = new EndGame(state);
         repairs = new Repairs(state, credit, upstreams, endGame, holdBack);
         pusher = new Pusher(state);
-        spare = new LowPrioritySender(state);
+        lowPrioritySender = new LowPrioritySender(state);
         meter = new AccessMeter(state);
         intake = new Intake(state, repairs, meter);
         earlyPages = new EarlyPages(state);
-        pageMaker = new PageScheduler(state, earlyPages);
+        pageScheduler = new PageScheduler(state, earlyPages);
         relay = new PureRelay(state);
         notifier = new ProgressNotifier(state);
-        completion = new CompletedLinkCloser(state);
-        copy = new LocalCopy(state, intake, pusher, endGame, holdBack, relay, pageMaker, notifier);
+        linkCloser = new CompletedLinkCloser(state);
+        copy = new LocalCopy(state, intake, pusher, endGame, holdBack, relay, pageScheduler, notifier);
     }
 
     public static TransferCore source(TransferHeader header, TransferSettings settings) {
@@ -84,7 +84,7 @@ public final class TransferCore {
     public static TransferCore recovering(
             TransferHeader header, TransferSettings settings, Optional<NodeId> learntFrom, int recipients) {
         TransferCore core = new TransferCore(header, settings, false, learntFrom);
-        core.upstreams.setRecipientCount(recipients);
+        core.upstreams.setGracePeriodsForRecipients(recipients);
         core.state.recovering = true;
         return core;
     }
@@ -190,7 +190,7 @@ public final class TransferCore {
         wake = Math.min(
                 wake, Math.min(state.inboundAllowance.nextWakeNanos(), state.outboundAllowance.nextWakeNanos()));
         wake = Math.min(wake, Math.min(state.load.nextWakeNanos(), state.puller.nextWakeNanos()));
-        wake = state.recovering ? wake : Math.min(wake, spare.nextWakeNanos());
+        wake = state.recovering ? wake : Math.min(wake, lowPrioritySender.nextWakeNanos());
         return Math.min(wake, Math.min(holdBack.nextWakeNanos(), endGame.nextWakeNanos()));
     }
 
@@ -267,8 +267,8 @@ public final class TransferCore {
 
     /** Reports whether the peer is suspected of having failed, because it has been silent for {@code suspect-after}. */
     public List<TransferEffect> linkSuspected(long nowNanos, int link, boolean suspected) {
-        return applyToLink(nowNanos, link, open -> {
-            open.suspected = suspected;
+        return applyToLink(nowNanos, link, peerLink -> {
+            peerLink.suspected = suspected;
             state.puller.recomputeWanted();
         });
     }
@@ -280,33 +280,33 @@ public final class TransferCore {
      * @param byLoss whether packet loss limits the rate, so that additional connections would increase it
      */
     public List<TransferEffect> pathLimited(long nowNanos, int link, boolean byLoss) {
-        return applyToLink(nowNanos, link, open -> {
-            open.load.pathLimitedHistory |= 1;
+        return applyToLink(nowNanos, link, peerLink -> {
+            peerLink.load.pathLimitedHistory |= 1;
             if (byLoss) {
-                state.parallel.recordLossLimit(open);
+                state.parallel.recordLossLimit(peerLink);
             }
         });
     }
 
     public List<TransferEffect> frameReceived(long nowNanos, int link, BulkFrame frame) {
-        return applyToLink(nowNanos, link, open -> frames.handle(open, frame));
+        return applyToLink(nowNanos, link, peerLink -> frames.handle(peerLink, frame));
     }
 
     /**
      * Reports that the chunk of a {@link TransferEffect.SendChunk} has left this process, or that its link has closed.
      */
     public List<TransferEffect> sendDone(long nowNanos, int link, int index) {
-        return applyToLink(nowNanos, link, open -> {
-            if (open.downstream.sent(index)) {
-                sent(open, state.header.chunkLength(index));
+        return applyToLink(nowNanos, link, peerLink -> {
+            if (peerLink.downstream.finishSending(index)) {
+                recordSent(peerLink, state.header.chunkLength(index));
             }
         });
     }
 
-    private void sent(BulkPeer link, int wireBytes) {
+    private void recordSent(BulkPeer link, int wireBytes) {
         link.lastSentNanos = state.nowNanos;
-        link.load.sent(state.nowNanos);
-        meter.sent(wireBytes);
+        link.load.recordChunkSent(state.nowNanos);
+        meter.recordSent(wireBytes);
     }
 
     /**
@@ -317,11 +317,11 @@ public final class TransferCore {
      */
     public List<TransferEffect> compressedSendDone(
             long nowNanos, int link, int index, int wireBytes, boolean linksSlow) {
-        return applyToLink(nowNanos, link, open -> {
-            if (open.downstream.sent(index)) {
-                sent(open, wireBytes);
-                state.outboundAllowance.refund(open, state.header.chunkLength(index) - wireBytes);
-                open.uplinkKeptUp |= !linksSlow;
+        return applyToLink(nowNanos, link, peerLink -> {
+            if (peerLink.downstream.finishSending(index)) {
+                recordSent(peerLink, wireBytes);
+                state.outboundAllowance.refund(peerLink, state.header.chunkLength(index) - wireBytes);
+                peerLink.uplinkKeptUp |= !linksSlow;
             }
         });
     }
@@ -332,15 +332,15 @@ public final class TransferCore {
      */
     public List<TransferEffect> sendFailed(long nowNanos, int link, int index, String reason) {
         state.nowNanos = nowNanos;
-        BulkPeer open = state.links.get(link);
-        if (open != null && open.downstream.isSendingPulled(index)) {
-            state.send(open, new BulkFrame.Decline(List.of(index)));
+        BulkPeer peerLink = state.links.get(link);
+        if (peerLink != null && peerLink.downstream.isSendingPulled(index)) {
+            state.send(peerLink, new BulkFrame.Decline(List.of(index)));
         }
-        if (open != null && open.downstream.revertSending(index)) {
+        if (peerLink != null && peerLink.downstream.revertSending(index)) {
             state.counters.sentBytes -= state.header.chunkLength(index);
-            open.peerHas.clear(index);
+            peerLink.peerHas.clear(index);
             if (state.chunks.isVerified(index)) {
-                open.downstream.enqueue(index);
+                peerLink.downstream.enqueue(index);
             }
         }
         copy.onFileUnusable(reason);
@@ -349,9 +349,9 @@ public final class TransferCore {
 
     private List<TransferEffect> applyToLink(long nowNanos, int link, Consumer<BulkPeer> action) {
         state.nowNanos = nowNanos;
-        BulkPeer open = state.links.get(link);
-        if (open != null) {
-            action.accept(open);
+        BulkPeer peerLink = state.links.get(link);
+        if (peerLink != null) {
+            action.accept(peerLink);
         }
         return update();
     }
@@ -397,7 +397,7 @@ public final class TransferCore {
      */
     public List<TransferEffect> pageReceived(long nowNanos, int link, int page, int bytes, long handle) {
         state.nowNanos = nowNanos;
-        if (intake.page(link, page, bytes, handle)) {
+        if (intake.acceptPage(link, page, bytes, handle)) {
             holdBack.restartTimeout();
         }
         return update();
@@ -565,7 +565,7 @@ public final class TransferCore {
             upstreams.backlog.batchEnded(state.nowNanos);
         }
         if (!state.over && !state.recovering && !batching) {
-            state.end.update();
+            state.end.sendToAllPeers();
             repairs.expireRequests();
             relay.update();
             if (state.parallel.update()) {
@@ -579,14 +579,14 @@ public final class TransferCore {
             state.puller.update(credit);
             earlyPages.update();
             pusher.update();
-            state.fresh.update();
-            spare.update();
+            state.fresh.startDealingIfRelayLags();
+            lowPrioritySender.update();
             state.load.update();
             meter.update();
-            pageMaker.update();
+            pageScheduler.update();
             copy.commitIfComplete();
             notifier.update();
-            completion.update();
+            linkCloser.update();
         }
         return state.takeEffects();
     }

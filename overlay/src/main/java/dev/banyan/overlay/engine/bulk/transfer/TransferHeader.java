@@ -76,9 +76,9 @@ public record TransferHeader(
             throw new IllegalArgumentException(
                     "chunk size must be a power of two in 16384..4194304 bytes, was " + chunkBytes);
         }
-        if (chunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
+        if (countChunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
             throw new IllegalArgumentException("a file of " + fileBytes + " bytes in chunks of " + chunkBytes + " has "
-                    + chunks(fileBytes, chunkBytes) + " chunks, but the maximum is " + CHUNKS_MAX
+                    + countChunks(fileBytes, chunkBytes) + " chunks, but the maximum is " + CHUNKS_MAX
                     + "; use larger chunks or split the file");
         }
 
@@ -96,10 +96,10 @@ public record TransferHeader(
      */
     public static int chunkBytesFor(long fileBytes, int preferredChunkBytes) {
         int chunkBytes = preferredChunkBytes;
-        while (chunkBytes < CHUNK_BYTES_MAX && chunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
+        while (chunkBytes < CHUNK_BYTES_MAX && countChunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
             chunkBytes *= 2;
         }
-        if (chunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
+        if (countChunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
             throw new IllegalArgumentException("a file of " + fileBytes + " bytes exceeds the maximum of "
                     + (long) CHUNKS_MAX * CHUNK_BYTES_MAX + " bytes; split the file");
         }
@@ -131,8 +131,8 @@ public record TransferHeader(
         return new TransferHeader(other, member, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind);
     }
 
-    public TransferHeader withRecipients(RecipientSet others) {
-        return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, others, kind);
+    public TransferHeader withRecipients(RecipientSet newRecipients) {
+        return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, newRecipients, kind);
     }
 
     /** Returns the announced form, which omits a selection's member names; see {@link RecipientSet#announced}. */
@@ -140,8 +140,8 @@ public record TransferHeader(
         return recipients.isSelection() ? withRecipients(recipients.announced()) : this;
     }
 
-    public TransferHeader withNameAndKind(String name, TransferKind other) {
-        return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, other);
+    public TransferHeader withNameAndKind(String name, TransferKind newKind) {
+        return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, newKind);
     }
 
     /** The size that the content is known to have at least: 0 for piped input, otherwise {@link #fileBytes}. */
@@ -187,7 +187,7 @@ public record TransferHeader(
 
     /** Number of chunks; 0 for an empty file. */
     public int chunkCount() {
-        return (int) chunks(fileBytes, chunkBytes);
+        return (int) countChunks(fileBytes, chunkBytes);
     }
 
     /**
@@ -382,7 +382,7 @@ public record TransferHeader(
         return supportsDelta() ? chunkCountOfPage(page) * CHECKSUM_BYTES : 0;
     }
 
-    private static long chunks(long fileBytes, int chunkBytes) {
+    private static long countChunks(long fileBytes, int chunkBytes) {
         return fileBytes / chunkBytes + (fileBytes % chunkBytes == 0 ? 0 : 1);
     }
 

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /** The state that the components of one {@link TransferCore} share: chunks, links, and pending effects. */
 final class TransferState {
     /** The timeout for silence on a stripe is at least this multiple of the stripe's recent interval between chunks. */
-    private static final int TIMEOUT_GAP_FACTOR = 3;
+    private static final int TIMEOUT_INTERVAL_FACTOR = 3;
 
-    private static final int GAP_DECAY_DIVISOR = 8;
+    private static final int INTERVAL_DECAY_DIVISOR = 8;
     /**
      * The upper limit of a measured interval between chunks. A longer interval indicates a stalled peer rather than a
      * slow link. The limit exceeds the time that the largest chunk takes at 2 Mbit/s.
      */
-    private static final long GAP_NANOS_MAX = 20_000_000_000L;
+    private static final long INTERVAL_NANOS_MAX = 20_000_000_000L;
 
     /** For piped input, the header holds an upper bound of the length until the end is known. */
     TransferHeader header;
@@ -57,11 +57,11 @@ final class TransferState {
 
     private @Nullable BitSet[] stripeChunks;
     /** When the upstream of each stripe was last active; see {@link #recordUpstreamArrival} and {@link #restartSilenceTimeout}. */
-    long[] activeNanos;
+    long[] lastActiveNanos;
     /** When the upstream of each stripe last delivered a chunk; {@link Long#MIN_VALUE} before the first. */
-    long[] arrivalNanos;
+    long[] lastArrivalNanos;
     /** The longest recent interval between the chunks of each stripe. It decays as shorter ones are measured. */
-    private long[] gapNanos;
+    private long[] chunkIntervalNanos;
     /**
      * The highest stripe count so far. The window is derived from this count, and therefore does not shrink when a new plan has
      * fewer stripes.
@@ -99,9 +99,9 @@ final class TransferState {
         this.chunks = new ChunkTable(header);
         this.upstreams = new BulkPeer[header.stripes()];
         this.stripeChunks = new BitSet[header.stripes()];
-        this.activeNanos = new long[header.stripes()];
-        this.arrivalNanos = noArrivals(header.stripes());
-        this.gapNanos = new long[header.stripes()];
+        this.lastActiveNanos = new long[header.stripes()];
+        this.lastArrivalNanos = noArrivals(header.stripes());
+        this.chunkIntervalNanos = new long[header.stripes()];
         this.stripeCountMax = header.stripes();
     }
 
@@ -112,11 +112,11 @@ final class TransferState {
         }
         upstreams = new BulkPeer[stripes];
         stripeChunks = new BitSet[stripes];
-        activeNanos = new long[stripes];
-        arrivalNanos = noArrivals(stripes);
-        long longest = longestGapNanos();
-        gapNanos = new long[stripes];
-        Arrays.fill(gapNanos, longest);
+        lastActiveNanos = new long[stripes];
+        lastArrivalNanos = noArrivals(stripes);
+        long longest = longestIntervalNanos();
+        chunkIntervalNanos = new long[stripes];
+        Arrays.fill(chunkIntervalNanos, longest);
         stripeCountMax = Math.max(stripeCountMax, stripes);
         chunks.setStripeCount(stripes);
     }
@@ -179,31 +179,32 @@ final class TransferState {
     }
 
     void recordUpstreamArrival(int stripe) {
-        long gap = Math.min(GAP_NANOS_MAX, nowNanos - activeNanos[stripe]);
-        gapNanos[stripe] = Math.max(gap, gapNanos[stripe] - gapNanos[stripe] / GAP_DECAY_DIVISOR);
-        activeNanos[stripe] = nowNanos;
-        arrivalNanos[stripe] = nowNanos;
+        long interval = Math.min(INTERVAL_NANOS_MAX, nowNanos - lastActiveNanos[stripe]);
+        chunkIntervalNanos[stripe] =
+                Math.max(interval, chunkIntervalNanos[stripe] - chunkIntervalNanos[stripe] / INTERVAL_DECAY_DIVISOR);
+        lastActiveNanos[stripe] = nowNanos;
+        lastArrivalNanos[stripe] = nowNanos;
     }
 
     /**
-     * Returns the timeout for silence on a stripe. It is at least {@code leastNanos}, and grows with the interval
+     * Returns the timeout for silence on a stripe. It is at least {@code minNanos}, and grows with the interval
      * between chunks to allow for slow links and large chunks.
      */
-    long silenceTimeoutNanos(int stripe, long leastNanos) {
+    long silenceTimeoutNanos(int stripe, long minNanos) {
         // Before its first chunk, a stripe uses the longest interval of the others.
-        long gap = gapNanos[stripe] == 0 ? longestGapNanos() : gapNanos[stripe];
-        return Math.max(leastNanos, TIMEOUT_GAP_FACTOR * gap);
+        long interval = chunkIntervalNanos[stripe] == 0 ? longestIntervalNanos() : chunkIntervalNanos[stripe];
+        return Math.max(minNanos, TIMEOUT_INTERVAL_FACTOR * interval);
     }
 
-    /** Returns the longest timeout of all stripes, and at least {@code leastNanos}. */
-    long silenceTimeoutNanos(long leastNanos) {
-        return Math.max(leastNanos, TIMEOUT_GAP_FACTOR * longestGapNanos());
+    /** Returns the longest timeout of all stripes, and at least {@code minNanos}. */
+    long silenceTimeoutNanos(long minNanos) {
+        return Math.max(minNanos, TIMEOUT_INTERVAL_FACTOR * longestIntervalNanos());
     }
 
-    private long longestGapNanos() {
+    private long longestIntervalNanos() {
         long longest = 0;
-        for (long gap : gapNanos) {
-            longest = Math.max(longest, gap);
+        for (long interval : chunkIntervalNanos) {
+            longest = Math.max(longest, interval);
         }
         return longest;
     }
@@ -215,27 +216,27 @@ final class TransferState {
     void restartSilenceTimeout(BulkPeer link) {
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
             if (upstreams[stripe] == link) {
-                activeNanos[stripe] = nowNanos;
+                lastActiveNanos[stripe] = nowNanos;
             }
         }
     }
 
     /** Returns a new set with those of the given chunks that belong to the stripe. */
-    BitSet ofStripe(BitSet all, int stripe) {
-        BitSet subset = (BitSet) all.clone();
+    BitSet ofStripe(BitSet chunkSet, int stripe) {
+        BitSet subset = (BitSet) chunkSet.clone();
         subset.and(stripeChunks(stripe));
         return subset;
     }
 
     /** Returns a new set with those of the given chunks that belong to any of the stripes. */
-    BitSet ofStripes(BitSet all, StripeSet stripes) {
+    BitSet ofStripes(BitSet chunkSet, StripeSet stripes) {
         BitSet subset = new BitSet();
         for (int stripe = 0; stripe < stripeCount(); stripe++) {
             if (stripes.has(stripe)) {
                 subset.or(stripeChunks(stripe));
             }
         }
-        subset.and(all);
+        subset.and(chunkSet);
         return subset;
     }
 
@@ -270,15 +271,15 @@ final class TransferState {
     }
 
     private BitSet stripeChunks(int stripe) {
-        BitSet known = stripeChunks[stripe];
-        if (known == null) {
-            known = new BitSet(header.chunkCount());
+        BitSet cached = stripeChunks[stripe];
+        if (cached == null) {
+            cached = new BitSet(header.chunkCount());
             for (int index = stripe; index < header.chunkCount(); index += upstreams.length) {
-                known.set(index);
+                cached.set(index);
             }
-            stripeChunks[stripe] = known;
+            stripeChunks[stripe] = cached;
         }
-        return known;
+        return cached;
     }
 
     static final class Counters {
@@ -382,7 +383,7 @@ final class TransferState {
     void sendChunk(BulkPeer link, int index) {
         int bytes = header.chunkLength(index);
         boolean isPulled = !link.pullQueue.isEmpty() && link.pullQueue.remove(index) != null;
-        load.sending(link);
+        load.beforeSend(link);
         link.downstream.markSending(index, isPulled ? 0 : bytes);
         link.peerHas.set(index);
         link.unreported.clear(index);
@@ -425,13 +426,13 @@ final class TransferState {
     }
 
     /**
-     * Returns the chunks that downstream peers other than {@code leftOut} lack in the stripes that this node pushes to
+     * Returns the chunks that downstream peers other than {@code excluded} lack in the stripes that this node pushes to
      * them.
      */
-    BitSet neededByDownstreams(@Nullable BulkPeer leftOut) {
+    BitSet neededByDownstreams(@Nullable BulkPeer excluded) {
         BitSet needed = new BitSet();
         for (BulkPeer link : links.values()) {
-            if (link != leftOut && link.haveMapReceived && link.downstream.isPushing()) {
+            if (link != excluded && link.haveMapReceived && link.downstream.isPushing()) {
                 BitSet lacking = (BitSet)
                         link.downstream.ofPushedStripes(header.chunkCount()).clone();
                 lacking.andNot(link.peerHas);
@@ -489,8 +490,8 @@ final class TransferState {
 
     private void requeueRequests(BulkPeer link) {
         List<Integer> indexes = new ArrayList<>();
-        chunks.requests().forEach((index, asked) -> {
-            if (asked.link() == link.number) {
+        chunks.requests().forEach((index, request) -> {
+            if (request.link() == link.number) {
                 indexes.add(index);
             }
         });

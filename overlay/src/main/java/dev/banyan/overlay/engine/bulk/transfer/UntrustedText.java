@@ -29,12 +29,12 @@ public final class UntrustedText {
      * usually ends with the cause.
      */
     public static String sanitiseReason(String text) {
-        String shown = printable(text, text.length());
-        return shown.length() <= REASON_CHARS_MAX
-                ? shown
+        String cleaned = printable(text, text.length());
+        return cleaned.length() <= REASON_CHARS_MAX
+                ? cleaned
                 : abbreviate(
                         LONG_WORD
-                                .matcher(shown)
+                                .matcher(cleaned)
                                 .replaceAll(word -> Matcher.quoteReplacement(abbreviate(word.group(), WORD_CHARS_MAX))),
                         REASON_CHARS_MAX);
     }
@@ -46,10 +46,10 @@ public final class UntrustedText {
         }
         int half = (charsMax - ELLIPSIS.length()) / 2;
         int headEnd = Character.isLowSurrogate(text.charAt(half)) ? half - 1 : half;
-        int tail = text.length() - half;
+        int tailStart = text.length() - half;
         return text.substring(0, headEnd)
                 + ELLIPSIS
-                + text.substring(Character.isLowSurrogate(text.charAt(tail)) ? tail + 1 : tail);
+                + text.substring(Character.isLowSurrogate(text.charAt(tailStart)) ? tailStart + 1 : tailStart);
     }
 
     /**
@@ -58,11 +58,11 @@ public final class UntrustedText {
      */
     public static List<String> lastLines(List<String> lines, int linesMax, int charsMax) {
         ArrayDeque<String> last = new ArrayDeque<>();
-        int room = charsMax;
-        for (int at = lines.size() - 1; at >= 0 && last.size() < linesMax && room > 0; at--) {
-            String line = printable(lines.get(at), room);
+        int remainingChars = charsMax;
+        for (int index = lines.size() - 1; index >= 0 && last.size() < linesMax && remainingChars > 0; index--) {
+            String line = printable(lines.get(index), remainingChars);
             last.addFirst(line);
-            room -= line.length();
+            remainingChars -= line.length();
         }
         return List.copyOf(last);
     }
@@ -73,15 +73,16 @@ public final class UntrustedText {
      */
     private static String printable(String text, int charsMax) {
         StringBuilder out = new StringBuilder(Math.min(text.length(), charsMax));
-        int at = 0;
-        while (at < text.length()) {
-            int character = text.codePointAt(at);
-            at += Character.charCount(character);
-            if (at > charsMax) {
+        int index = 0;
+        while (index < text.length()) {
+            int character = text.codePointAt(index);
+            index += Character.charCount(character);
+            if (index > charsMax) {
                 return out + "...";
             }
-            boolean isText = !Character.isISOControl(character) && Character.getType(character) != Character.SURROGATE;
-            out.appendCodePoint(isText ? character : '?');
+            boolean isPrintable =
+                    !Character.isISOControl(character) && Character.getType(character) != Character.SURROGATE;
+            out.appendCodePoint(isPrintable ? character : '?');
         }
         return out.toString();
     }

@@ -50,7 +50,7 @@ final class UpstreamChoice {
     private static final int BUSY_GRACE_FACTOR = 10;
 
     /** The history of one stripe since the latest plan. */
-    private static final class History {
+    private static final class StripeHistory {
         /**
          * The number of the link on which the planned parent was last chosen as the upstream, or {@link
          * #NO_LINK}. If another link is the upstream now, the stripe has <em>abandoned</em> its planned parent.
@@ -80,8 +80,8 @@ final class UpstreamChoice {
 
         int silentUpstreamCount;
 
-        static History[] forStripes(int stripes) {
-            return Stream.generate(History::new).limit(stripes).toArray(History[]::new);
+        static StripeHistory[] forStripes(int stripes) {
+            return Stream.generate(StripeHistory::new).limit(stripes).toArray(StripeHistory[]::new);
         }
     }
 
@@ -90,12 +90,12 @@ final class UpstreamChoice {
     private final TransferState state;
     private final Optional<NodeId> announcer;
     private final CatchUp catchUp;
-    private History[] histories;
+    private StripeHistory[] histories;
 
-    private boolean begun;
+    private boolean hasPlanTimeoutStarted;
     private boolean hadPlan;
     private long planDeadlineNanos;
-    private long failedGraceNanos;
+    private long failedStripeGraceNanos;
     private long busyGraceNanos;
     private long graceBeganNanos;
 
@@ -108,15 +108,15 @@ final class UpstreamChoice {
                 announcer.equals(Optional.of(state.header.source())),
                 SOURCE_TIMEOUT_FACTOR * timeoutNanos,
                 BUSY_GRACE_FACTOR * timeoutNanos);
-        this.histories = History.forStripes(state.stripeCount());
+        this.histories = StripeHistory.forStripes(state.stripeCount());
     }
 
-    void setRecipientCount(int count) {
+    void setGracePeriodsForRecipients(int count) {
         int factor = Math.min(MAX_GRACE_FACTOR, Math.max(0, count - FEW_RECIPIENTS) / RECIPIENTS_PER_GRACE_STEP);
         long timeoutNanos = state.header.isPlanned() && count > 1
                 ? state.settings.planPatience().toNanos()
                 : 0;
-        failedGraceNanos = factor * timeoutNanos;
+        failedStripeGraceNanos = factor * timeoutNanos;
         busyGraceNanos = Math.max(factor, BUSY_GRACE_FACTOR) * timeoutNanos;
     }
 
@@ -125,7 +125,7 @@ final class UpstreamChoice {
      * source is the planned parent. In a large group, or on busy machines, the plan and the first chunks take many
      * seconds to reach all members. The source's tree neighbours would meanwhile each take a whole copy from the
      * source, and slow down the stripes that all other members wait for. Each chunk from the stripe's upstream restarts
-     * the grace period, which therefore ends only when the stripe stalls. {@link #setRecipientCount} sets the period's length. For a
+     * the grace period, which therefore ends only when the stripe stalls. {@link #setGracePeriodsForRecipients} sets the period's length. For a
      * transfer that uses no plan, {@link CatchUp} sets the grace period.
      */
     boolean isInGracePeriod(int stripe) {
@@ -136,8 +136,8 @@ final class UpstreamChoice {
         if (!state.header.isPlanned()) {
             return catchUp.graceEndsNanos();
         }
-        long nanos = hasStripeFailed(stripe) ? failedGraceNanos : busyGraceNanos;
-        return nanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.arrivalNanos[stripe]) + nanos;
+        long nanos = hasStripeFailed(stripe) ? failedStripeGraceNanos : busyGraceNanos;
+        return nanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.lastArrivalNanos[stripe]) + nanos;
     }
 
     /**
@@ -155,7 +155,7 @@ final class UpstreamChoice {
     void planned(List<Optional<NodeId>> parents) {
         state.plannedParents = List.copyOf(parents);
         state.setStripeCount(parents.size());
-        histories = History.forStripes(parents.size());
+        histories = StripeHistory.forStripes(parents.size());
         startPlanTimeout();
     }
 
@@ -165,12 +165,12 @@ final class UpstreamChoice {
      * wait. Up to and including the first plan, this also starts the grace period.
      */
     private void startPlanTimeout() {
-        if (!begun || !hadPlan) {
+        if (!hasPlanTimeoutStarted || !hadPlan) {
             // Later plans do not restart the grace period, or they could extend it indefinitely.
             graceBeganNanos = state.nowNanos;
         }
         hadPlan = hasPlan();
-        begun = true;
+        hasPlanTimeoutStarted = true;
         planDeadlineNanos = state.header.isPlanned() ? planTimeoutFromNow() : state.nowNanos;
     }
 
@@ -180,7 +180,7 @@ final class UpstreamChoice {
 
     /** Assigns, replaces or releases the upstream of each stripe, and notifies the affected peers. */
     void update() {
-        if (!begun) {
+        if (!hasPlanTimeoutStarted) {
             startPlanTimeout();
         }
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
@@ -203,33 +203,34 @@ final class UpstreamChoice {
                 // whenever the pulls make progress. If the pulls stall, the stripe then returns to that parent instead
                 // of switching to the source.
                 histories[stripe].plannedParentLink = NO_LINK;
-                graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
+                graceBeganNanos = Math.max(graceBeganNanos, state.puller.lastProgressNanos());
             }
             return;
         }
         if (state.pureRelay && current != null && !histories[stripe].hadUpstream) {
             // The stripe needed no chunks until now, so the upstream's silence does not count as idle time.
-            state.activeNanos[stripe] = state.nowNanos;
+            state.lastActiveNanos[stripe] = state.nowNanos;
         }
         noteUpstreamLoss(stripe, current);
         catchUp.update(current);
-        BulkPeer better = upstreamFromPlan(stripe, current);
-        if (better == null) {
-            better = current == null || current.suspected ? initialUpstream(stripe) : replacementFor(stripe, current);
+        BulkPeer chosen = upstreamFromPlan(stripe, current);
+        if (chosen == null) {
+            chosen = current == null || current.suspected ? initialUpstream(stripe) : replacementFor(stripe, current);
         }
-        better = catchUp.overrideUpstream(current, better == null ? current : better);
-        if (better != null && better != current) {
+        chosen = catchUp.overrideUpstream(current, chosen == null ? current : chosen);
+        if (chosen != null && chosen != current) {
             if (current != null && histories[stripe].plannedParentLink == current.number) {
                 postponeReturn(stripe, current);
             }
-            histories[stripe].silentUpstreamCount = state.activeNanos[stripe] > histories[stripe].upstreamChosenNanos
+            histories[stripe].silentUpstreamCount = state.lastActiveNanos[stripe]
+                            > histories[stripe].upstreamChosenNanos
                     ? 0
                     : histories[stripe].silentUpstreamCount + 1;
             histories[stripe].upstreamChosenNanos = state.nowNanos;
-            state.upstreams[stripe] = better;
-            state.activeNanos[stripe] = state.nowNanos;
+            state.upstreams[stripe] = chosen;
+            state.lastActiveNanos[stripe] = state.nowNanos;
             state.counters.upstreamChanges++;
-            adjustRetries(better, stripe);
+            adjustRetries(chosen, stripe);
         }
         histories[stripe].hadUpstream = state.upstreams[stripe] != null;
     }
@@ -295,7 +296,8 @@ final class UpstreamChoice {
     long nextWakeNanos() {
         long next = state.crossSite.nextWakeNanos();
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
-            boolean waits = begun && state.upstreams[stripe] == null && state.nowNanos < planDeadlineNanos;
+            boolean waits =
+                    hasPlanTimeoutStarted && state.upstreams[stripe] == null && state.nowNanos < planDeadlineNanos;
             if (waits && needsUpstream(stripe)) {
                 next = Math.min(next, planDeadlineNanos);
             }
@@ -303,49 +305,49 @@ final class UpstreamChoice {
             if (current == null && histories[stripe].sourceAllowedFromNanos > state.nowNanos && needsUpstream(stripe)) {
                 next = Math.min(next, histories[stripe].sourceAllowedFromNanos);
             }
-            if (begun && isInGracePeriod(stripe) && needsUpstream(stripe)) {
+            if (hasPlanTimeoutStarted && isInGracePeriod(stripe) && needsUpstream(stripe)) {
                 next = Math.min(next, graceEndsNanos(stripe));
             }
             if (histories[stripe].mayReturnFromNanos > state.nowNanos && needsUpstream(stripe)) {
                 next = Math.min(next, histories[stripe].mayReturnFromNanos);
             }
             if (current != null && state.links.size() > 1 && needsUpstream(stripe)) {
-                next = Math.min(next, nextIdleNanos(stripe, current));
+                next = Math.min(next, nextIdleCheckNanos(stripe, current));
             }
         }
         return next;
     }
 
-    private long nextIdleNanos(int stripe, BulkPeer current) {
-        long activeNanos = state.activeNanos[stripe];
-        long idleNanos = activeNanos + idleNanos(stripe, current);
-        if (idleNanos <= state.nowNanos) {
-            idleNanos = excusedUntilNanos(stripe, current);
+    private long nextIdleCheckNanos(int stripe, BulkPeer current) {
+        long activeNanos = state.lastActiveNanos[stripe];
+        long checkNanos = activeNanos + idleTimeoutNanos(stripe, current);
+        if (checkNanos <= state.nowNanos) {
+            checkNanos = excusedUntilNanos(stripe, current);
         }
-        if (idleNanos <= state.nowNanos) {
-            idleNanos = activeNanos + parentTimeoutNanos();
+        if (checkNanos <= state.nowNanos) {
+            checkNanos = activeNanos + parentTimeoutNanos();
         }
-        if (idleNanos <= state.nowNanos) {
-            idleNanos = activeNanos + sourceTimeoutNanos();
+        if (checkNanos <= state.nowNanos) {
+            checkNanos = activeNanos + sourceTimeoutNanos();
         }
-        return idleNanos > state.nowNanos ? idleNanos : TreeProtocol.NEVER;
+        return checkNanos > state.nowNanos ? checkNanos : TreeProtocol.NEVER;
     }
 
     /**
-     * Whether the stripe's upstream has been silent for {@link #idleNanos}, although it has credit for a chunk. A
+     * Whether the stripe's upstream has been silent for {@link #idleTimeoutNanos}, although it has credit for a chunk. A
      * planned parent that has no chunks to offer must also have been silent for {@link #parentTimeoutNanos}. For
      * exceptions, see {@link #excusedUntilNanos}.
      */
     boolean isIdle(int stripe, BulkPeer current) {
         boolean waitsForCredit =
                 current.creditBytes() < state.header.chunkBytes() && current.creditBytes() < state.header.fileBytes();
-        long silentNanos = state.nowNanos - state.activeNanos[stripe];
+        long silentNanos = state.nowNanos - state.lastActiveNanos[stripe];
         if (waitsForCredit
-                || silentNanos < idleNanos(stripe, current)
+                || silentNanos < idleTimeoutNanos(stripe, current)
                 || state.nowNanos < excusedUntilNanos(stripe, current)) {
             return false;
         }
-        return silentNanos >= parentTimeoutNanos() || !isWaitingPlannedParent(stripe, current);
+        return silentNanos >= parentTimeoutNanos() || !isPlannedParentWithoutOffers(stripe, current);
     }
 
     /**
@@ -354,7 +356,7 @@ final class UpstreamChoice {
      * the upstream has may also be queued behind its other stripes on the same link.
      */
     private long excusedUntilNanos(int stripe, BulkPeer current) {
-        long linkIdleNanos = current.lastPushArrivalNanos + idleNanos(stripe, current);
+        long linkIdleNanos = current.lastPushArrivalNanos + idleTimeoutNanos(stripe, current);
         boolean isQueued = linkIdleNanos > state.nowNanos && !offersNothing(stripe, current);
         return isQueued
                 ? Math.max(linkIdleNanos, backlog.silenceExcusedUntilNanos())
@@ -389,7 +391,7 @@ final class UpstreamChoice {
      * Returns the idle timeout of an upstream. A pure relay does not advertise chunks and may be far from a member that
      * has them, so its timeout doubles for each preceding upstream that delivered nothing.
      */
-    private long idleNanos(int stripe, BulkPeer current) {
+    private long idleTimeoutNanos(int stripe, BulkPeer current) {
         long nanos =
                 state.silenceTimeoutNanos(stripe, state.settings.upstreamIdle().toNanos());
         return current.pureRelay
@@ -416,8 +418,8 @@ final class UpstreamChoice {
         return scaledTimeoutNanos(SOURCE_TIMEOUT_FACTOR);
     }
 
-    private long scaledTimeoutNanos(int count) {
-        return (state.chunks.hasReceivedNothing() ? FIRST_CHUNK_TIMEOUT_FACTOR : count)
+    private long scaledTimeoutNanos(int factor) {
+        return (state.chunks.hasReceivedNothing() ? FIRST_CHUNK_TIMEOUT_FACTOR : factor)
                 * state.settings.planPatience().toNanos();
     }
 
@@ -428,14 +430,14 @@ final class UpstreamChoice {
      */
     boolean mayUseSource(int stripe) {
         return !isInGracePeriod(stripe)
-                && (!hasPlan() || state.nowNanos - state.activeNanos[stripe] >= sourceTimeoutNanos());
+                && (!hasPlan() || state.nowNanos - state.lastActiveNanos[stripe] >= sourceTimeoutNanos());
     }
 
     /**
      * Whether the upstream is the planned parent and has no chunks to offer yet. That parent may be far from the source, or be
      * replacing its own upstream.
      */
-    private boolean isWaitingPlannedParent(int stripe, BulkPeer current) {
+    private boolean isPlannedParentWithoutOffers(int stripe, BulkPeer current) {
         return histories[stripe].plannedParentLink == current.number && offersNothing(stripe, current);
     }
 
@@ -454,14 +456,14 @@ final class UpstreamChoice {
      */
     private @Nullable BulkPeer upstreamFromPlan(int stripe, @Nullable BulkPeer current) {
         BulkPeer planned = planned(stripe, current);
-        BulkPeer holder = planned != null && planned.remote
+        BulkPeer localPeer = planned != null && planned.remote
                 ? state.crossSite.localAlternative(stripe, current, current != null && isIdle(stripe, current))
                 : null;
-        if (holder != null) {
+        if (localPeer != null) {
             // The stripe must return to the planned parent as soon as the peer in this site has no more chunks to
             // offer.
             histories[stripe].plannedParentLink = NO_LINK;
-            return holder;
+            return localPeer;
         }
         if (planned == null || planned == current) {
             return null;
@@ -495,14 +497,14 @@ final class UpstreamChoice {
         List<BulkPeer> others = state.links.values().stream()
                 .filter(link -> link.isUsable() && !link.toSource && !link.remote && !link.isLeaf())
                 .toList();
-        int most = others.stream()
+        int mostOffered = others.stream()
                 .mapToInt(link -> link.offeredCount(missing))
                 .max()
                 .orElse(0);
         // The source has a different child in each stripe, and all of these children may be choosing a neighbour now.
         // Choose by stripe number, so that they use different neighbours.
         List<BulkPeer> ahead = others.stream()
-                .filter(link -> most > 0 && 2 * link.offeredCount(missing) >= most)
+                .filter(link -> mostOffered > 0 && 2 * link.offeredCount(missing) >= mostOffered)
                 .toList();
         return ahead.isEmpty() ? null : ahead.get(stripe % ahead.size());
     }
@@ -538,12 +540,13 @@ final class UpstreamChoice {
      * number by which the parent still trails this node. The result is false if the parent takes the stripe from this node.
      */
     private boolean isParentCatchingUp(int stripe, BulkPeer planned) {
-        int theirs = state.peerChunkCount(planned, stripe);
-        int own = state.ownChunkCount(stripe);
-        int gained = theirs - histories[stripe].parentCountAtCheck;
-        boolean fast =
-                gained > 0 && 2 * gained >= own - histories[stripe].ownCountAtCheck && own - theirs <= 2 * gained;
-        return fast && !planned.downstream.stripes().has(stripe);
+        int parentCount = state.peerChunkCount(planned, stripe);
+        int ownCount = state.ownChunkCount(stripe);
+        int gained = parentCount - histories[stripe].parentCountAtCheck;
+        boolean isGainingFastEnough = gained > 0
+                && 2 * gained >= ownCount - histories[stripe].ownCountAtCheck
+                && ownCount - parentCount <= 2 * gained;
+        return isGainingFastEnough && !planned.downstream.stripes().has(stripe);
     }
 
     /** Returns a usable link to the stripe's planned parent, or null. */

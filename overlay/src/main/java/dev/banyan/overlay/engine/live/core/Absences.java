@@ -45,9 +45,9 @@ final class Absences {
      * @param sinceNanos the start of the absence, in {@link LiveState#elapsedNanos}
      * @param forgottenNanos the latest archiving time, in the same clock, among the streams that the member has
      *     forgotten; {@link LiveState#NEVER} if there are none
-     * @param notedNanos the time at which this node last recorded the absence, in {@link LiveState#nowNanos}
+     * @param recordedNanos the time at which this node last recorded the absence, in {@link LiveState#nowNanos}
      */
-    private record Absence(long sinceNanos, long forgottenNanos, long notedNanos) {}
+    private record Absence(long sinceNanos, long forgottenNanos, long recordedNanos) {}
 
     /** A root's interruption of all subscriptions, at a time in {@link LiveState#elapsedNanos}. */
     private record Loss(NodeId root, long number, long nanos) {}
@@ -65,8 +65,9 @@ final class Absences {
     private RecoveryMessage.@Nullable Coverage coverage;
     /** The time of the last loss that {@link #coverage} counts, in {@link LiveState#elapsedNanos}. */
     private long coverageLossNanos = LiveState.NEVER;
-    private long losses;
-    private long lossNanos = LiveState.NEVER;
+
+    private long ownLossCount;
+    private long ownLossNanos = LiveState.NEVER;
     private long rootSinceNanos;
     private long nextReviewNanos = Long.MAX_VALUE;
     private long leaveConfirmationDeadlineNanos = Long.MAX_VALUE;
@@ -80,6 +81,7 @@ final class Absences {
     private @Nullable PeerLink parent;
     /** The parent link on which the latest coverage message arrived. */
     private @Nullable PeerLink coverageLink;
+
     private int ownEvictionCount;
     private boolean wasEvicted;
     private boolean leaving;
@@ -91,8 +93,8 @@ final class Absences {
     }
 
     void rootChanged() {
-        if (state.root) {
-            dropDeliveredAbsences();
+        if (state.isRoot) {
+            dropAbsencesDeliveredToParent();
             rootSinceNanos = state.elapsedNanos();
             nextReviewNanos = state.nowNanos;
             markFormerRootAbsent(state.self);
@@ -102,21 +104,21 @@ final class Absences {
             return;
         }
         roster.missingMembers().forEach(this::markAbsent);
-        long since = Stream.concat(absent.values().stream(), overdue.values().stream())
+        long sinceNanos = Stream.concat(absent.values().stream(), overdue.values().stream())
                 .mapToLong(Absence::sinceNanos)
                 .min()
                 .orElse(rootSinceNanos);
         overdue.clear();
-        long forgotten = state.archive.newestWithdrawnArchivedNanos >= since
+        long forgottenNanos = state.archive.newestWithdrawnArchivedNanos >= sinceNanos
                 ? state.archive.newestWithdrawnArchivedNanos
                 : LiveState.NEVER;
-        if (lossNanos >= rootSinceNanos) {
+        if (ownLossNanos >= rootSinceNanos) {
             // This node declared a loss while it was the root, but that loss interrupted only the subscriptions in its
             // own tree. Report the loss as a forgotten stream. If the new root was already the root of another tree at
             // the time of the loss, this report makes the new root interrupt all subscriptions too.
-            forgotten = Math.max(forgotten, lossNanos);
+            forgottenNanos = Math.max(forgottenNanos, ownLossNanos);
         }
-        absent.put(state.self, new Absence(since, forgotten, state.nowNanos));
+        absent.put(state.self, new Absence(sinceNanos, forgottenNanos, state.nowNanos));
         state.mustReport = true;
         parent = null;
     }
@@ -142,7 +144,7 @@ final class Absences {
 
     void leave() {
         leaving = true;
-        if (state.root) {
+        if (state.isRoot) {
             leaveConfirmationDeadlineNanos = state.nowNanos + LEAVE_CONFIRMATION_NANOS;
         }
     }
@@ -196,21 +198,21 @@ final class Absences {
     }
 
     void evictionsReceived(List<Departed> members) {
-        int own = 0;
+        int timesListed = 0;
         for (Departed member : members) {
             if (member.cause() != Departed.Cause.STRUCK) {
                 continue;
             }
             if (member.member().equals(state.self)) {
-                own++;
-            } else if (state.root) {
+                timesListed++;
+            } else if (state.isRoot) {
                 markAbsent(member.member());
             }
         }
         // Every new parent repeats the list of past evictions. This node has therefore been evicted again only if the
         // list names it more often than any earlier list did.
-        wasEvicted |= own > ownEvictionCount;
-        ownEvictionCount = Math.max(own, ownEvictionCount);
+        wasEvicted |= timesListed > ownEvictionCount;
+        ownEvictionCount = Math.max(timesListed, ownEvictionCount);
     }
 
     /**
@@ -220,7 +222,7 @@ final class Absences {
      * itself.
      */
     void topicSynced(PeerLink from) {
-        if (from != state.parent || state.root) {
+        if (from != state.parent || state.isRoot) {
             return;
         }
         if (from != coverageLink) {
@@ -237,10 +239,10 @@ final class Absences {
         recordAbsence(member, new Absence(state.elapsedNanos(), LiveState.NEVER, state.nowNanos));
     }
 
-    private void markFormerRootAbsent(NodeId next) {
+    private void markFormerRootAbsent(NodeId newRoot) {
         RecoveryMessage.Coverage known = coverage;
         if (known != null
-                && !known.root().equals(next)
+                && !known.root().equals(newRoot)
                 && !known.root().equals(state.self)
                 && (!known.ended() || known.partial())) {
             markAbsent(known.root());
@@ -248,15 +250,16 @@ final class Absences {
     }
 
     void absentReceived(RecoveryMessage.Absent message) {
-        long forgotten = message.forgottenAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
+        long forgottenNanos = message.forgottenAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
                 ? LiveState.NEVER
                 : state.elapsedNanos() - message.forgottenAgeNanos();
         recordAbsence(
-                message.member(), new Absence(state.elapsedNanos() - message.ageNanos(), forgotten, state.nowNanos));
+                message.member(),
+                new Absence(state.elapsedNanos() - message.ageNanos(), forgottenNanos, state.nowNanos));
     }
 
     private void recordAbsence(NodeId member, Absence absence) {
-        dropDeliveredAbsences();
+        dropAbsencesDeliveredToParent();
         Absence known = absent.getOrDefault(member, absence);
         Absence merged = new Absence(
                 Math.min(known.sinceNanos(), absence.sinceNanos()),
@@ -278,7 +281,7 @@ final class Absences {
     }
 
     private void forwardToParent(NodeId member, Absence absence) {
-        if (parent != null && !state.root) {
+        if (parent != null && !state.isRoot) {
             state.send(
                     parent,
                     new RecoveryMessage.Absent(
@@ -286,9 +289,10 @@ final class Absences {
         }
     }
 
-    private void dropDeliveredAbsences() {
+    private void dropAbsencesDeliveredToParent() {
         if (parent != null && state.nowNanos - parentSinceNanos > LINK_FAILURE_DETECTION_NANOS) {
-            absent.values().removeIf(absence -> state.nowNanos - absence.notedNanos() > LINK_FAILURE_DETECTION_NANOS);
+            absent.values()
+                    .removeIf(absence -> state.nowNanos - absence.recordedNanos() > LINK_FAILURE_DETECTION_NANOS);
         }
     }
 
@@ -315,7 +319,7 @@ final class Absences {
         } else if (message.ended() && message.root().equals(from.peer)) {
             state.send(from, message);
         }
-        if (from != state.parent || state.root) {
+        if (from != state.parent || state.isRoot) {
             return;
         }
         reportSelfAbsentIfLate(from, message.root());
@@ -337,14 +341,14 @@ final class Absences {
         if (former == null || former == from || known == null) {
             return;
         }
-        boolean replaced = !known.root().equals(root) && !known.root().equals(state.self);
+        boolean rootReplaced = !known.root().equals(root) && !known.root().equals(state.self);
         long graceNanos = state.settings.orphanGrace().toNanos();
         // A frame that was read right after a pause of this process may have been sent at the start of the pause, so it
         // proves contact only up to that start.
         lastContactNanos = former.lastFrameNanos < pauseEndNanos + graceNanos
                 ? Math.min(former.lastFrameNanos, pauseStartNanos)
                 : former.lastFrameNanos;
-        if (replaced && state.elapsedNanos() - lastContactNanos > graceNanos) {
+        if (rootReplaced && state.elapsedNanos() - lastContactNanos > graceNanos) {
             recordAbsence(state.self, new Absence(lastContactNanos, LiveState.NEVER, state.nowNanos));
         }
     }
@@ -444,15 +448,16 @@ final class Absences {
         // If the request names a member, it is forwarded only to the child whose subtree contains that member. If there
         // is no such child, because the member is this node or has moved away, the request applies to this node's whole
         // subtree.
-        NodeId via = request.member().map(roster::via).orElse(null);
+        NodeId nextHop = request.member().map(roster::via).orElse(null);
         for (SubscriptionState subscription : state.subscriptions.values()) {
-            if (via == null && request.topic().map(subscription.topic::covers).orElse(true)) {
+            if (nextHop == null
+                    && request.topic().map(subscription.topic::covers).orElse(true)) {
                 subscription.interrupt(state);
             }
         }
-        Optional<NodeId> member = via == null ? Optional.empty() : request.member();
+        Optional<NodeId> member = nextHop == null ? Optional.empty() : request.member();
         for (PeerLink link : state.links.values()) {
-            if (link.hasReported && request.hops() > 0 && (via == null || via.equals(link.peer))) {
+            if (link.hasReported && request.hops() > 0 && (nextHop == null || nextHop.equals(link.peer))) {
                 state.send(link, new RecoveryMessage.Interrupted(member, request.topic(), request.hops() - 1));
             }
         }
@@ -463,7 +468,7 @@ final class Absences {
             leaveConfirmationDeadlineNanos = Long.MAX_VALUE;
         }
         if (parent != state.parent) {
-            dropDeliveredAbsences();
+            dropAbsencesDeliveredToParent();
             parent = state.parent;
             parentSinceNanos = state.nowNanos;
             absent.forEach(this::forwardToParent);
@@ -471,10 +476,10 @@ final class Absences {
                 sendLatestLoss(parent);
             }
         }
-        if (state.root) {
+        if (state.isRoot) {
             tickAsRoot();
         }
-        boolean detached = !state.root && (parent == null || (coverage != null && parent != coverageLink));
+        boolean detached = !state.isRoot && (parent == null || (coverage != null && parent != coverageLink));
         if (detached != state.detached) {
             state.detached = detached;
             fetches.retryAll();
@@ -500,9 +505,14 @@ final class Absences {
         // A leaving root does not declare members absent when they disconnect, because they are attaching to its
         // successor.
         boolean partial = leaving ? state.treeIncomplete : !absent.isEmpty() || roster.isAnybodyMissing();
-        coverageLossNanos = lossNanos;
+        coverageLossNanos = ownLossNanos;
         adoptCoverage(new RecoveryMessage.Coverage(
-                state.self, partial, leaving, losses, 0, state.settings.retain().toNanos()));
+                state.self,
+                partial,
+                leaving,
+                ownLossCount,
+                0,
+                state.settings.retain().toNanos()));
     }
 
     private void reviewAbsences() {
@@ -539,7 +549,7 @@ final class Absences {
     private long deadlineNanos(Absence absence) {
         return Math.max(
                 absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS,
-                absence.notedNanos() + LINK_FAILURE_DETECTION_NANOS);
+                absence.recordedNanos() + LINK_FAILURE_DETECTION_NANOS);
     }
 
     /** Returns whether the member is back. If so, interrupts subscriptions that may have missed a forgotten stream. */
@@ -561,11 +571,11 @@ final class Absences {
     }
 
     private void declareLoss() {
-        losses++;
-        lossNanos = state.elapsedNanos();
+        ownLossCount++;
+        ownLossNanos = state.elapsedNanos();
     }
 
     long nextWakeNanos() {
-        return Math.min(leaveConfirmationDeadlineNanos, state.root ? nextReviewNanos : Long.MAX_VALUE);
+        return Math.min(leaveConfirmationDeadlineNanos, state.isRoot ? nextReviewNanos : Long.MAX_VALUE);
     }
 }

@@ -24,14 +24,14 @@ final class Announcer {
      */
     void announce(StreamState stream, PeerLink link) {
         Channel channel = link.channel(stream);
-        boolean isRefused = channel.refusedByPeer && channel.reannounced;
-        if (channel.ownAlias != 0 || (isRefused && state.nowNanos < channel.reannounceNanos())) {
+        boolean wasRefusedAgain = channel.refusedByPeer && channel.reannounced;
+        if (channel.ownAlias != 0 || (wasRefusedAgain && state.nowNanos < channel.reannounceNanos())) {
             return;
         }
         channel.refusedByPeer = false;
         sendHistory(stream, link);
         link.assignOwnAlias(channel);
-        channel.advertisedLogEnd = advertisedEnd(stream);
+        channel.ownAdvertisedLogEnd = advertisedEnd(stream);
         state.send(
                 link,
                 new LiveFrame.StreamAnnounced(
@@ -39,7 +39,7 @@ final class Announcer {
                         stream.id,
                         stream.firstBoundary,
                         stream.lastBoundary,
-                        channel.advertisedLogEnd,
+                        channel.ownAdvertisedLogEnd,
                         stream.floor,
                         stream.isPublishedBelow()));
         scheduleAwaited(channel);
@@ -62,8 +62,8 @@ final class Announcer {
 
     void announceToNeighbours(StreamState stream) {
         for (PeerLink link : state.links.values()) {
-            Channel known = link.channels.get(stream.id);
-            boolean announcedByPeer = known != null && known.peerAlias > 0;
+            Channel channel = link.channels.get(stream.id);
+            boolean announcedByPeer = channel != null && channel.peerAlias > 0;
             if (link == state.parent || announcedByPeer || stream.topic.isWantedThrough(link.number)) {
                 announce(stream, link);
             }
@@ -74,16 +74,16 @@ final class Announcer {
         state.send(link, stream.history(state.elapsedNanos()));
     }
 
-    void sendAcknowledged(StreamState stream, PeerLink link) {
-        if (stream.acknowledged != null) {
-            state.send(link, stream.acknowledged);
+    void sendLastAcknowledgement(StreamState stream, PeerLink link) {
+        if (stream.finalWatermark != null) {
+            state.send(link, stream.finalWatermark);
         }
     }
 
     /** Offers an archived stream to a neighbour, unless the stream is empty. */
     void offer(StreamState stream, PeerLink link) {
         if (stream.finalOffset > 0) {
-            sendAcknowledged(stream, link);
+            sendLastAcknowledgement(stream, link);
             state.send(
                     link,
                     new RecoveryMessage.Retained(
@@ -118,20 +118,21 @@ final class Announcer {
      * <p>Also announces the stream again to neighbours that have refused it, if that retry is due.
      */
     void logChanged(StreamState stream) {
-        long have = advertisedEnd(stream);
+        long logEnd = advertisedEnd(stream);
         for (int i = 0; i < stream.channels.size(); i++) {
             Channel channel = stream.channels.get(i);
             if (state.nowNanos >= channel.reannounceNanos()) {
                 announce(stream, channel.link);
             }
             if (channel.ownAlias == 0
-                    || channel.advertisedLogEnd == have
-                    || (channel.sendCursor.open && have >= channel.advertisedLogEnd)) {
+                    || channel.ownAdvertisedLogEnd == logEnd
+                    || (channel.sendCursor.open && logEnd >= channel.ownAdvertisedLogEnd)) {
                 continue;
             }
             boolean caughtUp = channel != stream.upstream
-                    && (channel.advertisedLogEnd == Channel.NO_LOG || channel.peerLogEnd >= channel.advertisedLogEnd);
-            if (caughtUp || have < channel.advertisedLogEnd) {
+                    && (channel.ownAdvertisedLogEnd == Channel.NO_LOG
+                            || channel.peerLogEnd >= channel.ownAdvertisedLogEnd);
+            if (caughtUp || logEnd < channel.ownAdvertisedLogEnd) {
                 channel.link.urgentPositions.add(channel);
             } else {
                 channel.link.batchedPositions.add(channel);
@@ -170,7 +171,7 @@ final class Announcer {
         while (!child.pendingFloors.isEmpty()) {
             sendFloors(child);
         }
-        sendAcknowledged(stream, child);
+        sendLastAcknowledgement(stream, child);
         state.send(child, new LiveFrame.Forget(stream.id, stream.endCause));
     }
 
@@ -245,8 +246,8 @@ final class Announcer {
             due.remove();
             link.batchedPositions.remove(channel);
             if (channel.ownAlias != 0) {
-                channel.advertisedLogEnd = advertisedEnd(channel.stream);
-                held.add(new HeldRange(channel.ownAlias, channel.stream.firstBoundary, channel.advertisedLogEnd));
+                channel.ownAdvertisedLogEnd = advertisedEnd(channel.stream);
+                held.add(new HeldRange(channel.ownAlias, channel.stream.firstBoundary, channel.ownAdvertisedLogEnd));
             }
         }
         if (!held.isEmpty()) {
@@ -260,10 +261,10 @@ final class Announcer {
             return;
         }
         List<Floor> floors = new ArrayList<>();
-        Iterator<Channel> news = link.pendingFloors.iterator();
-        while (news.hasNext() && floors.size() < ENTRIES_PER_FRAME) {
-            Channel channel = news.next();
-            news.remove();
+        Iterator<Channel> pending = link.pendingFloors.iterator();
+        while (pending.hasNext() && floors.size() < ENTRIES_PER_FRAME) {
+            Channel channel = pending.next();
+            pending.remove();
             if (channel.ownAlias != 0) {
                 StreamState stream = channel.stream;
                 floors.add(new Floor(channel.ownAlias, stream.rootFloor, stream.frozen, stream.subscriberCount));

@@ -48,12 +48,12 @@ final class Archive {
     private final LinkedHashSet<StreamState> evictable = new LinkedHashSet<>();
 
     /** For each publishing node, the highest {@link StreamId#number} of a stream whose tombstone was dropped. */
-    private final LinkedHashMap<NodeId, Integer> dropped = new LinkedHashMap<>();
+    private final LinkedHashMap<NodeId, Integer> highestDroppedNumbers = new LinkedHashMap<>();
 
     /** One bit for each stream that its publisher had closed and whose tombstone was dropped; oldest block first. */
     private final LinkedHashMap<Block, Long> droppedClosedBits = new LinkedHashMap<>();
 
-    private long bytes;
+    private long chargedBytes;
     private int pinnedCount;
     private long nextSweepNanos = Long.MAX_VALUE;
 
@@ -81,7 +81,7 @@ final class Archive {
      * tombstone with the same publishing node and the same or a higher stream number.
      */
     boolean mayHaveDropped(StreamId id) {
-        return id.number() <= dropped.getOrDefault(id.publisher(), 0);
+        return id.number() <= highestDroppedNumbers.getOrDefault(id.publisher(), 0);
     }
 
     /**
@@ -108,8 +108,8 @@ final class Archive {
         // A root offers a stream for at least half of the retention time, however old the stream is. A new root does
         // not know whether disconnected members have the stream. If the stream expired before those members returned,
         // the root would have to notify their subscriptions that they may have missed messages.
-        long leastNanos = state.root ? retainNanos / 2 : Math.min(retainNanos, SWEEP_INTERVAL_NANOS);
-        stream.offeredUntilNanos = stream.archivedNanos + Math.max(retainNanos - ageNanos, leastNanos);
+        long minOfferNanos = state.isRoot ? retainNanos / 2 : Math.min(retainNanos, SWEEP_INTERVAL_NANOS);
+        stream.offeredUntilNanos = stream.archivedNanos + Math.max(retainNanos - ageNanos, minOfferNanos);
         streams.put(stream.id, stream);
         offered.add(stream);
         nextSweepNanos = Math.min(nextSweepNanos, expiryNanos(stream));
@@ -142,7 +142,7 @@ final class Archive {
 
     boolean hasRoomFor(StreamState stream, long logBytes) {
         return memoryCost(stream, logBytes)
-                <= state.memory.freeBytes() + (stream.pinned ? stream.archiveChargeBytes : 0);
+                <= state.memory.freeBytes() + (stream.pinned ? stream.archiveMemoryBytes : 0);
     }
 
     /** Updates the memory charged for the log, pins or unpins the log, and discards the log if it is no longer needed. */
@@ -163,10 +163,10 @@ final class Archive {
     }
 
     private void charge(StreamState stream, long cost, boolean pinned) {
-        bytes += cost - stream.archiveChargeBytes;
-        state.memory.pinnedBytes += (pinned ? cost : 0) - (stream.pinned ? stream.archiveChargeBytes : 0);
+        chargedBytes += cost - stream.archiveMemoryBytes;
+        state.memory.pinnedBytes += (pinned ? cost : 0) - (stream.pinned ? stream.archiveMemoryBytes : 0);
         pinnedCount += (pinned ? 1 : 0) - (stream.pinned ? 1 : 0);
-        stream.archiveChargeBytes = cost;
+        stream.archiveMemoryBytes = cost;
         stream.pinned = pinned;
     }
 
@@ -189,7 +189,7 @@ final class Archive {
         if (state.nowNanos >= nextSweepNanos) {
             expireOffers();
         }
-        while (!evictable.isEmpty() && bytes > state.memory.sharedBytes() - state.memory.usedBytes()) {
+        while (!evictable.isEmpty() && chargedBytes > state.memory.sharedBytes() - state.memory.usedBytes()) {
             discard(evictable.iterator().next());
         }
         for (StreamState stream = nextToDrop(); stream != null; stream = nextToDrop()) {
@@ -203,9 +203,10 @@ final class Archive {
             if (stream.endCause == EndCause.CLOSED) {
                 rememberClosed(stream.id);
             }
-            dropped.merge(stream.id.publisher(), stream.id.number(), Math::max);
-            if (dropped.size() > state.settings.rosterLimit()) {
-                dropped.remove(dropped.keySet().iterator().next());
+            highestDroppedNumbers.merge(stream.id.publisher(), stream.id.number(), Math::max);
+            if (highestDroppedNumbers.size() > state.settings.rosterLimit()) {
+                highestDroppedNumbers.remove(
+                        highestDroppedNumbers.keySet().iterator().next());
             }
         }
     }

@@ -71,20 +71,20 @@ final class ArchiveFetches {
     void unavailableReceived(PeerLink link, StreamId id) {
         StreamState stream = state.archive.get(id);
         if (stream != null && awaitsAnswer(stream, link)) {
-            stream.search().asked = null;
+            stream.search().awaitedLink = null;
             state.touch(stream);
         }
     }
 
     private static boolean awaitsAnswer(StreamState stream, PeerLink link) {
-        return stream.search != null && stream.search.asked == link && stream.upstream == null;
+        return stream.search != null && stream.search.awaitedLink == link && stream.upstream == null;
     }
 
     /** Restarts all searches after a change of the tree, because neighbours may now answer differently. */
     void retryAll() {
         for (StreamState stream : activeStreams) {
             if (stream.search != null) {
-                stream.search.tried.clear();
+                stream.search.triedLinks.clear();
             }
             state.touch(stream);
         }
@@ -135,26 +135,27 @@ final class ArchiveFetches {
         if (stream.upstream != null) {
             advanceDownload(stream.upstream, search);
         }
-        if (search.asked != null && !state.isOpen(search.asked)) {
-            search.asked = null;
+        if (search.awaitedLink != null && !state.isOpen(search.awaitedLink)) {
+            search.awaitedLink = null;
         }
-        long wanted = firstMissingNumber(stream, search);
-        if (wanted < search.fromNumber) {
-            search.fromNumber = wanted;
-            search.tried.clear();
+        long firstMissing = firstMissingNumber(stream, search);
+        if (firstMissing < search.fromNumber) {
+            search.fromNumber = firstMissing;
+            search.triedLinks.clear();
         }
         preferNewChild(stream, search);
-        if (search.asked == null && wanted != NO_MESSAGE) {
-            askNext(stream, search, wanted);
+        if (search.awaitedLink == null && firstMissing != NO_MESSAGE) {
+            askNext(stream, search, firstMissing);
         }
         answerRequests(stream, search);
-        boolean exhausted = search.asked == null;
-        boolean silent = exhausted && wanted != NO_MESSAGE && isSilentTowardsPublisher(stream);
-        if (silent) {
+        boolean exhausted = search.awaitedLink == null;
+        boolean isLinkSuspected = exhausted && firstMissing != NO_MESSAGE && isLinkToPublisherSuspected(stream);
+        if (isLinkSuspected) {
             nextRetryNanos = Math.min(nextRetryNanos, state.nowNanos + RETRY_NANOS);
         }
-        boolean isSearchOver =
-                exhausted && !silent && (wanted == NO_MESSAGE || !state.treeIncomplete || !stream.timeline.dated);
+        boolean isSearchOver = exhausted
+                && !isLinkSuspected
+                && (firstMissing == NO_MESSAGE || !state.treeIncomplete || !stream.timeline.dated);
         for (SubscriptionState subscription : List.copyOf(search.subscriptions)) {
             long first = subscription.firstWantedNumber(stream);
             // Only a subscription that is owed messages of this stream waits for members that are cut off.
@@ -169,7 +170,7 @@ final class ArchiveFetches {
             }
         }
         if (isSearchOver) {
-            giveUp(stream);
+            finishSearch(stream);
         } else if (exhausted) {
             suspendReaders(stream, search);
         }
@@ -181,20 +182,20 @@ final class ArchiveFetches {
      * Unavailable}.
      */
     private void preferNewChild(StreamState stream, ArchiveSearch search) {
-        PeerLink asked = search.asked;
+        PeerLink asked = search.awaitedLink;
         if (asked == null || asked.isChild() || stream.upstream != null || !search.requests.containsKey(asked)) {
             return;
         }
         if (nextUntriedLink(stream, search, asked) != null) {
-            search.tried.remove(asked);
-            search.asked = null;
+            search.triedLinks.remove(asked);
+            search.awaitedLink = null;
         }
     }
 
     /**
      * Whether the link towards the publisher is suspect: the publisher may be cut off, but not yet reported missing.
      */
-    private boolean isSilentTowardsPublisher(StreamState stream) {
+    private boolean isLinkToPublisherSuspected(StreamState stream) {
         NodeId via = roster.via(stream.id.publisher());
         return state.links.values().stream().anyMatch(link -> link.suspected && link.peer.equals(via));
     }
@@ -213,7 +214,7 @@ final class ArchiveFetches {
         }
     }
 
-    private void giveUp(StreamState stream) {
+    private void finishSearch(StreamState stream) {
         for (Cursor cursor : List.copyOf(stream.localCursors)) {
             if (cursor.offset < stream.finalOffset && cursor.availableBytes() <= 0) {
                 ((SubscriptionState) cursor.outlet).abandon(state, cursor, GapReason.RELEASED);
@@ -247,8 +248,8 @@ final class ArchiveFetches {
                 : null;
         PeerLink next = nextUntriedLink(stream, search, onlyRequester);
         if (next != null) {
-            search.asked = next;
-            search.tried.add(next);
+            search.awaitedLink = next;
+            search.triedLinks.add(next);
             state.send(next, new RecoveryMessage.Fetch(stream.id, fromNumber));
         }
     }
@@ -271,15 +272,16 @@ final class ArchiveFetches {
     }
 
     private static boolean isUntried(PeerLink link, ArchiveSearch search, @Nullable PeerLink except) {
-        return link != except && link.supportsRecovery && !search.tried.contains(link);
+        return link != except && link.supportsRecovery && !search.triedLinks.contains(link);
     }
 
     private void answerRequests(StreamState stream, ArchiveSearch search) {
         for (PeerLink link : List.copyOf(search.requests.keySet())) {
             long fromNumber = search.requests.getOrDefault(link, NO_MESSAGE);
-            boolean undecided = (state.detached && link.isChild()) || isSilentTowardsPublisher(stream);
+            boolean mayFindMore = (state.detached && link.isChild()) || isLinkToPublisherSuspected(stream);
             // If a parent and its child ask each other, the child answers without waiting, which avoids a deadlock.
-            boolean exhausted = (search.asked == null && !undecided) || (search.asked == link && !link.isChild());
+            boolean exhausted =
+                    (search.awaitedLink == null && !mayFindMore) || (search.awaitedLink == link && !link.isChild());
             if (exhausted || hasAllFrom(stream, fromNumber)) {
                 search.requests.remove(link);
                 answer(stream, link, fromNumber);
@@ -302,8 +304,8 @@ final class ArchiveFetches {
         Channel channel = new Channel(link, stream);
         link.assignOwnAlias(channel);
         stream.channels.add(channel);
-        StreamPosition low = stream.boundaryBefore(fromNumber);
-        state.send(link, new RecoveryMessage.Supply(stream.id, channel.ownAlias, low, stream.lastBoundary.offset()));
+        StreamPosition start = stream.boundaryBefore(fromNumber);
+        state.send(link, new RecoveryMessage.Supply(stream.id, channel.ownAlias, start, stream.lastBoundary.offset()));
     }
 
     /** Grants credit for the supplied range once memory allows; closes the channel when done or unable to proceed. */
@@ -315,12 +317,13 @@ final class ArchiveFetches {
             }
             return;
         }
-        long low = source.peerFirstBoundary.offset();
-        boolean reachesBack = low < stream.firstBoundary.offset() && source.peerLogEnd >= stream.lastBoundary.offset();
-        boolean restarts = !stream.hasLog || low > stream.logEnd || reachesBack;
-        if (source.peerLogEnd <= (restarts ? low : stream.logEnd)) {
+        long startOffset = source.peerFirstBoundary.offset();
+        boolean hasOlderMessages =
+                startOffset < stream.firstBoundary.offset() && source.peerLogEnd >= stream.lastBoundary.offset();
+        boolean restarts = !stream.hasLog || startOffset > stream.logEnd || hasOlderMessages;
+        if (source.peerLogEnd <= (restarts ? startOffset : stream.logEnd)) {
             close(source);
-        } else if (state.archive.hasRoomFor(stream, source.peerLogEnd - (restarts ? low : stream.logStart))) {
+        } else if (state.archive.hasRoomFor(stream, source.peerLogEnd - (restarts ? startOffset : stream.logStart))) {
             if (restarts) {
                 restartLog(stream, source);
             }
@@ -352,7 +355,7 @@ final class ArchiveFetches {
         if (receiving) {
             stream.upstream = null;
             stream.creditEnd = stream.logEnd;
-            stream.search().asked = null;
+            stream.search().awaitedLink = null;
         }
         if (state.isOpen(channel.link)) {
             state.send(

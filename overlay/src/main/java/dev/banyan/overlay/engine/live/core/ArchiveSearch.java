@@ -12,11 +12,11 @@ final class ArchiveSearch {
     /** The neighbours that await this node's answer, each with the number of the first message that it wants. */
     final LinkedHashMap<PeerLink, Long> requests = new LinkedHashMap<>();
 
-    final LinkedHashSet<PeerLink> tried = new LinkedHashSet<>();
+    final LinkedHashSet<PeerLink> triedLinks = new LinkedHashSet<>();
 
     /** The neighbour whose answer or data is awaited. */
     @Nullable
-    PeerLink asked;
+    PeerLink awaitedLink;
 
     /** The number of the first message that this node is searching for. */
     long fromNumber = Long.MAX_VALUE;

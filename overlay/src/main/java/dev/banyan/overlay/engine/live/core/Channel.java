@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 final class Channel {
     /** The delay before a stream is announced again to a peer that had no room for it. */
     private static final long REANNOUNCE_DELAY_NANOS = 10_000_000_000L;
-    /** The value of {@link #peerLogEnd} or {@link #advertisedLogEnd} if no log has been advertised. */
+    /** The value of {@link #peerLogEnd} or {@link #ownAdvertisedLogEnd} if no log has been advertised. */
     static final long NO_LOG = -1;
 
     final PeerLink link;
@@ -47,7 +47,7 @@ final class Channel {
     StreamPosition peerFirstBoundary = StreamPosition.START;
     StreamPosition peerLastBoundary = StreamPosition.START;
     long peerLogEnd = NO_LOG;
-    long advertisedLogEnd = NO_LOG;
+    long ownAdvertisedLogEnd = NO_LOG;
 
     /** The highest offset up to which the peer has ever had credit. Bytes up to that offset may be in flight. */
     long grantedUntil;

@@ -56,14 +56,14 @@ final class Cursor {
      */
     void recordProgress(long bytes, long nowNanos, LiveSettings settings) {
         long graceNanos = settings.slowGrace().toNanos();
-        long nanos = nowNanos - progressSinceNanos;
+        long elapsedNanos = nowNanos - progressSinceNanos;
         progressBytes += bytes;
         boolean steady = false;
-        if (nanos >= graceNanos) {
+        if (elapsedNanos >= graceNanos) {
             // If the measurement has lasted two or more grace periods, the reader has paused, so it is not reading
             // steadily.
-            double wantedBytes = (double) settings.slowProgressBytes() * nanos / graceNanos;
-            steady = nanos < 2 * graceNanos && progressBytes >= wantedBytes;
+            double requiredBytes = (double) settings.slowProgressBytes() * elapsedNanos / graceNanos;
+            steady = elapsedNanos < 2 * graceNanos && progressBytes >= requiredBytes;
             progressSinceNanos = nowNanos;
             progressBytes = 0;
         }

@@ -39,30 +39,30 @@ final class EarlyDrops {
     }
 
     void received(PeerLink from, RecoveryMessage.Dropped message) {
-        long nanos = state.elapsedNanos() - message.ageNanos();
-        if (isExpired(nanos)) {
+        long archivedNanos = state.elapsedNanos() - message.ageNanos();
+        if (isExpired(archivedNanos)) {
             return;
         }
         for (SubscriptionState subscription : state.subscriptions.values()) {
             // A subscription that became ready while this node was the root had no records from a parent, so check it
             // now.
             if (subscription.readyAtRoot
-                    && nanos <= subscription.readyNanos
+                    && archivedNanos <= subscription.readyNanos
                     && affects(message.topic(), subscription)) {
                 subscription.readyAtRoot = false;
                 subscription.interrupt(state);
             }
         }
-        if (nanos < firstArchivedNanos.getOrDefault(message.topic(), LiveState.NEVER) + NEWER_MARGIN_NANOS) {
+        if (archivedNanos < firstArchivedNanos.getOrDefault(message.topic(), LiveState.NEVER) + NEWER_MARGIN_NANOS) {
             return;
         }
-        record(message.topic(), nanos);
+        record(message.topic(), archivedNanos);
         state.linksFor(state.topicsCovering(message.topic()), from).forEach(link -> state.send(link, message));
     }
 
-    private void record(Optional<String> topic, long nanos) {
+    private void record(Optional<String> topic, long archivedNanos) {
         Long known = firstArchivedNanos.remove(topic);
-        firstArchivedNanos.put(topic, known == null ? nanos : Math.max(known, nanos));
+        firstArchivedNanos.put(topic, known == null ? archivedNanos : Math.max(known, archivedNanos));
         if (firstArchivedNanos.size() > state.settings.topicLimit() + 1) {
             Optional<String> oldest = firstArchivedNanos.keySet().stream()
                     .filter(Optional::isPresent)
@@ -78,9 +78,9 @@ final class EarlyDrops {
      */
     void sendRecords(@Nullable TopicState wanted, PeerLink link) {
         firstArchivedNanos.values().removeIf(this::isExpired);
-        firstArchivedNanos.forEach((topic, nanos) -> {
+        firstArchivedNanos.forEach((topic, archivedNanos) -> {
             if (wanted == null || topic.map(wanted::covers).orElse(true)) {
-                state.send(link, new RecoveryMessage.Dropped(topic, state.ageNanos(nanos)));
+                state.send(link, new RecoveryMessage.Dropped(topic, state.ageNanos(archivedNanos)));
             }
         });
     }
@@ -96,7 +96,7 @@ final class EarlyDrops {
                 && topic.map(subscription.topic::covers).orElse(true);
     }
 
-    private boolean isExpired(long nanos) {
-        return state.ageNanos(nanos) >= state.retainNanos;
+    private boolean isExpired(long archivedNanos) {
+        return state.ageNanos(archivedNanos) >= state.retainNanos;
     }
 }

@@ -10,7 +10,7 @@ final class FrameDispatcher {
             Neighbours neighbours,
             Interests interests,
             LiveReports reports,
-            RootTasks rootDuty,
+            RootTasks rootTasks,
             Receipts receipts,
             StreamEndings endings,
             Announcer announcer,
@@ -26,7 +26,7 @@ final class FrameDispatcher {
         this.components = components;
     }
 
-    void received(PeerLink link, LiveFrame frame) {
+    void frameReceived(PeerLink link, LiveFrame frame) {
         link.lastFrameNanos = state.elapsedNanos();
         new FrameHandler(link).handle(frame);
     }
@@ -43,12 +43,14 @@ final class FrameDispatcher {
             drop(handle, bytes, DropReason.NOT_WANTED);
         } else if (channel == null) {
             drop(handle, bytes, DropReason.PROTOCOL_ERROR);
-            components.neighbours().fail(link, "data for stream " + alias + ", which was not announced");
+            components
+                    .neighbours()
+                    .closeForProtocolError(link, "data for stream " + alias + ", which was not announced");
         } else if (offset < 0 || bytes <= 0 || end > channel.grantedUntil) {
             drop(handle, bytes, DropReason.PROTOCOL_ERROR);
             components
                     .neighbours()
-                    .fail(
+                    .closeForProtocolError(
                             link,
                             "data for " + channel.stream.id + " from " + offset + " to " + end
                                     + " exceeds the credit, which ends at " + channel.grantedUntil);
@@ -73,13 +75,13 @@ final class FrameDispatcher {
             return;
         }
         channel.deliveredAsUpstream = true;
-        int skip = (int) (stream.logEnd - offset);
-        state.counters.duplicateBytes += skip;
+        int duplicatePrefixBytes = (int) (stream.logEnd - offset);
+        state.counters.duplicateBytes += duplicatePrefixBytes;
         state.trafficBytes += end - stream.logEnd;
         stream.logEnd = end;
         stream.appending = true;
         // Processing continues in LiveCore.appended, once the shell has found the message boundaries.
-        state.emit(new LiveEffect.Append(stream.id, handle, skip, bytes - skip));
+        state.emit(new LiveEffect.Append(stream.id, handle, duplicatePrefixBytes, bytes - duplicatePrefixBytes));
     }
 
     private void drop(long handle, int bytes, DropReason reason) {
@@ -99,9 +101,13 @@ final class FrameDispatcher {
         }
 
         /** Returns whether the peer has the expected role, and fails the link if it does not. */
-        private boolean checkSenderRole(boolean child, String what) {
-            if (link.isChild() != child) {
-                components.neighbours().fail(link, "unexpected " + what + " from a " + (child ? "parent" : "child"));
+        private boolean checkSenderRole(boolean expectsChild, String frameDescription) {
+            if (link.isChild() != expectsChild) {
+                components
+                        .neighbours()
+                        .closeForProtocolError(
+                                link,
+                                "unexpected " + frameDescription + " from a " + (expectsChild ? "parent" : "child"));
                 return false;
             }
             return true;
@@ -137,18 +143,18 @@ final class FrameDispatcher {
             if (!link.isNextPeerAlias(frame.alias())) {
                 components
                         .neighbours()
-                        .fail(
+                        .closeForProtocolError(
                                 link,
                                 "stream " + frame.stream() + " was announced with the invalid alias " + frame.alias());
                 return;
             }
-            boolean finished =
+            boolean hasEndedPermanently =
                     components.endings().hasEndedPermanently(frame.stream(), !link.isChild() || frame.publisherBelow());
-            StreamState stream = finished ? null : findOrAdmit(frame);
+            StreamState stream = hasEndedPermanently ? null : findOrAdmit(frame);
             if (stream == null) {
                 link.skipNextPeerAlias();
                 state.send(link, new LiveFrame.Ignored(frame.alias()));
-                if (finished) {
+                if (hasEndedPermanently) {
                     components.endings().answerEndedAnnouncement(link, frame);
                 } else {
                     components.absences().streamRefused(link, frame);
@@ -165,7 +171,7 @@ final class FrameDispatcher {
             stream.setPublisherBelow(channel, link.isChild() && frame.publisherBelow());
             if (frame.floor() > stream.floor) {
                 stream.floor = frame.floor();
-                components.rootDuty().floorAdvancedByOtherRoot();
+                components.rootTasks().floorAdvancedByOtherRoot();
             }
             components.announcer().announceToNeighbours(stream);
             state.touch(stream);
@@ -189,7 +195,7 @@ final class FrameDispatcher {
             }
             if (archived == null) {
                 stream.mayPredateProcess =
-                        state.root && !state.wasConfirmed && frame.last().number() > 0;
+                        state.isRoot && !state.wasConfirmed && frame.last().number() > 0;
                 if (state.archive.wasClosedAndDropped(stream.id)) {
                     stream.closedUpToSerial = state.subscriptionSerial;
                 }
@@ -211,7 +217,8 @@ final class FrameDispatcher {
                 } else if (!link.wasAssignedByPeer(held.alias())) {
                     components
                             .neighbours()
-                            .fail(link, "position for stream " + held.alias() + ", which was not announced");
+                            .closeForProtocolError(
+                                    link, "position for stream " + held.alias() + ", which was not announced");
                     return;
                 }
             }
@@ -222,7 +229,7 @@ final class FrameDispatcher {
             if (frame.from() < 0 || frame.until() < frame.from() || !link.wasAssignedHere(frame.alias())) {
                 components
                         .neighbours()
-                        .fail(
+                        .closeForProtocolError(
                                 link,
                                 "invalid credit range for stream " + frame.alias() + ": " + frame.from() + " to "
                                         + frame.until());
@@ -255,7 +262,7 @@ final class FrameDispatcher {
                     || (channel == null && !link.wasAssignedByPeer(frame.alias()))) {
                 components
                         .neighbours()
-                        .fail(
+                        .closeForProtocolError(
                                 link,
                                 "invalid credit range for the peer's own stream " + frame.alias() + ": " + frame.from()
                                         + " to " + frame.until());
@@ -312,7 +319,7 @@ final class FrameDispatcher {
 
         private void onPatternRefused(LiveFrame.PatternRefused frame) {
             if (checkSenderRole(false, "refusal of pattern " + frame.pattern().text())
-                    && components.reports().refused(link, frame.pattern().key())) {
+                    && components.reports().patternRefused(link, frame.pattern().key())) {
                 components.interests().patternRefused(frame);
             }
         }
@@ -337,7 +344,7 @@ final class FrameDispatcher {
                 Channel channel = link.byPeerAlias(floor.alias());
                 if (channel != null) {
                     channel.parentFloor = floor;
-                    components.rootDuty().adoptFloor(channel);
+                    components.rootTasks().adoptFloor(channel);
                 }
             }
         }
@@ -353,7 +360,7 @@ final class FrameDispatcher {
 
         private void onEvicted(LiveFrame.Evicted frame) {
             if (checkSenderRole(false, "list of evicted members")) {
-                components.rootDuty().departed(frame.departed());
+                components.rootTasks().recordDepartures(frame.departed());
                 components.absences().evictionsReceived(frame.departed());
             }
         }
@@ -363,7 +370,9 @@ final class FrameDispatcher {
             if (stream != null && stream.local && !stream.isEnded() && frame.cause() == EndCause.CLOSED) {
                 components
                         .neighbours()
-                        .fail(link, "unexpected end of " + stream.id + ", whose publisher is still open on this node");
+                        .closeForProtocolError(
+                                link,
+                                "unexpected end of " + stream.id + ", whose publisher is still open on this node");
                 return;
             }
             components.endings().endedReceived(link, frame);
@@ -386,7 +395,7 @@ final class FrameDispatcher {
                 channel.refusedByPeer = channel.reannounced || !channel.isStreamActive();
                 channel.refusedNanos = state.nowNanos;
                 channel.reannounced = true;
-                channel.advertisedLogEnd = Channel.NO_LOG;
+                channel.ownAdvertisedLogEnd = Channel.NO_LOG;
                 // The peer keeps no state for the stream, so it will never update the progress that it last reported.
                 channel.hasExtent = false;
                 channel.sendCursor.close();

@@ -41,12 +41,13 @@ final class Interests {
     }
 
     /** Applies a child's report of the number of subscribers to a topic in its subtree. */
-    void childRequestReceived(PeerLink child, SubscriberCount audience, boolean anybodyMissing) {
-        boolean wasRefused = child.refusedTopics.remove(audience.topic()) != null;
-        boolean wanted = audience.members() > 0;
-        TopicState topic = wanted ? state.topic(audience.topic()) : state.topics.get(audience.topic());
+    void childRequestReceived(PeerLink child, SubscriberCount subscriberCount, boolean anyMemberMissing) {
+        boolean wasRefused = child.refusedTopics.remove(subscriberCount.topic()) != null;
+        boolean wanted = subscriberCount.members() > 0;
+        TopicState topic =
+                wanted ? state.getOrCreateTopic(subscriberCount.topic()) : state.topics.get(subscriberCount.topic());
         if (topic == null) {
-            TopicFilter pattern = TopicFilter.ofKey(audience.topic());
+            TopicFilter pattern = TopicFilter.ofKey(subscriberCount.topic());
             if (wanted && pattern != null) {
                 state.send(
                         child,
@@ -54,29 +55,29 @@ final class Interests {
             } else if (wanted) {
                 // There is no room for the topic. Send the child a confirmation anyway, because the child cannot
                 // withdraw or repeat a request until it has been answered.
-                state.send(child, new LiveFrame.TopicSynced(audience.topic()));
-                retryLater(child, audience);
+                state.send(child, new LiveFrame.TopicSynced(subscriberCount.topic()));
+                retryLater(child, subscriberCount);
                 if (!wasRefused) {
-                    interrupt(child, audience.topic());
+                    interrupt(child, subscriberCount.topic());
                 }
             }
             return;
         }
         if (wanted) {
-            if (topic.countsByChild.put(child.number, audience) == null) {
+            if (topic.countsByChild.put(child.number, subscriberCount) == null) {
                 offerArchive(topic, child);
             }
             if (wasRefused) {
                 interrupt(child, topic.name);
             }
         } else {
-            if (state.root && anybodyMissing) {
-                keepForAbsentMembers(topic);
+            if (state.isRoot && anyMemberMissing) {
+                keepForOrphans(topic);
             }
             topic.countsByChild.remove(child.number);
             child.confirmedTopics.remove(topic.name);
         }
-        changed(topic);
+        touchTopicAndStreams(topic);
     }
 
     private void offerArchive(TopicState topic, PeerLink child) {
@@ -94,15 +95,15 @@ final class Interests {
                 new RecoveryMessage.Interrupted(Optional.empty(), Optional.of(topic), LiveFrame.Report.HEIGHT_MAX));
     }
 
-    private void retryLater(PeerLink link, SubscriberCount audience) {
+    private void retryLater(PeerLink link, SubscriberCount subscriberCount) {
         if (link.refusedTopics.size() < REFUSED_TOPICS_MAX) {
-            link.refusedTopics.put(audience.topic(), audience);
+            link.refusedTopics.put(subscriberCount.topic(), subscriberCount);
             anyRefused = true;
             nextInterruptNanos = Math.min(nextInterruptNanos, state.nowNanos + INTERRUPT_INTERVAL_NANOS);
         }
     }
 
-    private void keepForAbsentMembers(TopicState topic) {
+    private void keepForOrphans(TopicState topic) {
         topic.keptForOrphans = true;
         keptTopics.add(topic);
     }
@@ -111,11 +112,11 @@ final class Interests {
         if (!keptTopics.isEmpty() && !state.treeIncomplete) {
             for (TopicState topic : keptTopics) {
                 topic.keptForOrphans = false;
-                changed(topic);
+                touchTopicAndStreams(topic);
             }
             keptTopics.clear();
         }
-        if (anyRefused && hasRoom()) {
+        if (anyRefused && isBelowTopicLimit()) {
             anyRefused = false;
             state.links.values().forEach(this::admitRefused);
         }
@@ -139,26 +140,26 @@ final class Interests {
         return nextInterruptNanos;
     }
 
-    private boolean hasRoom() {
+    private boolean isBelowTopicLimit() {
         return state.topics.size() < state.settings.topicLimit();
     }
 
     private void admitRefused(PeerLink link) {
-        for (SubscriberCount audience : List.copyOf(link.refusedTopics.values())) {
-            if (!hasRoom() && !state.topics.containsKey(audience.topic())) {
+        for (SubscriberCount subscriberCount : List.copyOf(link.refusedTopics.values())) {
+            if (!isBelowTopicLimit() && !state.topics.containsKey(subscriberCount.topic())) {
                 anyRefused = true;
             } else if (link.isChild()) {
-                childRequestReceived(link, audience, false);
+                childRequestReceived(link, subscriberCount, false);
             } else {
-                parentInterestsReceived(link, List.of(new TopicInterest(audience.topic(), true)));
+                parentInterestsReceived(link, List.of(new TopicInterest(subscriberCount.topic(), true)));
             }
         }
     }
 
-    private void changed(TopicState topic) {
+    private void touchTopicAndStreams(TopicState topic) {
         state.touch(topic);
         topic.streams.values().forEach(state::touch);
-        topic.matches.forEach(this::changed);
+        topic.matchingTopics.forEach(this::touchTopicAndStreams);
     }
 
     /**
@@ -177,25 +178,26 @@ final class Interests {
                 state.send(link, refusal);
             }
         }
-        changed(pattern);
+        touchTopicAndStreams(pattern);
     }
 
-    void parentInterestsReceived(PeerLink parent, List<TopicInterest> wishes) {
-        for (TopicInterest wish : wishes) {
-            TopicState topic = wish.wanted() ? state.topic(wish.topic()) : state.topics.get(wish.topic());
-            parent.refusedTopics.remove(wish.topic());
+    void parentInterestsReceived(PeerLink parent, List<TopicInterest> interests) {
+        for (TopicInterest interest : interests) {
+            TopicState topic =
+                    interest.wanted() ? state.getOrCreateTopic(interest.topic()) : state.topics.get(interest.topic());
+            parent.refusedTopics.remove(interest.topic());
             if (topic == null) {
-                if (wish.wanted()) {
-                    retryLater(parent, new SubscriberCount(wish.topic(), 1, false));
+                if (interest.wanted()) {
+                    retryLater(parent, new SubscriberCount(interest.topic(), 1, false));
                 }
                 continue;
             }
-            if (wish.wanted()) {
+            if (interest.wanted()) {
                 topic.requestingParents.add(parent.number);
             } else {
                 topic.requestingParents.remove(parent.number);
             }
-            changed(topic);
+            touchTopicAndStreams(topic);
         }
     }
 
@@ -208,14 +210,14 @@ final class Interests {
     void linkClosed(PeerLink link) {
         for (TopicState topic : state.topics.values()) {
             if (topic.isWantedThrough(link.number)) {
-                boolean byName =
+                boolean wantedByName =
                         topic.countsByChild.containsKey(link.number) || topic.requestingParents.contains(link.number);
-                if (byName && (state.root || !link.isChild())) {
-                    keepForAbsentMembers(topic);
+                if (wantedByName && (state.isRoot || !link.isChild())) {
+                    keepForOrphans(topic);
                 }
                 topic.countsByChild.remove(link.number);
                 topic.requestingParents.remove(link.number);
-                changed(topic);
+                touchTopicAndStreams(topic);
             }
         }
     }
@@ -242,7 +244,7 @@ final class Interests {
                 continue;
             }
             for (PeerLink link : state.links.values()) {
-                announceStreams(topic, link);
+                announceStreamsAndConfirm(topic, link);
                 // A child is never sent a pattern. The child announces all of its streams to this node anyway, so this
                 // node can do the matching and request each matching topic by name.
                 if (link.isChild() && !topic.isPattern()) {
@@ -250,15 +252,15 @@ final class Interests {
                 }
             }
             if (topic.knowsAllStreams) {
-                subscribers.synced(topic);
+                subscribers.markSubscriptionsReady(topic);
             }
             if (topic.isUnused()) {
                 state.topics.remove(name);
-                state.patterns.removed(topic);
+                state.patterns.remove(topic);
             }
         }
         state.touchedTopics.clear();
-        updatesByLink.forEach(this::send);
+        updatesByLink.forEach(this::sendInterests);
     }
 
     private void updateInterest(
@@ -272,16 +274,17 @@ final class Interests {
         }
     }
 
-    private void send(int link, List<TopicInterest> wishes) {
+    private void sendInterests(int link, List<TopicInterest> interests) {
         PeerLink child = state.links.get(link);
-        for (int from = 0; child != null && from < wishes.size(); from += INTERESTS_PER_FRAME) {
+        for (int from = 0; child != null && from < interests.size(); from += INTERESTS_PER_FRAME) {
             state.send(
                     child,
-                    new LiveFrame.Interest(wishes.subList(from, Math.min(wishes.size(), from + INTERESTS_PER_FRAME))));
+                    new LiveFrame.Interest(
+                            interests.subList(from, Math.min(interests.size(), from + INTERESTS_PER_FRAME))));
         }
     }
 
-    private void announceStreams(TopicState topic, PeerLink link) {
+    private void announceStreamsAndConfirm(TopicState topic, PeerLink link) {
         if (!topic.isWantedThrough(link.number)) {
             return;
         }

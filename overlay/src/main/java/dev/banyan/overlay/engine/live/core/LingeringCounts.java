@@ -21,57 +21,58 @@ final class LingeringCounts {
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     /** A topic's lingering count. {@code offsets} holds the end of each stream's log at the cancellation. */
-    private record Pending(Map<StreamId, Long> offsets, long untilNanos) {
+    private record LingeringCount(Map<StreamId, Long> offsets, long untilNanos) {
         boolean stillApplies(TopicState topic, long nowNanos) {
-            boolean isAwaited = false;
+            boolean awaitsAcknowledgement = false;
             for (StreamState stream : topic.streams.values()) {
                 if (stream.logEnd > offsets.getOrDefault(stream.id, 0L)) {
                     return false;
                 }
-                isAwaited |= Math.min(stream.logEnd, stream.awaitedOffset) > stream.rootFloor;
+                awaitsAcknowledgement |= Math.min(stream.logEnd, stream.awaitedOffset) > stream.rootFloor;
             }
-            return isAwaited && nowNanos < untilNanos;
+            return awaitsAcknowledgement && nowNanos < untilNanos;
         }
     }
 
     private final LiveState state;
-    private final Map<TopicState, Pending> pending = new LinkedHashMap<>();
+    private final Map<TopicState, LingeringCount> countsByTopic = new LinkedHashMap<>();
 
     LingeringCounts(LiveState state) {
         this.state = state;
     }
 
     /** Called before the subscription is removed. */
-    void cancelled(SubscriptionState subscription) {
+    void subscriptionCancelled(SubscriptionState subscription) {
         for (TopicState topic : subscription.topic.coveredTopics()) {
             // Stop counting this node if it missed messages: without the subscription, nothing would record the loss.
             if (topic.streams.values().stream().anyMatch(StreamState::isMissedLocally)) {
-                pending.remove(topic);
-                topic.isCountPending = false;
+                countsByTopic.remove(topic);
+                topic.isCountLingering = false;
                 continue;
             }
             Map<StreamId, Long> offsets = new TreeMap<>();
             topic.streams.forEach((id, stream) -> offsets.put(id, stream.logEnd));
-            Pending count = new Pending(offsets, state.nowNanos + WAIT_MAX.toNanos());
+            LingeringCount count = new LingeringCount(offsets, state.nowNanos + WAIT_MAX.toNanos());
             if (count.stillApplies(topic, state.nowNanos)) {
-                pending.put(topic, count);
-                topic.isCountPending = true;
+                countsByTopic.put(topic, count);
+                topic.isCountLingering = true;
             }
         }
     }
 
     /** Ends the counts that no longer apply. Must run before a new message is reported or acknowledged. */
     void tick() {
-        if (pending.isEmpty()) {
+        if (countsByTopic.isEmpty()) {
             return;
         }
-        Iterator<Map.Entry<TopicState, Pending>> entries = pending.entrySet().iterator();
+        Iterator<Map.Entry<TopicState, LingeringCount>> entries =
+                countsByTopic.entrySet().iterator();
         while (entries.hasNext()) {
-            Map.Entry<TopicState, Pending> entry = entries.next();
+            Map.Entry<TopicState, LingeringCount> entry = entries.next();
             TopicState topic = entry.getKey();
             if (!entry.getValue().stillApplies(topic, state.nowNanos)) {
                 entries.remove();
-                topic.isCountPending = false;
+                topic.isCountLingering = false;
                 state.touch(topic);
                 topic.streams.values().forEach(state::touch);
             }
@@ -80,7 +81,7 @@ final class LingeringCounts {
 
     long nextWakeNanos() {
         long next = TreeProtocol.NEVER;
-        for (Pending count : pending.values()) {
+        for (LingeringCount count : countsByTopic.values()) {
             next = Math.min(next, count.untilNanos());
         }
         return next;

@@ -28,8 +28,8 @@ public final class LiveCore {
     private final LiveReports reports;
     private final Receipts receipts;
     final StreamEndings endings;
-    private final RootTasks rootDuty;
-    private final SlowReaderDetector slowWatch;
+    private final RootTasks rootTasks;
+    private final SlowReaderDetector slowReaderDetector;
     private final Neighbours neighbours;
     private final FrameDispatcher frames;
     private final ArchiveFetches fetches;
@@ -42,7 +42,7 @@ public final class LiveCore {
      */
     private long earliestLeaveNanos = Long.MAX_VALUE;
 
-    private boolean publishedAsRoot;
+    private boolean archivedOwnStreamAsRoot;
     /** Whether an input has arrived since the last {@link #settleAll}. */
     private boolean unsettled;
 
@@ -52,8 +52,8 @@ public final class LiveCore {
         this.announcer = new Announcer(state);
         this.roster = new LiveRoster(state);
         this.reports = new LiveReports(state, roster, announcer);
-        this.slowWatch = new SlowReaderDetector(state, reports);
-        this.retention = new Retention(state, slowWatch);
+        this.slowReaderDetector = new SlowReaderDetector(state, reports);
+        this.retention = new Retention(state, slowReaderDetector);
         this.subscribers = new Subscribers(state, reports);
         this.fetches = new ArchiveFetches(state, subscribers, retention, roster);
         this.absences = new Absences(state, roster, fetches);
@@ -61,15 +61,15 @@ public final class LiveCore {
         this.interests = new Interests(state, announcer, subscribers);
         this.receipts = new Receipts(state);
         this.endings = new StreamEndings(state, reports, receipts, subscribers, announcer, fetches);
-        this.rootDuty = new RootTasks(state, roster, reports, announcer, endings, receipts, absences);
-        this.neighbours = new Neighbours(state, interests, upstreams, roster, reports, rootDuty);
+        this.rootTasks = new RootTasks(state, roster, reports, announcer, endings, receipts, absences);
+        this.neighbours = new Neighbours(state, interests, upstreams, roster, reports, rootTasks);
         this.frames = new FrameDispatcher(
                 state,
                 new FrameDispatcher.Components(
                         neighbours,
                         interests,
                         reports,
-                        rootDuty,
+                        rootTasks,
                         receipts,
                         endings,
                         announcer,
@@ -84,8 +84,8 @@ public final class LiveCore {
     public List<LiveEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role) {
         beginInput(nowNanos);
         neighbours.opened(link, peer, role);
-        if (role == LinkRole.PARENT && publishedAsRoot) {
-            publishedAsRoot = false;
+        if (role == LinkRole.PARENT && archivedOwnStreamAsRoot) {
+            archivedOwnStreamAsRoot = false;
             earliestLeaveNanos = nowNanos + state.settings.endSettle().toNanos();
         }
         return finishInput();
@@ -129,7 +129,7 @@ public final class LiveCore {
         beginInput(nowNanos);
         PeerLink from = state.links.get(link);
         if (from != null) {
-            frames.received(from, frame);
+            frames.frameReceived(from, frame);
         }
         return finishInput();
     }
@@ -172,14 +172,14 @@ public final class LiveCore {
     // ---- the tree
 
     /** Records whether this node itself is the root. {@link #treeRootChanged} records which node is the root. */
-    public List<LiveEffect> rootChanged(long nowNanos, boolean self) {
+    public List<LiveEffect> rootChanged(long nowNanos, boolean isRoot) {
         beginInput(nowNanos);
-        if (self != state.root) {
-            state.root = self;
+        if (isRoot != state.isRoot) {
+            state.isRoot = isRoot;
             absences.rootChanged();
-            if (self) {
+            if (isRoot) {
                 interests.becameRoot();
-                rootDuty.becameRoot();
+                rootTasks.becameRoot();
             }
         }
         return finishInput();
@@ -273,7 +273,7 @@ public final class LiveCore {
     /** Requests a {@link LiveEffect.ReceiptReady} for message {@code number}, which ends at the offset {@code end}. */
     public List<LiveEffect> receiptRequested(long nowNanos, StreamId id, long number, long end) {
         beginInput(nowNanos);
-        receipts.requested(id, number, end);
+        receipts.onRequested(id, number, end);
         StreamState stream = state.streams.get(id);
         if (stream != null) {
             announcer.acknowledgementAwaited(stream, end);
@@ -334,7 +334,7 @@ public final class LiveCore {
     // ---- time
 
     /** Sets the total time for which this process has been paused ({@link StreamHost#pausedNanos}). */
-    void paused(long nowNanos, long totalNanos) {
+    void setPausedNanos(long nowNanos, long totalNanos) {
         long pauseNanos = totalNanos - state.pausedNanos;
         state.nowNanos = nowNanos;
         state.pausedNanos = totalNanos;
@@ -376,17 +376,17 @@ public final class LiveCore {
 
     /** Returns the latest time for the next {@link #tick}, or {@link Long#MAX_VALUE} if no timer is pending. */
     public long nextWakeNanos() {
-        long next = Math.min(announcer.nextWakeNanos(), Math.min(reports.nextWakeNanos(), rootDuty.nextWakeNanos()));
+        long next = Math.min(announcer.nextWakeNanos(), Math.min(reports.nextWakeNanos(), rootTasks.nextWakeNanos()));
         next = Math.min(next, Math.min(state.archive.nextWakeNanos(), fetches.nextWakeNanos()));
         next = Math.min(
                 next,
                 Math.min(absences.nextWakeNanos(), Math.min(roster.staleCounts.nextWakeNanos(), earliestLeaveNanos)));
-        next = Math.min(next, Math.min(interests.nextWakeNanos(), subscribers.pendingCounts.nextWakeNanos()));
+        next = Math.min(next, Math.min(interests.nextWakeNanos(), subscribers.lingeringCounts.nextWakeNanos()));
         return Math.min(Math.min(next, state.earliestTimerNanos), state.memory.nextWakeNanos());
     }
 
     private long nextWakeNanos(StreamState stream) {
-        long next = Math.min(slowWatch.nextWakeNanos(stream), upstreams.nextWakeNanos(stream));
+        long next = Math.min(slowReaderDetector.nextWakeNanos(stream), upstreams.nextWakeNanos(stream));
         return Math.min(next, announcer.nextWakeNanos(stream));
     }
 
@@ -463,27 +463,27 @@ public final class LiveCore {
         if (state.nowNanos >= earliestLeaveNanos) {
             earliestLeaveNanos = Long.MAX_VALUE;
         }
-        subscribers.pendingCounts.tick();
-        roster.staleCounts.tick(reports::demoted);
+        subscribers.lingeringCounts.tick();
+        roster.staleCounts.tick(reports::recordDemotion);
         fetches.tick();
         absences.tick();
         interests.tick();
         runDueTimers();
         redistributeMemoryIfDue();
         settleTopics();
-        settleTouched();
+        settleStreams();
         settleTopics();
-        rootDuty.tick();
+        rootTasks.tick();
         absences.tick();
         reports.tick();
-        settleTouched();
+        settleStreams();
         // Each step can create work for the others: archiving a topic's last stream, for example, may leave the topic
         // unused. Repeat until nothing changes, because there may be no further input that would complete the work.
         do {
             settleTopics();
-            settleTouched();
+            settleStreams();
             endings.tick();
-            subscribers.pendingCounts.tick();
+            subscribers.lingeringCounts.tick();
             interests.tick();
         } while (state.isAnythingTouched() || !state.touchedTopics.isEmpty());
         announcer.flush();
@@ -493,7 +493,7 @@ public final class LiveCore {
      * Settles the touched streams. Sending or delivering bytes touches a stream again, because its log may then release those
      * bytes.
      */
-    private void settleTouched() {
+    private void settleStreams() {
         while (state.isAnythingTouched()) {
             for (StreamState stream = state.pollTouched(); stream != null; stream = state.pollTouched()) {
                 settle(stream);
@@ -517,7 +517,7 @@ public final class LiveCore {
         state.earliestTimerNanos = Long.MAX_VALUE;
         for (StreamState stream : List.copyOf(state.streamsWithTimer)) {
             if (state.nowNanos >= nextWakeNanos(stream)) {
-                slowWatch.tick(stream);
+                slowReaderDetector.tick(stream);
                 state.touch(stream);
             } else {
                 state.earliestTimerNanos = Math.min(state.earliestTimerNanos, nextWakeNanos(stream));
@@ -546,13 +546,13 @@ public final class LiveCore {
         subscribers.endFinishedReaders(stream);
         endings.forgetIfStranded(stream);
         if (endings.prepareToArchive(stream)) {
-            publishedAsRoot |= stream.local && state.root;
+            archivedOwnStreamAsRoot |= stream.local && state.isRoot;
             endings.archive(stream);
             state.streamsWithTimer.remove(stream);
             return;
         }
         reports.changed(stream);
-        rootDuty.changed(stream);
+        rootTasks.markChanged(stream);
         long wake = nextWakeNanos(stream);
         if (wake == Long.MAX_VALUE) {
             state.streamsWithTimer.remove(stream);

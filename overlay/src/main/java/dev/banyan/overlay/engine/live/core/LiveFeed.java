@@ -73,7 +73,7 @@ public final class LiveFeed {
             boolean more = true;
             while (more && !closed) {
                 Call next = appends.isEmpty() ? inputs.poll() : appends.poll();
-                core.paused(nowNanos, host.pausedNanos(nowNanos));
+                core.setPausedNanos(nowNanos, host.pausedNanos(nowNanos));
                 List<LiveEffect> effects = next == null ? core.settle(nowNanos) : next.applyTo(core, nowNanos);
                 for (int i = 0; i < effects.size() && !closed; i++) {
                     host.execute(effects.get(i));

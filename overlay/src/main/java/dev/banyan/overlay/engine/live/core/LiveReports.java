@@ -43,7 +43,7 @@ final class LiveReports {
     private final TreeSet<String> changedTopics = new TreeSet<>();
     private final TreeMap<String, SubscriberCount> reportedCounts = new TreeMap<>();
     private final LinkedHashMap<StreamState, Extent> reportedExtents = new LinkedHashMap<>();
-    private final List<Departed> departed = new ArrayList<>();
+    private final List<Departed> pendingDepartures = new ArrayList<>();
     /**
      * The latest demotions in this subtree. They are repeated to a new parent, because the former parent may not have
      * forwarded them.
@@ -126,12 +126,12 @@ final class LiveReports {
      *
      * @return false if the refusal is obsolete: the request was withdrawn, or this node has another parent
      */
-    boolean refused(PeerLink parent, String key) {
-        if (parent != state.parent || !reportedCounts.containsKey(key)) {
+    boolean patternRefused(PeerLink parent, String pattern) {
+        if (parent != state.parent || !reportedCounts.containsKey(pattern)) {
             return false;
         }
-        parent.confirmedTopics.add(key);
-        changed(key);
+        parent.confirmedTopics.add(pattern);
+        changed(pattern);
         return true;
     }
 
@@ -142,7 +142,7 @@ final class LiveReports {
     }
 
     void reportSubtreeDemoted(Channel child) {
-        roster.subtreeOf(child.link.peer).forEach(member -> demoted(member, child.stream));
+        roster.subtreeOf(child.link.peer).forEach(member -> recordDemotion(member, child.stream));
     }
 
     /**
@@ -162,8 +162,8 @@ final class LiveReports {
         }
     }
 
-    void demoted(NodeId member, StreamState stream) {
-        departed(new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED));
+    void recordDemotion(NodeId member, StreamState stream) {
+        recordDeparture(new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED));
     }
 
     /**
@@ -203,9 +203,9 @@ final class LiveReports {
             return stream.isMissedLocally();
         }
         NodeId via = roster.via(member);
-        boolean refused = via == null && roster.size() >= state.settings.rosterLimit();
+        boolean mayBeBelowAnyChild = via == null && roster.size() >= state.settings.rosterLimit();
         for (Channel child : stream.channels) {
-            if (child.link.isChild() && (refused || child.link.peer.equals(via)) && omitsAnybody(child)) {
+            if (child.link.isChild() && (mayBeBelowAnyChild || child.link.peer.equals(via)) && omitsAnybody(child)) {
                 return true;
             }
         }
@@ -216,7 +216,7 @@ final class LiveReports {
         return child.excluded ? child.stream.topic.isWantedThrough(child.link.number) : child.demotedMembers > 0;
     }
 
-    private <T> void remember(Set<T> latest, T entry) {
+    private <T> void addToRecent(Set<T> latest, T entry) {
         latest.remove(entry);
         latest.add(entry);
         if (latest.size() > state.settings.departedLimit()) {
@@ -224,11 +224,13 @@ final class LiveReports {
         }
     }
 
-    private void departed(Departed member) {
-        remember(recentDemotions, member);
-        member.stream().map(state.streams::get).ifPresent(stream -> remember(stream.demotedMembers, member.member()));
-        if (departed.size() < state.settings.departedLimit()) {
-            departed.add(member);
+    private void recordDeparture(Departed member) {
+        addToRecent(recentDemotions, member);
+        member.stream()
+                .map(state.streams::get)
+                .ifPresent(stream -> addToRecent(stream.demotedMembers, member.member()));
+        if (pendingDepartures.size() < state.settings.departedLimit()) {
+            pendingDepartures.add(member);
         } else {
             state.reportLimitReached("departed member " + member.member() + " in acknowledgements", "departed-limit");
         }
@@ -236,27 +238,27 @@ final class LiveReports {
 
     /** Whether there are departures that the root has yet to broadcast. */
     boolean hasDeparted() {
-        return !departed.isEmpty();
+        return !pendingDepartures.isEmpty();
     }
 
     /** Removes and returns the departures that have yet to be reported or broadcast. */
     List<Departed> takeDeparted() {
-        List<Departed> taken = List.copyOf(departed);
-        departed.clear();
+        List<Departed> taken = List.copyOf(pendingDepartures);
+        pendingDepartures.clear();
         return taken;
     }
 
     /** Stores the contents of a child's report. Derived state, such as low watermarks, is computed later. */
     void apply(PeerLink child, LiveFrame.Report report, Interests interests) {
         child.height = report.height();
-        roster.staleCounts.reported(child, report.memberRecords());
+        roster.staleCounts.onChildReport(child, report.memberRecords());
         roster.apply(child.peer, report.memberRecords());
-        List<Channel> unwanted = report.topics().isEmpty()
+        List<Channel> unsubscribedExcluded = report.topics().isEmpty()
                 ? List.of()
                 : child.channels.values().stream()
                         .filter(channel -> channel.excluded && !omitsAnybody(channel))
                         .toList();
-        report.topics().forEach(audience -> interests.childRequestReceived(child, audience, roster.isAnybodyMissing()));
+        report.topics().forEach(count -> interests.childRequestReceived(child, count, roster.isAnybodyMissing()));
         if (!report.topics().isEmpty() || !report.memberRecords().isEmpty()) {
             refusals.invalidate();
         }
@@ -280,13 +282,13 @@ final class LiveReports {
         }
         // If an excluded child's subtree has subscribed again, report its members as demoted again. The root stopped
         // listing them in acknowledgements when they unsubscribed.
-        unwanted.stream()
+        unsubscribedExcluded.stream()
                 .filter(channel -> channel.excluded && omitsAnybody(channel))
                 .forEach(this::reportSubtreeDemoted);
-        report.departed().forEach(this::departed);
-        if (report.topics().stream().anyMatch(audience -> child.refusedTopics.containsKey(audience.topic()))) {
+        report.departed().forEach(this::recordDeparture);
+        if (report.topics().stream().anyMatch(count -> child.refusedTopics.containsKey(count.topic()))) {
             roster.subtreeOf(child.peer)
-                    .forEach(member -> departed(new Departed(member, Optional.empty(), Departed.Cause.DEMOTED)));
+                    .forEach(member -> recordDeparture(new Departed(member, Optional.empty(), Departed.Cause.DEMOTED)));
         }
         demoteNewMembersIfExcluded(child, report.memberRecords());
     }
@@ -298,7 +300,7 @@ final class LiveReports {
         for (Channel channel : child.channels.values()) {
             for (LiveMembershipRecord memberRecord : memberRecords) {
                 if (channel.excluded && memberRecord.parent().isPresent()) {
-                    demoted(memberRecord.node(), channel.stream);
+                    recordDemotion(memberRecord.node(), channel.stream);
                 }
             }
         }
@@ -312,19 +314,19 @@ final class LiveReports {
 
     /** Returns the progress of this node's subtree in the stream. */
     Extent extent(StreamState stream, int alias) {
-        long least = Extent.NOBODY;
-        StreamPosition most = stream.hasLog ? stream.lastBoundary : StreamPosition.START;
+        long lowestOffset = Extent.NOBODY;
+        StreamPosition highestPosition = stream.hasLog ? stream.lastBoundary : StreamPosition.START;
         int demoted = (stream.isMissedLocally() ? 1 : 0) + roster.staleCounts.overdueCount(stream);
         // Include this node's own offset only if this node subscribes to the stream, publishes it, or is the root and
         // receives it on behalf of disconnected members. A node that only relays the stream must not lower the minimum,
         // because it may stop receiving the stream.
-        if (stream.topic.isWantedHere() || stream.local || (state.root && stream.topic.isKeptForOrphans())) {
-            least = stream.hasLog ? stream.logEnd : 0;
+        if (stream.topic.isWantedHere() || stream.local || (state.isRoot && stream.topic.isKeptForOrphans())) {
+            lowestOffset = stream.hasLog ? stream.logEnd : 0;
         }
         for (int i = 0; i < stream.localCursors.size(); i++) {
             Cursor cursor = stream.localCursors.get(i);
             if (((SubscriptionState) cursor.outlet).delaysAcknowledgements()) {
-                least = Math.min(least, cursor.offset);
+                lowestOffset = Math.min(lowestOffset, cursor.offset);
             }
         }
         for (int i = 0; i < stream.channels.size(); i++) {
@@ -334,20 +336,21 @@ final class LiveReports {
             }
             demoted = Math.min(SubscriberCount.MEMBERS_MAX, demoted + demotedBelow(child));
             if (child.hasExtent) {
-                most = most.compareTo(child.highestPosition) < 0 ? child.highestPosition : most;
-                least = child.excluded ? least : Math.min(least, child.lowestOffset);
+                highestPosition =
+                        highestPosition.compareTo(child.highestPosition) < 0 ? child.highestPosition : highestPosition;
+                lowestOffset = child.excluded ? lowestOffset : Math.min(lowestOffset, child.lowestOffset);
             }
         }
-        boolean unsettled =
+        boolean isUncertain =
                 roster.staleCounts.holdsBack(stream) || awaitsWithdrawal(stream.topic) || awaitsChildOffset(stream);
-        return new Extent(alias, unsettled ? 0 : least, most, stream.isPublishedBelow(), demoted);
+        return new Extent(alias, isUncertain ? 0 : lowestOffset, highestPosition, stream.isPublishedBelow(), demoted);
     }
 
     /** Whether this subtree has unsubscribed, but cannot withdraw its request until the parent has confirmed it. */
     private boolean awaitsWithdrawal(TopicState topic) {
         PeerLink parent = state.parent;
         return parent != null
-                && !state.root
+                && !state.isRoot
                 && !parent.confirmedTopics.contains(topic.name)
                 && reportedCounts.containsKey(topic.name)
                 && topic.subscriberCount().members() == 0;
@@ -357,14 +360,14 @@ final class LiveReports {
         if (!child.excluded) {
             return child.demotedMembers;
         }
-        SubscriberCount audience = child.stream.topic.countsByChild.get(child.link.number);
-        if (audience != null) {
-            return audience.members();
+        SubscriberCount count = child.stream.topic.countsByChild.get(child.link.number);
+        if (count != null) {
+            return count.members();
         }
         // The child has requested only a matching pattern, so there is no subscriber count for the topic. A node other
         // than the root reports 1 instead, because the root lists a subtree's demoted members only while their reported
         // number is positive.
-        return !state.root && omitsAnybody(child) ? 1 : 0;
+        return !state.isRoot && omitsAnybody(child) ? 1 : 0;
     }
 
     /**
@@ -386,8 +389,10 @@ final class LiveReports {
         for (int link : wanted.countsByChild.keySet()) {
             PeerLink child = state.links.get(link);
             Channel channel = child == null ? null : child.channels.get(stream.id);
-            boolean isOver = channel != null && channel.refusedByPeer && stream.isEnded();
-            if (child != null && !isOver && (channel == null || (!channel.hasExtent && !channel.excluded))) {
+            boolean refusedEndedStream = channel != null && channel.refusedByPeer && stream.isEnded();
+            if (child != null
+                    && !refusedEndedStream
+                    && (channel == null || (!channel.hasExtent && !channel.excluded))) {
                 return true;
             }
         }
@@ -409,10 +414,11 @@ final class LiveReports {
         List<Departed> latest = takeDeparted();
         // The first report to a parent repeats all recent demotions. The parent may not know them: for example,
         // demotions that happened while this node was the root were sent only to its children.
-        List<Departed> gone = hasReported ? latest : List.copyOf(recentDemotions);
+        List<Departed> departures = hasReported ? latest : List.copyOf(recentDemotions);
         hasReported = true;
         reportedHeight = height();
-        refusals.sendWithReport(new LiveFrame.Report(reportedHeight, memberRecords, topics, extents, gone), parent);
+        refusals.sendWithReport(
+                new LiveFrame.Report(reportedHeight, memberRecords, topics, extents, departures), parent);
         scheduleNextReport((long) ESTIMATED_ENTRY_BYTES * (1 + memberRecords.size() + topics.size() + extents.size()));
     }
 
@@ -430,9 +436,10 @@ final class LiveReports {
     }
 
     private void scheduleNextReport(long bytes) {
-        long byRate = bytes * SECOND_NANOS / state.settings.reportBytesPerSecond();
-        long most = state.settings.reportIntervalMax().toNanos();
-        dueNanos = state.nowNanos + Math.max(state.settings.reportInterval().toNanos(), Math.min(byRate, most));
+        long rateLimitedNanos = bytes * SECOND_NANOS / state.settings.reportBytesPerSecond();
+        long maxIntervalNanos = state.settings.reportIntervalMax().toNanos();
+        dueNanos = state.nowNanos
+                + Math.max(state.settings.reportInterval().toNanos(), Math.min(rateLimitedNanos, maxIntervalNanos));
         steadyTrafficDueNanos = Math.max(
                 dueNanos, state.nowNanos + state.settings.reportIntervalFlow().toNanos());
         trafficBytesAtLastReport = state.trafficBytes;
@@ -441,7 +448,7 @@ final class LiveReports {
     }
 
     private long nextDueNanos() {
-        if (!hasReported || !changedTopics.isEmpty() || roster.hasRecordsToReport() || !departed.isEmpty()) {
+        if (!hasReported || !changedTopics.isEmpty() || roster.hasRecordsToReport() || !pendingDepartures.isEmpty()) {
             return dueNanos;
         }
         return !urgent ? nonUrgentDueNanos : isSteadyTraffic() ? steadyTrafficDueNanos : dueNanos;
@@ -462,7 +469,7 @@ final class LiveReports {
         for (String name : changedTopics) {
             TopicState topic = state.topics.get(name);
             SubscriberCount none = new SubscriberCount(name, 0, false);
-            SubscriberCount now = topic == null ? none : topic.subscriberCount();
+            SubscriberCount current = topic == null ? none : topic.subscriberCount();
             if (topic != null && !topic.knowsAllStreams && parent.confirmedTopics.remove(name)) {
                 // The topic became unused, and is wanted again before the old request was withdrawn. New subscriptions
                 // need a new confirmation, and the parent confirms only new requests, so withdraw the old request
@@ -473,19 +480,19 @@ final class LiveReports {
             SubscriberCount reported = reportedCounts.getOrDefault(name, none);
             // Withdraw a request only after the parent has confirmed it. A late confirmation could otherwise be
             // mistaken for the confirmation of the next request.
-            boolean waitsForAnswer = now.members() == 0 && !parent.confirmedTopics.contains(name);
-            if (!now.equals(reported) && !waitsForAnswer) {
-                topics.add(now);
-                if (now.members() == 0) {
+            boolean awaitsConfirmation = current.members() == 0 && !parent.confirmedTopics.contains(name);
+            if (!current.equals(reported) && !awaitsConfirmation) {
+                topics.add(current);
+                if (current.members() == 0) {
                     parent.confirmedTopics.remove(name);
                     reportedCounts.remove(name);
-                    if (topic != null && !state.root) {
+                    if (topic != null && !state.isRoot) {
                         // After the withdrawal, the parent stops announcing the topic's new streams. A later
                         // subscription must therefore wait for a new confirmation.
                         topic.knowsAllStreams = false;
                     }
                 } else {
-                    reportedCounts.put(name, now);
+                    reportedCounts.put(name, current);
                 }
             }
         }
@@ -497,9 +504,9 @@ final class LiveReports {
         List<Extent> extents = new ArrayList<>();
         for (StreamState stream : changedStreams) {
             announcer.announce(stream, parent);
-            Extent now = extent(stream, parent.channel(stream).ownAlias);
-            if (now.stream() != 0 && !now.equals(reportedExtents.put(stream, now))) {
-                extents.add(now);
+            Extent current = extent(stream, parent.channel(stream).ownAlias);
+            if (current.stream() != 0 && !current.equals(reportedExtents.put(stream, current))) {
+                extents.add(current);
             }
         }
         changedStreams.clear();
@@ -536,7 +543,7 @@ final class LiveReports {
                 || !changedStreams.isEmpty()
                 || !changedTopics.isEmpty()
                 || roster.hasRecordsToReport()
-                || !departed.isEmpty()
+                || !pendingDepartures.isEmpty()
                 || refusals.hasUnreportedChanges()
                 || height() != reportedHeight;
     }

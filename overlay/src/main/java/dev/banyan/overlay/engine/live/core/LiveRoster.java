@@ -30,9 +30,9 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
 
     /** At the root: whether the stream's low watermark waits for a missing member to return. */
     boolean awaitsMissing(StreamId stream) {
-        for (NodeId top : missing()) {
-            if (!wasExcludedWhenCutOff(top, stream)
-                    || descendants(top).stream().anyMatch(member -> !wasExcludedWhenCutOff(member, stream))) {
+        for (NodeId missingMember : missing()) {
+            if (!wasExcludedWhenCutOff(missingMember, stream)
+                    || descendants(missingMember).stream().anyMatch(member -> !wasExcludedWhenCutOff(member, stream))) {
                 return true;
             }
         }
@@ -71,21 +71,23 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
      * @param excludedFrom the streams whose low watermarks had excluded the child's subtree
      */
     void childLinkClosed(NodeId child, boolean gone, SortedSet<StreamId> excludedFrom) {
-        Optional<LiveMembershipRecord> known = memberRecord(child).filter(_ -> child.equals(via(child)));
-        if (known.isEmpty()) {
+        Optional<LiveMembershipRecord> childRecord = memberRecord(child).filter(_ -> child.equals(via(child)));
+        if (childRecord.isEmpty()) {
             return;
         }
         // Skip the descendants that were already missing before the child's link closed. The closed link does not
         // change whether low watermarks wait for them.
-        List<NodeId> below = state.root && !excludedFrom.isEmpty()
+        List<NodeId> presentSubtree = state.isRoot && !excludedFrom.isEmpty()
                 ? subtreeOf(child).stream().filter(node -> !isMissing(node)).toList()
                 : List.of();
-        apply(child, List.of(new LiveMembershipRecord(child, known.get().number(), Optional.empty(), gone)));
-        below.stream().filter(this::isMissing).forEach(node -> excludedStreamsByMember.put(node, excludedFrom));
+        apply(child, List.of(new LiveMembershipRecord(child, childRecord.get().number(), Optional.empty(), gone)));
+        presentSubtree.stream()
+                .filter(this::isMissing)
+                .forEach(node -> excludedStreamsByMember.put(node, excludedFrom));
     }
 
     /** Whether any member has left or was evicted since the last {@link #takeDeparted}. */
-    boolean hasDeparted() {
+    boolean hasDepartures() {
         return !departed.isEmpty();
     }
 
@@ -102,22 +104,22 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
 
     @Override
     protected boolean isRoot() {
-        return state.root;
+        return state.isRoot;
     }
 
     @Override
-    protected void attached(LiveMembershipRecord now, @Nullable LiveMembershipRecord before) {
-        excludedStreamsByMember.remove(now.node());
-        staleCounts.rosterChanged(now.node());
+    protected void attached(LiveMembershipRecord current, @Nullable LiveMembershipRecord previous) {
+        excludedStreamsByMember.remove(current.node());
+        staleCounts.rosterChanged(current.node());
     }
 
     @Override
-    protected void memberRemoved(LiveMembershipRecord last, RemovalCause loss) {
-        excludedStreamsByMember.remove(last.node());
-        staleCounts.rosterChanged(last.node());
-        if (loss != RemovalCause.DETACHED) {
-            Departed.Cause cause = loss == RemovalCause.GONE ? Departed.Cause.GONE : Departed.Cause.STRUCK;
-            departed.add(new Departed(last.node(), Optional.empty(), cause));
+    protected void memberRemoved(LiveMembershipRecord lastRecord, RemovalCause removalCause) {
+        excludedStreamsByMember.remove(lastRecord.node());
+        staleCounts.rosterChanged(lastRecord.node());
+        if (removalCause != RemovalCause.DETACHED) {
+            Departed.Cause cause = removalCause == RemovalCause.GONE ? Departed.Cause.GONE : Departed.Cause.STRUCK;
+            departed.add(new Departed(lastRecord.node(), Optional.empty(), cause));
         }
     }
 

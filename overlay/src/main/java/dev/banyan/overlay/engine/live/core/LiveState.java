@@ -54,7 +54,7 @@ final class LiveState {
     long earliestTimerNanos = Long.MAX_VALUE;
 
     final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
-    private final ArrayDeque<StreamState> touched = new ArrayDeque<>();
+    private final ArrayDeque<StreamState> touchedStreams = new ArrayDeque<>();
     final TreeSet<String> touchedTopics = new TreeSet<>();
 
     final Counters counters = new Counters();
@@ -62,7 +62,7 @@ final class LiveState {
     @Nullable
     PeerLink parent;
 
-    boolean root;
+    boolean isRoot;
 
     /** Whether this node is cut off from the root, or the root expects a disconnected member to return. */
     boolean treeIncomplete;
@@ -174,8 +174,8 @@ final class LiveState {
     }
 
     static long ageNanos(long thenNanos, long nowNanos) {
-        long most = RecoveryMessage.AGE_NANOS_MAX;
-        return thenNanos == NEVER ? most : Math.max(0, Math.min(most, nowNanos - thenNanos));
+        long maxAgeNanos = RecoveryMessage.AGE_NANOS_MAX;
+        return thenNanos == NEVER ? maxAgeNanos : Math.max(0, Math.min(maxAgeNanos, nowNanos - thenNanos));
     }
 
     /** Returns the stream from the stream table or the archive; null if it is in neither. */
@@ -192,7 +192,7 @@ final class LiveState {
     void touch(StreamState stream) {
         if (!stream.touched) {
             stream.touched = true;
-            touched.add(stream);
+            touchedStreams.add(stream);
         }
     }
 
@@ -202,14 +202,14 @@ final class LiveState {
     }
 
     boolean isAnythingTouched() {
-        return !touched.isEmpty() || !catchingUp.isEmpty();
+        return !touchedStreams.isEmpty() || !catchingUp.isEmpty();
     }
 
     /** Removes and returns the next touched stream that is still known; null if there is none. */
     @Nullable
     StreamState pollTouched() {
-        while (!touched.isEmpty()) {
-            StreamState stream = touched.poll();
+        while (!touchedStreams.isEmpty()) {
+            StreamState stream = touchedStreams.poll();
             stream.touched = false;
             if (stream.archived || streams.get(stream.id) == stream) {
                 return stream;
@@ -223,9 +223,9 @@ final class LiveState {
     }
 
     /** Counts and reports an item that was refused because the limit named by {@code setting} was reached. */
-    void reportLimitReached(String what, String setting) {
+    void reportLimitReached(String refusedItem, String setting) {
         counters.refused++;
-        emit(new LiveEffect.LimitReached(what, setting));
+        emit(new LiveEffect.LimitReached(refusedItem, setting));
     }
 
     /**
@@ -241,7 +241,7 @@ final class LiveState {
             reportLimitReached("stream " + id, "stream-limit");
             return null;
         }
-        return topic(id.topic());
+        return getOrCreateTopic(id.topic());
     }
 
     /**
@@ -273,7 +273,7 @@ final class LiveState {
      * room.
      */
     @Nullable
-    TopicState topic(String name) {
+    TopicState getOrCreateTopic(String name) {
         TopicState known = topics.get(name);
         if (known == null && topics.size() >= settings.topicLimit()) {
             reportLimitReached("topic " + TopicFilter.display(name), "topic-limit");
@@ -281,10 +281,10 @@ final class LiveState {
         }
         if (known == null) {
             known = new TopicState(name);
-            known.knowsAllStreams = root;
+            known.knowsAllStreams = isRoot;
             topics.put(name, known);
             if (known.isPattern()) {
-                patterns.added(known);
+                patterns.add(known);
             }
         }
         return known;

@@ -80,12 +80,12 @@ final class MemoryBudget {
 
     /** Recomputes the shared memory that the stream occupies or has reserved. */
     void update(StreamState stream) {
-        long now = stream.hasLog
+        long neededBytes = stream.hasLog
                 ? Math.max(
                         0, Math.max(stream.creditEnd, stream.logEnd) - stream.logStart - settings.minimumWindowBytes())
                 : 0;
-        usedBytes += now - stream.sharedBytes;
-        stream.sharedBytes = now;
+        usedBytes += neededBytes - stream.sharedBytes;
+        stream.sharedBytes = neededBytes;
     }
 
     /** Returns the part of {@link #sharedBytes()} that is allocated to open streams; excludes {@link #pinnedBytes}. */

@@ -29,8 +29,8 @@ final class MessageTurns {
         // A message is at most a quarter of banyan.live.window, and the buffer must hold 2 * limit + 1 messages. Up to
         // 'limit' messages hold a turn, and up to 'limit' more were begun before the subscription had enough streams to
         // need turns. One more message, which has been received completely, may be delivered while no turn is free.
-        long fit = REASSEMBLY_BUFFER_BYTES * MESSAGES_PER_WINDOW / settings.windowBytes();
-        this.limit = (int) Math.max(1, (fit - 1) / 2);
+        long messagesPerBuffer = REASSEMBLY_BUFFER_BYTES * MESSAGES_PER_WINDOW / settings.windowBytes();
+        this.limit = (int) Math.max(1, (messagesPerBuffer - 1) / 2);
     }
 
     /**

@@ -12,7 +12,7 @@ final class Neighbours {
     private final Upstreams upstreams;
     private final LiveRoster roster;
     private final LiveReports reports;
-    private final RootTasks rootDuty;
+    private final RootTasks rootTasks;
 
     Neighbours(
             LiveState state,
@@ -20,43 +20,43 @@ final class Neighbours {
             Upstreams upstreams,
             LiveRoster roster,
             LiveReports reports,
-            RootTasks rootDuty) {
+            RootTasks rootTasks) {
         this.state = state;
         this.interests = interests;
         this.upstreams = upstreams;
         this.roster = roster;
         this.reports = reports;
-        this.rootDuty = rootDuty;
+        this.rootTasks = rootTasks;
     }
 
-    void opened(int number, NodeId peer, LinkRole role) {
-        PeerLink link = new PeerLink(number, peer, role, state.settings.unsentLimitBytes());
+    void opened(int linkNumber, NodeId peer, LinkRole role) {
+        PeerLink link = new PeerLink(linkNumber, peer, role, state.settings.unsentLimitBytes());
         state.links.put(link.number, link);
         interests.linkOpened(link);
         if (link.isChild()) {
-            rootDuty.sendRecentDepartures(link);
+            rootTasks.sendRecentDepartures(link);
         } else {
             state.parent = link;
             reports.reportFullState();
         }
     }
 
-    void closed(int number, boolean processGone) {
-        PeerLink link = state.links.get(number);
+    void closed(int linkNumber, boolean processGone) {
+        PeerLink link = state.links.get(linkNumber);
         if (link != null) {
             removeLink(link, processGone);
         }
     }
 
-    void setSuspected(int number, boolean suspected) {
-        PeerLink link = state.links.get(number);
+    void setSuspected(int linkNumber, boolean suspected) {
+        PeerLink link = state.links.get(linkNumber);
         if (link != null) {
             link.suspected = suspected;
             link.channels.values().forEach(channel -> state.touch(channel.stream));
         }
     }
 
-    void fail(PeerLink link, String detail) {
+    void closeForProtocolError(PeerLink link, String detail) {
         state.counters.protocolErrors++;
         state.emit(new LiveEffect.FailLink(link.number, detail));
         removeLink(link, false);
@@ -66,11 +66,11 @@ final class Neighbours {
         state.links.remove(link.number);
         interests.linkClosed(link);
         reports.refusals.invalidate();
-        TreeSet<StreamId> excludedFrom = new TreeSet<>();
+        TreeSet<StreamId> excludedStreams = new TreeSet<>();
         for (Channel channel : link.channels.values()) {
             StreamState stream = channel.stream;
             if (channel.excluded) {
-                excludedFrom.add(stream.id);
+                excludedStreams.add(stream.id);
             }
             stream.removeChannel(channel);
             channel.sendCursor.close();
@@ -83,20 +83,20 @@ final class Neighbours {
         }
         if (link.isChild()) {
             roster.staleCounts.linkClosed(link);
-            roster.childLinkClosed(link.peer, processGone || link.leaving, excludedFrom);
+            roster.childLinkClosed(link.peer, processGone || link.leaving, excludedStreams);
         }
         if (state.parent == link) {
-            state.parent = latestParent();
+            state.parent = newestParentLink();
             if (state.parent != null) {
                 reports.reportFullState();
                 for (Channel channel : state.parent.channels.values()) {
-                    rootDuty.adoptFloor(channel);
+                    rootTasks.adoptFloor(channel);
                 }
             }
         }
     }
 
-    private @Nullable PeerLink latestParent() {
+    private @Nullable PeerLink newestParentLink() {
         PeerLink latest = null;
         for (PeerLink link : state.links.values()) {
             latest = link.isChild() ? latest : link;

@@ -38,25 +38,25 @@ abstract class Outlet {
     final void transferQueued(LiveState state) {
         scheduled = false;
         LiveSettings settings = state.settings;
-        while (roomBytes() > 0 && hasNext()) {
+        while (roomBytes() > 0 && admitAndCheckQueued()) {
             Cursor next = queue.remove();
             next.queued = false;
-            long turn = queue.isEmpty() ? settings.dataFrameBytes() : settings.quantumBytes();
+            long turnBytes = queue.isEmpty() ? settings.dataFrameBytes() : settings.quantumBytes();
             long room = mayExceedRoom() ? Math.max(roomBytes(), settings.quantumBytes()) : roomBytes();
-            int bytes = (int) Math.min(next.availableBytes(), Math.min(turn, room));
+            int bytes = (int) Math.min(next.availableBytes(), Math.min(turnBytes, room));
             bytes = bytes > 0 ? allowedBytes(next, bytes) : 0;
             if (bytes > 0) {
                 transfer(state, next, bytes);
                 next.offset += bytes;
                 state.touch(next.stream);
-                requeue(next);
+                enqueueIfReadable(next);
             }
         }
     }
 
-    private boolean hasNext() {
+    private boolean admitAndCheckQueued() {
         for (Cursor cursor = admitNext(queue.isEmpty()); cursor != null; cursor = admitNext(queue.isEmpty())) {
-            requeue(cursor);
+            enqueueIfReadable(cursor);
         }
         return !queue.isEmpty();
     }
@@ -84,7 +84,7 @@ abstract class Outlet {
         }
     }
 
-    private void requeue(Cursor cursor) {
+    private void enqueueIfReadable(Cursor cursor) {
         if (!cursor.queued && cursor.availableBytes() > 0) {
             cursor.queued = true;
             queue.add(cursor);

@@ -29,7 +29,7 @@ final class Patterns {
                 .toList();
     }
 
-    void added(TopicState pattern) {
+    void add(TopicState pattern) {
         known.add(pattern);
         for (TopicState topic : state.topics.values()) {
             if (!topic.streams.isEmpty()) {
@@ -38,9 +38,9 @@ final class Patterns {
         }
     }
 
-    void removed(TopicState pattern) {
+    void remove(TopicState pattern) {
         known.remove(pattern);
-        pattern.matches.forEach(topic -> topic.patterns.remove(pattern));
+        pattern.matchingTopics.forEach(topic -> topic.patterns.remove(pattern));
     }
 
     void firstStreamAdded(TopicState topic) {
@@ -49,7 +49,7 @@ final class Patterns {
 
     void lastStreamRemoved(TopicState topic) {
         for (TopicState pattern : topic.patterns) {
-            pattern.matches.remove(topic);
+            pattern.matchingTopics.remove(topic);
             pattern.subscriptions.keySet().forEach(topic.subscriptions::remove);
         }
         topic.patterns.clear();
@@ -57,7 +57,7 @@ final class Patterns {
 
     private void linkIfMatching(TopicState pattern, TopicState topic) {
         if (pattern.matches(topic.name)) {
-            pattern.matches.add(topic);
+            pattern.matchingTopics.add(topic);
             topic.patterns.add(pattern);
             topic.subscriptions.putAll(pattern.subscriptions);
             state.touch(topic);

@@ -64,7 +64,7 @@ final class PeerLink extends Outlet {
     final LinkedHashMap<String, SubscriberCount> refusedTopics = new LinkedHashMap<>();
 
     /** The refused subscriptions that were reported up this link; {@link Refusals} bounds their number. */
-    final LinkedHashSet<Refusals.Refusal> refusals = new LinkedHashSet<>();
+    final LinkedHashSet<Refusals.Refusal> reportedRefusals = new LinkedHashSet<>();
 
     /** The child's streams for which this node had no room; at most {@code banyan.live.stream-limit}. */
     final LinkedHashSet<StreamId> refusedStreams = new LinkedHashSet<>();
@@ -144,16 +144,16 @@ final class PeerLink extends Outlet {
         return byOwnAlias.get(alias);
     }
 
-    void dropChannel(Channel gone) {
-        channels.remove(gone.stream.id, gone);
-        gone.stream.removeChannel(gone);
-        urgentPositions.remove(gone);
-        batchedPositions.remove(gone);
-        pendingFloors.remove(gone);
-        pendingAwaited.remove(gone);
-        gone.sendCursor.close();
-        byPeerAlias.remove(gone.peerAlias);
-        byOwnAlias.remove(gone.ownAlias);
+    void dropChannel(Channel channel) {
+        channels.remove(channel.stream.id, channel);
+        channel.stream.removeChannel(channel);
+        urgentPositions.remove(channel);
+        batchedPositions.remove(channel);
+        pendingFloors.remove(channel);
+        pendingAwaited.remove(channel);
+        channel.sendCursor.close();
+        byPeerAlias.remove(channel.peerAlias);
+        byOwnAlias.remove(channel.ownAlias);
     }
 
     @Override
@@ -171,6 +171,6 @@ final class PeerLink extends Outlet {
         Channel channel = Objects.requireNonNull(cursor.channel);
         unsentBytes += bytes;
         state.emit(new LiveEffect.SendData(number, channel.ownAlias, cursor.stream.id, cursor.offset, bytes));
-        channel.advertisedLogEnd = Math.max(channel.advertisedLogEnd, cursor.offset + bytes);
+        channel.ownAdvertisedLogEnd = Math.max(channel.ownAdvertisedLogEnd, cursor.offset + bytes);
     }
 }

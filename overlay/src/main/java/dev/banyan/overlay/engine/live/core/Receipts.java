@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** Completes the acknowledgements (receipts) that local publishers have requested, once the low watermark passes their messages. */
 final class Receipts {
     private static final class PendingReceipt {
-        final long number;
-        final long end;
+        final long messageNumber;
+        final long endOffset;
         final LinkedHashSet<Departed> departed = new LinkedHashSet<>(0);
         /** Whether the same root has computed all low watermarks since the receipt was requested. */
         boolean sameRoot;
@@ -31,9 +31,9 @@ final class Receipts {
          */
         boolean mayLackSubscriber;
 
-        PendingReceipt(long number, long end, boolean rootKnown) {
-            this.number = number;
-            this.end = end;
+        PendingReceipt(long messageNumber, long endOffset, boolean rootKnown) {
+            this.messageNumber = messageNumber;
+            this.endOffset = endOffset;
             this.sameRoot = rootKnown;
         }
 
@@ -43,7 +43,7 @@ final class Receipts {
          */
         List<Departed> departedSubscribers() {
             return departed.stream()
-                    .filter(gone -> gone.cause() != Departed.Cause.GONE || mayLackSubscriber || !sameRoot)
+                    .filter(departure -> departure.cause() != Departed.Cause.GONE || mayLackSubscriber || !sameRoot)
                     .toList();
         }
     }
@@ -69,13 +69,13 @@ final class Receipts {
     private final TreeMap<StreamId, Demotions> lastDemotions = new TreeMap<>();
 
     private final TreeMap<StreamId, Deque<PendingReceipt>> waiting = new TreeMap<>();
-    private final TreeMap<StreamId, Integer> reportedCounts = new TreeMap<>();
+    private final TreeMap<StreamId, Integer> reportedSubscriberCounts = new TreeMap<>();
 
     Receipts(LiveState state) {
         this.state = state;
     }
 
-    void requested(StreamId id, long number, long end) {
+    void onRequested(StreamId id, long messageNumber, long endOffset) {
         StreamState stream = state.streams.get(id);
         if (stream == null || !stream.local) {
             state.emit(new LiveEffect.PublisherFailed(id, "the publisher is not open on this node"));
@@ -83,16 +83,16 @@ final class Receipts {
         }
         Deque<PendingReceipt> queue = waiting.computeIfAbsent(id, _ -> new ArrayDeque<>());
         if (queue.size() >= state.settings.receiptLimit()) {
-            state.reportLimitReached("acknowledgement of message " + number + " of " + id, "receipt-limit");
+            state.reportLimitReached("acknowledgement of message " + messageNumber + " of " + id, "receipt-limit");
         } else {
-            PendingReceipt receipt = new PendingReceipt(number, end, state.term != null);
+            PendingReceipt receipt = new PendingReceipt(messageNumber, endOffset, state.term != null);
             if (stream.rootFloor == 0 && state.treeRoot != null) {
                 receipt.firstTerm = new FirstTerm(
                         state.treeRoot,
                         state.nowNanos + state.settings.orphanGrace().toNanos());
             }
             Demotions demotions = lastDemotions.get(id);
-            if (demotions != null && end <= demotions.end()) {
+            if (demotions != null && endOffset <= demotions.end()) {
                 receipt.departed.addAll(demotions.members());
             }
             receipt.mayLackSubscriber = stream.frozen;
@@ -101,36 +101,36 @@ final class Receipts {
         }
     }
 
-    void departed(List<Departed> members) {
+    void onDeparted(List<Departed> members) {
         for (Departed member : members) {
             if (member.stream().isEmpty()) {
                 waiting.values().forEach(queue -> addToAll(member, queue));
                 waiting.keySet().stream()
-                        .filter(id -> reportedCounts.getOrDefault(id, 0) == 0)
-                        .forEach(this::mayLackSubscriber);
+                        .filter(id -> reportedSubscriberCounts.getOrDefault(id, 0) == 0)
+                        .forEach(this::markMayLackSubscriber);
                 continue;
             }
             StreamState stream = state.streams.get(member.stream().get());
             if (stream != null && stream.local) {
-                demoted(member, stream);
+                recordDemotion(member, stream);
             }
         }
     }
 
-    private void mayLackSubscriber(StreamId id) {
+    private void markMayLackSubscriber(StreamId id) {
         Deque<PendingReceipt> queue = waiting.get(id);
         if (queue != null) {
             queue.forEach(receipt -> receipt.mayLackSubscriber = true);
         }
     }
 
-    private void demoted(Departed member, StreamState stream) {
+    private void recordDemotion(Departed member, StreamState stream) {
         Demotions demotions = lastDemotions.get(stream.id);
         if (demotions == null || demotions.end() != stream.logEnd) {
             demotions = new Demotions(stream.logEnd, new LinkedHashSet<>());
             lastDemotions.put(stream.id, demotions);
         }
-        add(member, demotions.members());
+        addWithinLimit(member, demotions.members());
         Deque<PendingReceipt> queue = waiting.get(stream.id);
         if (queue != null) {
             addToAll(member, queue);
@@ -138,10 +138,10 @@ final class Receipts {
     }
 
     private void addToAll(Departed member, Deque<PendingReceipt> queue) {
-        queue.forEach(receipt -> add(member, receipt.departed));
+        queue.forEach(receipt -> addWithinLimit(member, receipt.departed));
     }
 
-    private void add(Departed member, Set<Departed> members) {
+    private void addWithinLimit(Departed member, Set<Departed> members) {
         if (members.size() < state.settings.departedLimit()) {
             members.add(member);
         }
@@ -168,22 +168,22 @@ final class Receipts {
         if (!stream.local) {
             return;
         }
-        if (stream.subscriberCount < reportedCounts.getOrDefault(stream.id, 0)) {
-            mayLackSubscriber(stream.id);
+        if (stream.subscriberCount < reportedSubscriberCounts.getOrDefault(stream.id, 0)) {
+            markMayLackSubscriber(stream.id);
         }
         Deque<PendingReceipt> queue = waiting.get(stream.id);
-        while (queue != null && !queue.isEmpty() && queue.peek().end <= stream.rootFloor) {
+        while (queue != null && !queue.isEmpty() && queue.peek().endOffset <= stream.rootFloor) {
             PendingReceipt done = queue.remove();
             state.emit(new LiveEffect.ReceiptReady(
                     stream.id,
-                    done.number,
+                    done.messageNumber,
                     stream.subscriberCount,
                     done.departedSubscribers(),
                     done.sameRoot,
                     state.isPartitioned()));
         }
-        if (reportedCounts.getOrDefault(stream.id, 0) != stream.subscriberCount) {
-            reportedCounts.put(stream.id, stream.subscriberCount);
+        if (reportedSubscriberCounts.getOrDefault(stream.id, 0) != stream.subscriberCount) {
+            reportedSubscriberCounts.put(stream.id, stream.subscriberCount);
             state.emit(new LiveEffect.SubscriberCountChanged(stream.id, stream.subscriberCount));
         }
     }
@@ -191,21 +191,29 @@ final class Receipts {
     /** Completes the receipts below the final low watermark of a stream being archived. Any other receipt fails. */
     void forget(StreamState stream) {
         Deque<PendingReceipt> queue = waiting.remove(stream.id);
-        RecoveryMessage.Acknowledged last = stream.acknowledged;
-        while (queue != null && last != null && !queue.isEmpty() && queue.peek().end <= last.offset()) {
+        RecoveryMessage.Acknowledged finalWatermark = stream.finalWatermark;
+        while (queue != null
+                && finalWatermark != null
+                && !queue.isEmpty()
+                && queue.peek().endOffset <= finalWatermark.offset()) {
             PendingReceipt done = queue.remove();
             // Pass sameRoot = false. The watermark may come from another root, whose list of evicted members this node
             // has not received.
             state.emit(new LiveEffect.ReceiptReady(
-                    stream.id, done.number, last.members(), List.copyOf(done.departed), false, state.isPartitioned()));
+                    stream.id,
+                    done.messageNumber,
+                    finalWatermark.members(),
+                    List.copyOf(done.departed),
+                    false,
+                    state.isPartitioned()));
         }
         if (queue != null && !queue.isEmpty()) {
             state.emit(new LiveEffect.PublisherFailed(
                     stream.id,
-                    "the acknowledgement of message " + queue.peek().number
+                    "the acknowledgement of message " + queue.peek().messageNumber
                             + " was lost, as can happen while the tree changes; the message may have been delivered"));
         }
-        reportedCounts.remove(stream.id);
+        reportedSubscriberCounts.remove(stream.id);
         lastDemotions.remove(stream.id);
     }
 }

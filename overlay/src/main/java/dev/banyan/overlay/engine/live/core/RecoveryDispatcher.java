@@ -35,7 +35,7 @@ record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, Pee
     private void onRetained(RecoveryMessage.Retained message) {
         StreamId id = message.history().stream();
         link.refusedStreams.remove(id);
-        parts.endings().retainedReceived(link, message);
+        parts.endings().offerReceived(link, message);
     }
 
     private void onAcknowledged(RecoveryMessage.Acknowledged message) {
@@ -52,7 +52,7 @@ record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, Pee
             parts.fetches().supplyReceived(link, message);
         } else {
             parts.neighbours()
-                    .fail(
+                    .closeForProtocolError(
                             link,
                             "stream " + message.stream() + " was supplied with the invalid alias " + message.alias());
         }
@@ -72,7 +72,7 @@ record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, Pee
 
     private void onRefused(RecoveryMessage.Refused message) {
         if (link.isChild()) {
-            parts.reports().refusals.received(link, message);
+            parts.reports().refusals.onRefusedMessage(link, message);
         }
     }
 }

@@ -41,13 +41,13 @@ final class Refusals {
         stale = true;
     }
 
-    void received(PeerLink child, RecoveryMessage.Refused message) {
+    void onRefusedMessage(PeerLink child, RecoveryMessage.Refused message) {
         Refusal refusal = new Refusal(message.topic(), message.member());
         if (!message.on()) {
-            child.refusals.remove(refusal);
-        } else if (child.refusals.size() < 2 * REFUSALS_MAX) {
+            child.reportedRefusals.remove(refusal);
+        } else if (child.reportedRefusals.size() < 2 * REFUSALS_MAX) {
             // Twice the limit, because a child sends additions before withdrawals.
-            child.refusals.add(refusal);
+            child.reportedRefusals.add(refusal);
         }
         invalidate();
     }
@@ -77,17 +77,17 @@ final class Refusals {
         refresh();
         hasChanged = false;
         for (Refusal refusal : current) {
-            if (parent.refusals.add(refusal)) {
+            if (parent.reportedRefusals.add(refusal)) {
                 state.send(parent, new RecoveryMessage.Refused(refusal.topic(), refusal.member(), true));
             }
         }
         state.send(parent, report);
-        for (Refusal refusal : parent.refusals) {
+        for (Refusal refusal : parent.reportedRefusals) {
             if (!current.contains(refusal)) {
                 state.send(parent, new RecoveryMessage.Refused(refusal.topic(), refusal.member(), false));
             }
         }
-        parent.refusals.retainAll(current);
+        parent.reportedRefusals.retainAll(current);
     }
 
     private void refresh() {
@@ -103,11 +103,13 @@ final class Refusals {
         current = next;
     }
 
-    private Set<Refusal> collect(boolean anyTopic, int max) {
+    private Set<Refusal> collect(boolean collapseTopics, int max) {
         Set<Refusal> found = new LinkedHashSet<>();
         for (PeerLink link : state.links.values()) {
-            if (link.isChild() && !(link.refusals.isEmpty() && link.refusedTopics.isEmpty())) {
-                refusalsBelow(link, anyTopic).takeWhile(_ -> found.size() < max).forEach(found::add);
+            if (link.isChild() && !(link.reportedRefusals.isEmpty() && link.refusedTopics.isEmpty())) {
+                refusalsBelow(link, collapseTopics)
+                        .takeWhile(_ -> found.size() < max)
+                        .forEach(found::add);
             }
         }
         return found;
@@ -117,12 +119,12 @@ final class Refusals {
      * Returns the refusals in a child's subtree. A child reports how many members subscribe, not which, so a topic that
      * this node refuses applies to all members of that subtree.
      */
-    private Stream<Refusal> refusalsBelow(PeerLink child, boolean anyTopic) {
+    private Stream<Refusal> refusalsBelow(PeerLink child, boolean collapseTopics) {
         List<NodeId> members = child.refusedTopics.isEmpty() ? List.of() : roster.subtreeOf(child.peer);
-        Collection<String> topics = anyTopic ? List.of(ANY_TOPIC) : child.refusedTopics.keySet();
+        Collection<String> topics = collapseTopics ? List.of(ANY_TOPIC) : child.refusedTopics.keySet();
         return Stream.concat(
-                child.refusals.stream()
-                        .map(reported -> anyTopic ? new Refusal(ANY_TOPIC, reported.member()) : reported),
+                child.reportedRefusals.stream()
+                        .map(reported -> collapseTopics ? new Refusal(ANY_TOPIC, reported.member()) : reported),
                 members.stream().flatMap(member -> topics.stream().map(topic -> new Refusal(topic, member))));
     }
 }

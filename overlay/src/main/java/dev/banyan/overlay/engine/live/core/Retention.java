@@ -28,11 +28,11 @@ final class Retention {
     private static final long USAGE_INTERVAL_NANOS = 100_000_000;
 
     private final LiveState state;
-    private final SlowReaderDetector slowWatch;
+    private final SlowReaderDetector slowReaderDetector;
 
-    Retention(LiveState state, SlowReaderDetector slowWatch) {
+    Retention(LiveState state, SlowReaderDetector slowReaderDetector) {
         this.state = state;
-        this.slowWatch = slowWatch;
+        this.slowReaderDetector = slowReaderDetector;
     }
 
     /** Returns the minimum distance between the message boundaries that a log remembers, which bounds their number. */
@@ -64,24 +64,26 @@ final class Retention {
     }
 
     private void release(StreamState stream) {
-        long needed = stream.neededOffset();
-        long top = Math.max(stream.logEnd, stream.creditEnd);
-        boolean memoryIsShort = state.memory.maxLogEnd(stream) <= top;
+        long neededOffset = stream.neededOffset();
+        long committedEnd = Math.max(stream.logEnd, stream.creditEnd);
+        boolean memoryIsShort = state.memory.maxLogEnd(stream) <= committedEnd;
         // If memory is short, release all bytes that are not needed, even in the middle of a large message. The minimum
         // window is counted from the log's first byte, so unneeded bytes would leave less of it for new ones.
-        long required = memoryIsShort ? needed : Math.min(needed, top - state.memory.bytesPerStreamMax());
-        long preferred = memoryIsShort ? needed : Math.max(needed - state.settings.replayBytes(), required);
+        long requiredStart =
+                memoryIsShort ? neededOffset : Math.min(neededOffset, committedEnd - state.memory.bytesPerStreamMax());
+        long preferredStart =
+                memoryIsShort ? neededOffset : Math.max(neededOffset - state.settings.replayBytes(), requiredStart);
         if (!memoryIsShort && (state.treeIncomplete || state.nowNanos < state.catchUpUntilNanos)) {
             // Keep more old bytes for members that are disconnected from the root or are catching up after their
             // return. Leave a quarter of the stream's memory share free. If the share were full, memory would count as
             // short, and all old bytes would be released at once.
-            preferred = Math.min(preferred, top - state.memory.bytesPerStreamMax() * 3 / 4);
+            preferredStart = Math.min(preferredStart, committedEnd - state.memory.bytesPerStreamMax() * 3 / 4);
         }
         long step = memoryIsShort ? 1 : Math.min(RELEASE_STEP_BYTES_MAX, stepBytes(stream));
-        if (Math.max(preferred, required) - stream.logStart < step && needed < stream.logEnd) {
+        if (Math.max(preferredStart, requiredStart) - stream.logStart < step && neededOffset < stream.logEnd) {
             return;
         }
-        if (stream.release(preferred, required)) {
+        if (stream.release(preferredStart, requiredStart)) {
             state.memory.update(stream);
             state.emit(new LiveEffect.Release(stream.id, stream.logStart));
             handleOverrunReaders(stream, GapReason.SLOW);
@@ -134,27 +136,27 @@ final class Retention {
      * raised.
      */
     private boolean raiseCreditLimit(StreamState stream) {
-        long needed = stream.neededOffset();
+        long neededOffset = stream.neededOffset();
         stream.windowBytes = Math.max(
-                stream.windowBytes, windowFor(stream.windowUsage(needed, state.nowNanos, USAGE_INTERVAL_NANOS)));
-        long reach = state.memory.maxLogEnd(stream);
-        long preferred = needed + Math.min(stream.windowBytes, windowBytesMax(stream));
-        state.memory.isShort |= reach < preferred;
-        long minimum = stream.logStart + state.settings.minimumWindowBytes();
-        long want = Math.max(minimum, Math.min(preferred, reach));
-        boolean worthIt = want - stream.creditEnd >= stepBytes(stream) || stream.creditEnd <= stream.logEnd;
-        if (want <= stream.creditEnd || !worthIt) {
+                stream.windowBytes, windowFor(stream.windowUsage(neededOffset, state.nowNanos, USAGE_INTERVAL_NANOS)));
+        long maxLogEnd = state.memory.maxLogEnd(stream);
+        long preferredEnd = neededOffset + Math.min(stream.windowBytes, windowBytesMax(stream));
+        state.memory.isShort |= maxLogEnd < preferredEnd;
+        long minimumEnd = stream.logStart + state.settings.minimumWindowBytes();
+        long newCreditEnd = Math.max(minimumEnd, Math.min(preferredEnd, maxLogEnd));
+        boolean isRaiseDue = newCreditEnd - stream.creditEnd >= stepBytes(stream) || stream.creditEnd <= stream.logEnd;
+        if (newCreditEnd <= stream.creditEnd || !isRaiseDue) {
             return false;
         }
-        stream.creditEnd = want;
+        stream.creditEnd = newCreditEnd;
         state.memory.update(stream);
         return true;
     }
 
     /** Returns the window for the given usage. It grows only with usage, which leaves memory for other streams. */
-    private long windowFor(long use) {
+    private long windowFor(long usageBytes) {
         long window = INITIAL_WINDOW_FACTOR * state.settings.minimumWindowBytes();
-        while (window < WINDOW_USAGE_FACTOR * use && window < state.settings.frozenWindowBytes()) {
+        while (window < WINDOW_USAGE_FACTOR * usageBytes && window < state.settings.frozenWindowBytes()) {
             window *= 2;
         }
         return window;
@@ -172,14 +174,14 @@ final class Retention {
         stream.windowBytes = Math.min(stream.windowBytes, windowFor(stream.peakWindowUsage));
         stream.peakWindowUsage = 0;
         Channel upstream = stream.upstream;
-        long enough =
+        long reducedCreditEnd =
                 Math.max(stream.logEnd, stream.neededOffset() + Math.min(stream.windowBytes, windowBytesMax(stream)));
         if (upstream != null
                 && stream.grantAheadChannel == null
                 && !stream.isEnded()
                 && !stream.demotedByNeighbour
-                && stream.creditEnd - enough >= stepBytes(stream)) {
-            stream.creditEnd = enough;
+                && stream.creditEnd - reducedCreditEnd >= stepBytes(stream)) {
+            stream.creditEnd = reducedCreditEnd;
             state.memory.update(stream);
             state.send(upstream.link, new LiveFrame.Revoke(upstream.peerAlias));
             grant(upstream);
@@ -213,7 +215,7 @@ final class Retention {
         boolean stalled = stream.logEnd >= stream.creditEnd
                 && (!stream.isEnded() || (stream.upstream != null && !stream.isComplete()));
         if (stalled && !stream.isStalled()) {
-            slowWatch.begin(stream);
+            slowReaderDetector.begin(stream);
         } else if (!stalled && stream.creditEnd - stream.logEnd >= stepBytes(stream)) {
             stream.endStall();
         }

@@ -20,7 +20,7 @@ final class RootTasks {
     private final Absences absences;
     private final LinkedHashSet<StreamState> changedStreams = new LinkedHashSet<>();
     /** The most recent departures, kept for children that attach later. */
-    private final Deque<Departed> departed = new ArrayDeque<>();
+    private final Deque<Departed> recentDepartures = new ArrayDeque<>();
 
     private long rootSinceNanos;
     private long lastFrozenNanos;
@@ -29,7 +29,7 @@ final class RootTasks {
     /** Replaces {@link #floorsDueNanos} while no change is urgent. */
     private long nonUrgentFloorsDueNanos;
 
-    private boolean urgent;
+    private boolean hasUrgentChange;
     /** Whether low watermarks may have to wait, because this root is new or members are missing. */
     private boolean frozen;
 
@@ -60,7 +60,7 @@ final class RootTasks {
 
     private void markAllChanged() {
         changedStreams.addAll(state.streams.values());
-        urgent = true;
+        hasUrgentChange = true;
     }
 
     /**
@@ -69,7 +69,7 @@ final class RootTasks {
      * the publishers' nodes that their pending acknowledgements may not list all departures.
      */
     void floorAdvancedByOtherRoot() {
-        if (state.root) {
+        if (state.isRoot) {
             newTerm();
         }
     }
@@ -79,51 +79,51 @@ final class RootTasks {
         announcer.resendAllFloors();
     }
 
-    void changed(StreamState stream) {
-        if (state.root) {
+    void markChanged(StreamState stream) {
+        if (state.isRoot) {
             changedStreams.add(stream);
             // A changed subscriber count is urgent too, because a publisher may be waiting for subscribers.
-            urgent = urgent
+            hasUrgentChange = hasUrgentChange
                     || stream.isReportUrgent()
                     || stream.subscriberCount != stream.topic.subscriberCount().members();
         }
     }
 
     /** Records members that are no longer waited for, and forwards them to the children. */
-    void departed(List<Departed> members) {
+    void recordDepartures(List<Departed> members) {
         if (members.isEmpty()) {
             return;
         }
-        List<Departed> news = new ArrayList<>();
+        List<Departed> newDepartures = new ArrayList<>();
         List<Departed> repeated = new ArrayList<>();
         for (Departed member : members) {
             // Deduplicate demotions, but not evictions. Every new parent resends the whole list, so a member can tell a
             // new eviction from a resent one only because the list names it more often than before.
-            boolean known = member.cause() == Departed.Cause.DEMOTED && departed.remove(member);
-            (known && member.stream().isPresent() ? repeated : news).add(member);
-            departed.addLast(member);
-            if (departed.size() > state.settings.departedLimit()) {
-                departed.removeFirst();
+            boolean known = member.cause() == Departed.Cause.DEMOTED && recentDepartures.remove(member);
+            (known && member.stream().isPresent() ? repeated : newDepartures).add(member);
+            recentDepartures.addLast(member);
+            if (recentDepartures.size() > state.settings.departedLimit()) {
+                recentDepartures.removeFirst();
             }
         }
-        sendDepartures(news, repeated);
+        sendDepartures(newDepartures, repeated);
     }
 
     /**
      * Sends departures to the children.
      *
-     * @param news the departures that every child receives
+     * @param newDepartures the departures that every child receives
      * @param repeated demotions that were sent before. The stream's publisher needs them for its acknowledgements, so they
      *     are repeated only to a child whose subtree may contain the publisher ({@link Channel#mayLeadToPublisher})
      */
-    private void sendDepartures(List<Departed> news, List<Departed> repeated) {
-        receipts.departed(news);
-        receipts.departed(repeated);
+    private void sendDepartures(List<Departed> newDepartures, List<Departed> repeated) {
+        receipts.onDeparted(newDepartures);
+        receipts.onDeparted(repeated);
         for (PeerLink link : state.links.values()) {
             if (!link.isChild()) {
                 continue;
             }
-            List<Departed> toSend = new ArrayList<>(news);
+            List<Departed> toSend = new ArrayList<>(newDepartures);
             for (Departed member : repeated) {
                 Channel channel = link.channels.get(member.stream().orElseThrow());
                 if (channel != null && channel.mayLeadToPublisher()) {
@@ -138,8 +138,8 @@ final class RootTasks {
 
     /** Sends a new child the recent departures, which it may have missed. */
     void sendRecentDepartures(PeerLink child) {
-        if (!departed.isEmpty()) {
-            state.send(child, new LiveFrame.Evicted(List.copyOf(departed)));
+        if (!recentDepartures.isEmpty()) {
+            state.send(child, new LiveFrame.Evicted(List.copyOf(recentDepartures)));
         }
     }
 
@@ -169,17 +169,17 @@ final class RootTasks {
 
     void tick() {
         roster.evictOverdue();
-        if (!state.root) {
+        if (!state.isRoot) {
             return;
         }
         if (state.parent == null) {
             roster.dropRecordsToReport();
         }
-        if (roster.hasDeparted() || reports.hasDeparted()) {
+        if (roster.hasDepartures() || reports.hasDeparted()) {
             List<Departed> gone = new ArrayList<>(roster.takeDeparted());
             gone.addAll(reports.takeDeparted());
             absences.evictionsReceived(gone);
-            departed(gone);
+            recordDepartures(gone);
             if (frozen) {
                 // Some low watermarks may have been waiting only for these members.
                 markAllChanged();
@@ -189,7 +189,7 @@ final class RootTasks {
         if (state.nowNanos >= nextFloorsNanos() && !changedStreams.isEmpty()) {
             floorsDueNanos = state.nowNanos + state.settings.reportInterval().toNanos();
             nonUrgentFloorsDueNanos = Math.max(floorsDueNanos, state.nowNanos + LiveReports.NON_URGENT_INTERVAL_NANOS);
-            urgent = false;
+            hasUrgentChange = false;
             advanceFloors();
         }
         if (state.nowNanos >= endings.nextWakeNanos(lastFrozenNanos)) {
@@ -198,12 +198,12 @@ final class RootTasks {
     }
 
     private void updateFrozen() {
-        boolean now = roster.isAnybodyMissing() || isNewRoot();
-        if (now) {
+        boolean isFrozenNow = roster.isAnybodyMissing() || isNewRoot();
+        if (isFrozenNow) {
             lastFrozenNanos = state.nowNanos;
         }
-        if (now != frozen) {
-            frozen = now;
+        if (isFrozenNow != frozen) {
+            frozen = isFrozenNow;
             markAllChanged();
         }
     }
@@ -225,44 +225,44 @@ final class RootTasks {
                 continue;
             }
             Extent extent = reports.extent(stream, 0);
-            long most = extent.most().offset();
-            long least = extent.least() == Extent.NOBODY ? most : extent.least();
-            boolean waits = frozen && (isNewRoot() || roster.awaitsMissing(stream.id));
-            long floor = waits ? stream.floor : Math.max(stream.floor, least);
-            int members = Math.max(0, stream.topic.subscriberCount().members() - extent.demoted());
-            if (roster.staleCounts.holdsBack(stream) || (least == 0 && floor > 0)) {
+            long highestOffset = extent.most().offset();
+            long lowestOffset = extent.least() == Extent.NOBODY ? highestOffset : extent.least();
+            boolean isStreamFrozen = frozen && (isNewRoot() || roster.awaitsMissing(stream.id));
+            long floor = isStreamFrozen ? stream.floor : Math.max(stream.floor, lowestOffset);
+            int subscriberCount = Math.max(0, stream.topic.subscriberCount().members() - extent.demoted());
+            if (roster.staleCounts.holdsBack(stream) || (lowestOffset == 0 && floor > 0)) {
                 // The subscriber count is unreliable: a child still counts a member that has moved or restarted, or a
                 // member has not reported its progress yet. Do not raise the count, because acknowledgements present it
                 // as the number of members that have the bytes below the watermark.
-                members = Math.min(members, stream.subscriberCount);
+                subscriberCount = Math.min(subscriberCount, stream.subscriberCount);
             }
-            boolean moves = !waits && floor != stream.rootFloor;
-            List<Departed> omitted = moves ? reports.omittedMembers(stream) : List.of();
+            boolean floorAdvances = !isStreamFrozen && floor != stream.rootFloor;
+            List<Departed> omitted = floorAdvances ? reports.omittedMembers(stream) : List.of();
             if (!omitted.isEmpty()) {
                 // Before the new watermark, send the list of the members that the root did not wait for. The watermark
                 // triggers acknowledgements to the publisher, and each acknowledgement must include the list.
                 sendDepartures(List.of(), omitted);
             }
-            if (moves || members != stream.subscriberCount || waits != stream.frozen) {
+            if (floorAdvances || subscriberCount != stream.subscriberCount || isStreamFrozen != stream.frozen) {
                 stream.floor = floor;
                 stream.rootFloor = floor;
-                stream.subscriberCount = members;
-                stream.frozen = waits;
+                stream.subscriberCount = subscriberCount;
+                stream.frozen = isStreamFrozen;
                 announcer.floorChanged(stream);
                 receipts.floorChanged(stream);
                 state.touch(stream);
             }
             endings.endIfLost(stream, lastFrozenNanos);
-            endings.forgetIfAllHaveIt(stream, most, frozen);
+            endings.forgetIfAllHaveIt(stream, highestOffset, frozen);
         }
     }
 
     private long nextFloorsNanos() {
-        return urgent ? floorsDueNanos : nonUrgentFloorsDueNanos;
+        return hasUrgentChange ? floorsDueNanos : nonUrgentFloorsDueNanos;
     }
 
     long nextWakeNanos() {
-        if (!state.root) {
+        if (!state.isRoot) {
             return roster.nextEvictionNanos();
         }
         long next = Math.min(roster.nextEvictionNanos(), endings.nextWakeNanos(lastFrozenNanos));

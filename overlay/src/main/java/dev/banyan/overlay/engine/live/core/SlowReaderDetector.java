@@ -51,11 +51,11 @@ final class SlowReaderDetector {
 
     private void checkReaders(StreamState stream) {
         long stalledNanos = state.nowNanos - stream.stalledSinceNanos;
-        boolean acted = false;
-        boolean waiting = false;
+        boolean hasDemoted = false;
+        boolean isChildInGrace = false;
         for (Cursor subscriber : List.copyOf(stream.localCursors)) {
             if (subscriber.isWaitedFor() && isSlow(subscriber.offset, subscriber.watchedOffset, stream)) {
-                acted |= handleSlowSubscriber(subscriber, stalledNanos);
+                hasDemoted |= handleSlowSubscriber(subscriber, stalledNanos);
             }
         }
         for (Channel channel : new ArrayList<>(stream.channels)) {
@@ -63,35 +63,35 @@ final class SlowReaderDetector {
                 continue;
             }
             if (stalledNanos < graceNanos(channel.link.height)) {
-                waiting = true;
+                isChildInGrace = true;
             } else if (stream.topic.hasBlockingSubscriberBelow(channel.link.number)) {
                 reportBlocking(channel.link.peer, channel.sendCursor, stalledNanos);
             } else {
                 demote(channel, stalledNanos);
-                acted = true;
+                hasDemoted = true;
             }
         }
-        if (acted) {
+        if (hasDemoted) {
             stream.resetStallTimer();
             state.touch(stream);
-        } else if (!waiting) {
+        } else if (!isChildInGrace) {
             begin(stream);
         }
     }
 
-    private boolean isSlow(long now, long startOffset, StreamState stream) {
-        return now < stream.logEnd && now - startOffset < state.settings.slowProgressBytes();
+    private boolean isSlow(long offset, long startOffset, StreamState stream) {
+        return offset < stream.logEnd && offset - startOffset < state.settings.slowProgressBytes();
     }
 
     private boolean isSlowNeighbour(Channel channel) {
         boolean cursorIsSlow = channel.sendCursor.isWaitedFor()
                 && isSlow(channel.sendCursor.offset, channel.sendCursor.watchedOffset, channel.stream);
         boolean wanted = channel.link.isChild() && channel.stream.topic.isWantedThrough(channel.link.number);
-        long least = channel.hasExtent ? channel.lowestOffset : 0;
+        long lowestOffset = channel.hasExtent ? channel.lowestOffset : 0;
         boolean subtreeIsSlow = wanted
                 && !channel.excluded
-                && least != Extent.NOBODY
-                && isSlow(least, channel.watchedLowestOffset, channel.stream);
+                && lowestOffset != Extent.NOBODY
+                && isSlow(lowestOffset, channel.watchedLowestOffset, channel.stream);
         return cursorIsSlow || subtreeIsSlow;
     }
 
@@ -135,7 +135,7 @@ final class SlowReaderDetector {
         }
         subscription.reportTooSlow(state, cursor.stream, stalledNanos);
         cursor.demoted = true;
-        reports.demoted(state.self, cursor.stream);
+        reports.recordDemotion(state.self, cursor.stream);
         return true;
     }
 }

@@ -47,14 +47,14 @@ final class StaleCounts {
     private final LinkedHashMap<Claim, Long> staleDeadlines = new LinkedHashMap<>();
 
     private final LinkedHashSet<Claim> overdue = new LinkedHashSet<>();
-    private boolean changed;
+    private boolean stalenessChanged;
 
     StaleCounts(LiveState state, LiveRoster roster) {
         this.state = state;
         this.roster = roster;
     }
 
-    void reported(PeerLink child, List<LiveMembershipRecord> memberRecords) {
+    void onChildReport(PeerLink child, List<LiveMembershipRecord> memberRecords) {
         if (!memberRecords.isEmpty()) {
             byLink.computeIfAbsent(child.number, _ -> new Claims(child)).update(memberRecords);
         }
@@ -74,7 +74,7 @@ final class StaleCounts {
     /** Whether the stream's watermark must wait for a child to withdraw a claim. */
     boolean holdsBack(StreamState stream) {
         for (Claim claim : staleDeadlines.keySet()) {
-            if (isCounted(claim, stream)) {
+            if (affectsSubscriberCount(claim, stream)) {
                 return true;
             }
         }
@@ -85,7 +85,7 @@ final class StaleCounts {
     int overdueCount(StreamState stream) {
         int count = 0;
         for (Claim claim : overdue) {
-            count += isCounted(claim, stream) ? 1 : 0;
+            count += affectsSubscriberCount(claim, stream) ? 1 : 0;
         }
         return count;
     }
@@ -93,11 +93,12 @@ final class StaleCounts {
     /** Whether the member has an overdue claim, and so is subtracted from the stream's subscriber count. */
     boolean isOverdue(NodeId member, StreamState stream) {
         return byName.getOrDefault(member.name(), List.of()).stream()
-                .anyMatch(
-                        claim -> claim.member().equals(member) && overdue.contains(claim) && isCounted(claim, stream));
+                .anyMatch(claim -> claim.member().equals(member)
+                        && overdue.contains(claim)
+                        && affectsSubscriberCount(claim, stream));
     }
 
-    private boolean isCounted(Claim claim, StreamState stream) {
+    private boolean affectsSubscriberCount(Claim claim, StreamState stream) {
         PeerLink child = state.links.get(claim.link());
         Channel channel = child == null ? null : child.channels.get(stream.id);
         return stream.topic.countsByChild.containsKey(claim.link()) && (channel == null || !channel.excluded);
@@ -119,13 +120,13 @@ final class StaleCounts {
             Claim claim = staleDeadlines.keySet().iterator().next();
             staleDeadlines.remove(claim);
             overdue.add(claim);
-            changed = true;
+            stalenessChanged = true;
             state.streams.values().stream()
-                    .filter(stream -> isCounted(claim, stream))
+                    .filter(stream -> affectsSubscriberCount(claim, stream))
                     .forEach(stream -> onOverdue.accept(claim.member(), stream));
         }
-        if (changed) {
-            changed = false;
+        if (stalenessChanged) {
+            stalenessChanged = false;
             state.streams.values().forEach(state::touch);
         }
     }
@@ -141,8 +142,8 @@ final class StaleCounts {
         Claim current = null;
         for (Claim claim : claims) {
             NodeId via = roster.via(claim.member());
-            boolean refused = via == null && roster.size() >= state.settings.rosterLimit();
-            if ((claim.child().equals(via) || refused) && !name.equals(state.self.name())) {
+            boolean isBeyondRosterLimit = via == null && roster.size() >= state.settings.rosterLimit();
+            if ((claim.child().equals(via) || isBeyondRosterLimit) && !name.equals(state.self.name())) {
                 current = claim;
             }
         }
@@ -150,13 +151,13 @@ final class StaleCounts {
             if (claim.equals(current)) {
                 clearStaleness(claim);
             } else if (!overdue.contains(claim)) {
-                changed |= staleDeadlines.putIfAbsent(claim, state.nowNanos + HOLD_NANOS_MAX) == null;
+                stalenessChanged |= staleDeadlines.putIfAbsent(claim, state.nowNanos + HOLD_NANOS_MAX) == null;
             }
         }
     }
 
     private void clearStaleness(Claim claim) {
-        changed |= staleDeadlines.remove(claim) != null || overdue.remove(claim);
+        stalenessChanged |= staleDeadlines.remove(claim) != null || overdue.remove(claim);
     }
 
     private void withdraw(Claim claim) {
@@ -209,16 +210,16 @@ final class StaleCounts {
         }
 
         @Override
-        protected void attached(LiveMembershipRecord now, @Nullable LiveMembershipRecord before) {
+        protected void attached(LiveMembershipRecord current, @Nullable LiveMembershipRecord before) {
             if (before == null) {
-                byName.computeIfAbsent(now.node().name(), _ -> new ArrayList<>(1))
-                        .add(claim(now));
-                changedNames.add(now.node().name());
+                byName.computeIfAbsent(current.node().name(), _ -> new ArrayList<>(1))
+                        .add(claim(current));
+                changedNames.add(current.node().name());
             }
         }
 
         @Override
-        protected void memberRemoved(LiveMembershipRecord last, RemovalCause loss) {
+        protected void memberRemoved(LiveMembershipRecord last, RemovalCause cause) {
             withdraw(claim(last));
         }
 

@@ -59,7 +59,7 @@ final class StreamEndings {
             return;
         }
         if (ended.cause() != EndCause.LOST || !stream.isPublishedBelow()) {
-            boolean endsLater =
+            boolean isEndExtended =
                     stream.isEnded() && stream.finalOffset < ended.last().offset();
             end(stream, ended.last(), ended.cause(), from);
             if (stream.markedForArchiving) {
@@ -70,7 +70,7 @@ final class StreamEndings {
                 stream.allowReannouncement();
                 announcer.announceToNeighbours(stream);
             }
-            if (endsLater) {
+            if (isEndExtended) {
                 // Subscriptions that stopped at the earlier end have more to read.
                 subscribers.streamBegan(stream);
             }
@@ -190,14 +190,15 @@ final class StreamEndings {
      * last messages cannot be obtained, because the publisher and all members that had them are gone, it is enough that
      * the remaining members have the preceding messages.
      *
-     * @param most the end offset of the last message that any member has
+     * @param highestOffset the end offset of the last message that any member has
      * @param frozen whether the root is waiting for members to attach, in which case nothing is forgotten
      */
-    void forgetIfAllHaveIt(StreamState stream, long most, boolean frozen) {
+    void forgetIfAllHaveIt(StreamState stream, long highestOffset, boolean frozen) {
         if (!stream.isEnded() || frozen || stream.appending) {
             return;
         }
-        boolean restIsLost = most < stream.finalOffset && stream.floor >= most && !stream.isPublishedBelow();
+        boolean restIsLost =
+                highestOffset < stream.finalOffset && stream.floor >= highestOffset && !stream.isPublishedBelow();
         if (stream.floor >= stream.finalOffset) {
             forget(stream);
         } else if (restIsLost) {
@@ -291,7 +292,7 @@ final class StreamEndings {
                 state.send(channel.link, new LiveFrame.Ignored(channel.peerAlias));
             }
             if (channel.link.supportsRecovery && (channel.peerLogEnd > 0 || channel.highestPosition.offset() > 0)) {
-                addSource(stream, channel.link);
+                addSupplier(stream, channel.link);
             }
             channel.link.dropChannel(channel);
         }
@@ -318,7 +319,7 @@ final class StreamEndings {
         announcer.offerToNeighbours(stream, null);
     }
 
-    void retainedReceived(PeerLink from, RecoveryMessage.Retained retained) {
+    void offerReceived(PeerLink from, RecoveryMessage.Retained retained) {
         StreamId id = retained.history().stream();
         StreamState known = state.stream(id);
         Channel channel = from.channels.get(id);
@@ -343,7 +344,7 @@ final class StreamEndings {
         if (from.acknowledged != null && from.acknowledged.stream().equals(id)) {
             stream.recordFinalWatermark(from.acknowledged);
         }
-        boolean isNewSource = addSource(stream, from);
+        boolean isNewSupplier = addSupplier(stream, from);
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
         if (known != null && !known.archived) {
             stream.recordKnownMessage(retained.last());
@@ -356,7 +357,7 @@ final class StreamEndings {
             return;
         }
         if (stream.search != null) {
-            stream.search.tried.remove(from);
+            stream.search.triedLinks.remove(from);
             state.touch(stream);
         }
         if (known == null || replacesEnd(stream, end)) {
@@ -364,12 +365,12 @@ final class StreamEndings {
             state.archive.add(stream, retained.ageNanos());
             subscribers.queueArchived(stream);
             announcer.offerToNeighbours(stream, from);
-        } else if (isNewSource) {
-            sourceFound(stream);
+        } else if (isNewSupplier) {
+            onSupplierFound(stream);
         }
     }
 
-    private void sourceFound(StreamState stream) {
+    private void onSupplierFound(StreamState stream) {
         state.touch(stream);
         if (state.parent != null && !stream.isComplete()) {
             announcer.offer(stream, state.parent);
@@ -392,7 +393,7 @@ final class StreamEndings {
     /**
      * Records that the child can supply the stream. Returns false for a parent, or if the child was already recorded.
      */
-    private boolean addSource(StreamState stream, PeerLink link) {
+    private boolean addSupplier(StreamState stream, PeerLink link) {
         stream.sourceLinks.removeIf(number -> !state.links.containsKey(number));
         return link.isChild() && !stream.sourceLinks.contains(link.number) && stream.sourceLinks.add(link.number);
     }
@@ -451,12 +452,12 @@ final class StreamEndings {
         state.send(link, new LiveFrame.Ended(id, stream == null ? announced.last() : stream.finalPosition, cause));
         if (link.isChild()) {
             if (stream != null) {
-                announcer.sendAcknowledged(stream, link);
+                announcer.sendLastAcknowledgement(stream, link);
             }
             state.send(link, new LiveFrame.Forget(id, cause));
         }
-        if (stream != null && link.supportsRecovery && addSource(stream, link)) {
-            sourceFound(stream);
+        if (stream != null && link.supportsRecovery && addSupplier(stream, link)) {
+            onSupplierFound(stream);
         }
     }
 

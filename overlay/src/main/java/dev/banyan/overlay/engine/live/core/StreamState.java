@@ -72,7 +72,7 @@ final class StreamState {
     int subscriberCount;
 
     /** The highest known low watermark at which this node or another archived the stream. */
-    RecoveryMessage.@Nullable Acknowledged acknowledged;
+    RecoveryMessage.@Nullable Acknowledged finalWatermark;
 
     @Nullable
     Channel upstream;
@@ -140,7 +140,7 @@ final class StreamState {
     /** When the offer ends. Like the two times above, it uses the clock {@link LiveState#elapsedNanos}. */
     long offeredUntilNanos;
 
-    long archiveChargeBytes;
+    long archiveMemoryBytes;
     /** Whether the archived log is in use, and so protected from eviction. */
     boolean pinned;
 
@@ -185,8 +185,8 @@ final class StreamState {
     }
 
     void recordFinalWatermark(RecoveryMessage.Acknowledged watermark) {
-        if (acknowledged == null || acknowledged.offset() < watermark.offset()) {
-            acknowledged = watermark;
+        if (finalWatermark == null || finalWatermark.offset() < watermark.offset()) {
+            finalWatermark = watermark;
         }
     }
 
@@ -211,7 +211,7 @@ final class StreamState {
 
     RecoveryMessage.History history(long nowNanos) {
         timeline.recordPublishedBy(lastNumber(), nowNanos);
-        return timeline.history(id, nowNanos);
+        return timeline.toHistoryMessage(id, nowNanos);
     }
 
     void offerToReaders(LiveState state) {
@@ -242,8 +242,8 @@ final class StreamState {
     StreamPosition lastKnown() {
         StreamPosition known = lastBoundary.compareTo(lastElsewhere) > 0 ? lastBoundary : lastElsewhere;
         for (Channel channel : channels) {
-            for (StreamPosition said : List.of(channel.peerLastBoundary, channel.highestPosition)) {
-                known = said.compareTo(known) > 0 ? said : known;
+            for (StreamPosition reported : List.of(channel.peerLastBoundary, channel.highestPosition)) {
+                known = reported.compareTo(known) > 0 ? reported : known;
             }
         }
         return known;
@@ -331,15 +331,15 @@ final class StreamState {
     }
 
     /**
-     * Returns the log's bytes beyond the offset {@code needed}, or those added in this interval, whichever is more.
+     * Returns the log's bytes beyond the offset {@code neededOffset}, or those added in this interval, whichever is more.
      * Starts a new interval when one is due, and updates {@link #peakWindowUsage}.
      */
-    long windowUsage(long needed, long nowNanos, long intervalNanos) {
+    long windowUsage(long neededOffset, long nowNanos, long intervalNanos) {
         if (nowNanos - intervalStartNanos >= intervalNanos || intervalStartOffset > logEnd) {
             intervalStartNanos = nowNanos;
             intervalStartOffset = logEnd;
         }
-        long use = Math.max(logEnd - needed, logEnd - intervalStartOffset);
+        long use = Math.max(logEnd - neededOffset, logEnd - intervalStartOffset);
         peakWindowUsage = Math.max(peakWindowUsage, use);
         return use;
     }
@@ -358,13 +358,13 @@ final class StreamState {
         sampledBoundaries.clear();
     }
 
-    void appended(StreamPosition boundary, long next, long boundarySpacingBytes) {
+    void appended(StreamPosition boundary, long nextEnd, long boundarySpacingBytes) {
         if (boundary.offset() > logEnd || boundary.offset() < lastBoundary.offset()) {
             throw new IllegalStateException(id + ": invalid message boundary at " + boundary + " after " + lastBoundary
                     + " in a log that ends at " + logEnd);
         }
         lastBoundary = boundary;
-        nextMessageEnd = next;
+        nextMessageEnd = nextEnd;
         appending = false;
         long newest = sampledBoundaries.isEmpty()
                 ? firstBoundary.offset()
@@ -398,11 +398,11 @@ final class StreamState {
             return lastBoundary;
         }
         StreamPosition best = firstBoundary;
-        for (StreamPosition mark : sampledBoundaries) {
-            if (mark.offset() > offset) {
+        for (StreamPosition sampled : sampledBoundaries) {
+            if (sampled.offset() > offset) {
                 break;
             }
-            best = mark.offset() > best.offset() ? mark : best;
+            best = sampled.offset() > best.offset() ? sampled : best;
         }
         return best;
     }
@@ -410,19 +410,19 @@ final class StreamState {
     /** Returns the latest known message boundary before the given message, or {@link #firstBoundary} if there is none. */
     StreamPosition boundaryBefore(long number) {
         StreamPosition best = firstBoundary;
-        for (StreamPosition mark : sampledBoundaries) {
-            if (mark.number() >= number) {
+        for (StreamPosition sampled : sampledBoundaries) {
+            if (sampled.number() >= number) {
                 break;
             }
-            best = mark.offset() > best.offset() ? mark : best;
+            best = sampled.offset() > best.offset() ? sampled : best;
         }
         return lastBoundary.number() < number && lastBoundary.offset() > best.offset() ? lastBoundary : best;
     }
 
     private StreamPosition firstBoundaryFrom(long offset) {
-        for (StreamPosition mark : sampledBoundaries) {
-            if (mark.offset() >= offset) {
-                return mark;
+        for (StreamPosition sampled : sampledBoundaries) {
+            if (sampled.offset() >= offset) {
+                return sampled;
             }
         }
         if (lastBoundary.offset() >= offset) {

@@ -9,7 +9,7 @@ final class Subscribers {
     /** The maximum number of concurrent {@link ArchiveSearch}es for one subscription. */
     private static final int SEARCHES_MAX = 32;
 
-    final LingeringCounts pendingCounts;
+    final LingeringCounts lingeringCounts;
 
     private final LiveState state;
     private final LiveReports reports;
@@ -17,28 +17,29 @@ final class Subscribers {
     Subscribers(LiveState state, LiveReports reports) {
         this.reports = reports;
         this.state = state;
-        this.pendingCounts = new LingeringCounts(state);
+        this.lingeringCounts = new LingeringCounts(state);
     }
 
-    void subscribe(long number, String name, StartAt start, SlowPolicy policy, Predicate<StreamId> refuses) {
+    void subscribe(
+            long subscriptionNumber, String name, StartAt start, SlowPolicy policy, Predicate<StreamId> refuses) {
         if (state.subscriptions.size() >= state.settings.subscriptionLimit()) {
             state.reportLimitReached("subscription to " + TopicFilter.display(name), "subscription-limit");
             fail(
-                    number,
+                    subscriptionNumber,
                     "this node has reached its limit of " + state.settings.subscriptionLimit()
                             + " subscriptions (banyan.live.subscription-limit)");
             return;
         }
-        TopicState topic = state.topic(name);
+        TopicState topic = state.getOrCreateTopic(name);
         if (topic == null) {
             fail(
-                    number,
+                    subscriptionNumber,
                     "this node has reached its limit of " + state.settings.topicLimit()
                             + " topics (banyan.live.topic-limit)");
             return;
         }
-        SubscriptionState subscription = new SubscriptionState(state, number, topic, start, policy);
-        subscription.refuses = refuses;
+        SubscriptionState subscription = new SubscriptionState(state, subscriptionNumber, topic, start, policy);
+        subscription.rejectsStream = refuses;
         state.subscriptions.put(subscription.number, subscription);
         topic.subscriptions.put(subscription.number, subscription);
         state.touch(topic);
@@ -66,9 +67,9 @@ final class Subscribers {
     }
 
     void failAll(TopicState pattern, String reason) {
-        for (long number : List.copyOf(pattern.subscriptions.keySet())) {
-            unsubscribe(number);
-            fail(number, reason);
+        for (long subscriptionNumber : List.copyOf(pattern.subscriptions.keySet())) {
+            unsubscribe(subscriptionNumber);
+            fail(subscriptionNumber, reason);
         }
     }
 
@@ -76,16 +77,16 @@ final class Subscribers {
         state.emit(new LiveEffect.SubscriptionFailed(subscription, reason));
     }
 
-    void unsubscribe(long number) {
-        SubscriptionState subscription = state.subscriptions.remove(number);
+    void unsubscribe(long subscriptionNumber) {
+        SubscriptionState subscription = state.subscriptions.remove(subscriptionNumber);
         if (subscription == null) {
             return;
         }
-        pendingCounts.cancelled(subscription);
-        subscription.topic.subscriptions.remove(number);
+        lingeringCounts.subscriptionCancelled(subscription);
+        subscription.topic.subscriptions.remove(subscriptionNumber);
         state.touch(subscription.topic);
-        for (TopicState match : subscription.topic.matches) {
-            match.subscriptions.remove(number);
+        for (TopicState match : subscription.topic.matchingTopics) {
+            match.subscriptions.remove(subscriptionNumber);
             state.touch(match);
             match.streams.values().forEach(state::touch);
         }
@@ -98,8 +99,8 @@ final class Subscribers {
         state.catchingUp.remove(subscription);
     }
 
-    void raiseCreditTo(long number, long bytes) {
-        SubscriptionState subscription = state.subscriptions.get(number);
+    void raiseCreditTo(long subscriptionNumber, long bytes) {
+        SubscriptionState subscription = state.subscriptions.get(subscriptionNumber);
         if (subscription != null) {
             subscription.raiseCreditTo(state, bytes);
             subscription.transferQueued(state);
@@ -117,21 +118,21 @@ final class Subscribers {
         if (subscription.hasStarted(stream)) {
             return;
         }
-        if (subscription.refuses.test(stream.id)) {
+        if (subscription.rejectsStream.test(stream.id)) {
             stream.rejectedLocally = true;
-            reports.demoted(state.self, stream);
+            reports.recordDemotion(state.self, stream);
         }
         if (subscription.needsReadinessFor(stream)) {
             subscription.deferred.add(stream);
         } else if (subscription.mustDeferStarts()) {
             subscription.deferred.add(stream);
             stream.deferredLocally = true;
-            reports.demoted(state.self, stream);
+            reports.recordDemotion(state.self, stream);
         } else {
             Cursor cursor = subscription.open(state, stream);
             if (subscription.policy != SlowPolicy.BLOCK && subscription.isOverdue(state.nowNanos)) {
                 subscription.demote(state, cursor);
-                reports.demoted(state.self, stream);
+                reports.recordDemotion(state.self, stream);
             }
         }
     }
@@ -227,7 +228,7 @@ final class Subscribers {
      * each subscription that still needs the log as full.
      */
     private boolean tryReleaseReaders(StreamState stream) {
-        boolean free = true;
+        boolean logUnneeded = true;
         for (Cursor cursor : stream.localCursors) {
             SubscriptionState subscription = (SubscriptionState) cursor.outlet;
             if (cursor.availableBytes() <= 0) {
@@ -236,10 +237,10 @@ final class Subscribers {
             } else if (cursor.isWaitedFor()) {
                 subscription.addToBacklog(state, cursor);
                 subscription.markBacklogFull(state);
-                free = false;
+                logUnneeded = false;
             }
         }
-        return free;
+        return logUnneeded;
     }
 
     void endFinishedReaders(StreamState stream) {
@@ -255,7 +256,7 @@ final class Subscribers {
     }
 
     /** Makes the topic's subscriptions ready, because all existing streams of the topic are now known. */
-    void synced(TopicState topic) {
+    void markSubscriptionsReady(TopicState topic) {
         topic.knowsAllStreams = true;
         for (SubscriptionState subscription : topic.subscriptions.values()) {
             // A subscription to a pattern becomes ready with the pattern, not with a topic that it matches.

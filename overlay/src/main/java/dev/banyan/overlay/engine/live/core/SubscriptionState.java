@@ -24,7 +24,7 @@ final class SubscriptionState extends Outlet {
     boolean ready;
 
     /** Selects the streams that the application rejects. They are delivered, but acknowledgements omit this member. */
-    Predicate<StreamId> refuses = _ -> false;
+    Predicate<StreamId> rejectsStream = _ -> false;
 
     /** For each stream, the latest gap that has not been reported yet. */
     private final LinkedHashMap<StreamId, LiveEffect.GapFound> gaps = new LinkedHashMap<>();
@@ -65,7 +65,7 @@ final class SubscriptionState extends Outlet {
     private long backlogFullNanos = LiveState.NEVER;
     private boolean demotionReported;
     private int startsWithoutCredit;
-    private long interruptedNanos = LiveState.NEVER;
+    private long lastInterruptionNanos = LiveState.NEVER;
     private boolean interruptionPending;
 
     SubscriptionState(LiveState state, long number, TopicState topic, StartAt start, SlowPolicy policy) {
@@ -82,7 +82,7 @@ final class SubscriptionState extends Outlet {
 
     void becomeReady(LiveState state) {
         ready = true;
-        readyAtRoot = state.root;
+        readyAtRoot = state.isRoot;
         readyNanos = state.elapsedNanos();
         for (TopicState covered : topic.coveredTopics()) {
             for (StreamState stream : covered.streams.values()) {
@@ -140,34 +140,34 @@ final class SubscriptionState extends Outlet {
     }
 
     long firstWantedNumber(StreamState stream) {
-        StreamPosition lost = resumePositions.get(stream.id);
-        if (lost != null) {
-            return lost.number() + 1;
+        StreamPosition resumePosition = resumePositions.get(stream.id);
+        if (resumePosition != null) {
+            return resumePosition.number() + 1;
         }
-        long before = lastNumberBeforeReady(stream);
+        long lastBeforeReady = lastNumberBeforeReady(stream);
         if (!start.isNumber()) {
-            return start.isLatest() ? before + 1 : 1;
+            return start.isLatest() ? lastBeforeReady + 1 : 1;
         }
         if (stream.mayPredateProcess && !stream.timeline.dated) {
-            before = stream.lastNumber();
+            lastBeforeReady = stream.lastNumber();
         }
         // If this publisher had not reached the start number when the subscription became ready, assume that the number
         // refers to another publisher, and read this stream from its first message. Use the start number anyway if the
         // publisher's progress at that time is unknown, or if the stream is archived and has no message that was
         // published after that time.
-        boolean applies = start.number() <= before + 1
+        boolean startNumberApplies = start.number() <= lastBeforeReady + 1
                 || isOfUnknownAge(stream)
                 || (stream.archived && !isOwedMessagesOf(stream));
-        return applies ? start.number() : 1;
+        return startNumberApplies ? start.number() : 1;
     }
 
     /** Starts reading a stream. If the stream has ended and this node has no log, all wanted messages become a gap. */
     Cursor open(LiveState state, StreamState stream) {
         long from = firstWantedNumber(stream);
         StreamPosition at = stream.hasLog ? stream.boundaryBefore(from) : stream.finalPosition;
-        StreamPosition lost = resumePositions.remove(stream.id);
-        if (lost != null) {
-            at = lost.compareTo(at) > 0 ? lost : at;
+        StreamPosition resumePosition = resumePositions.remove(stream.id);
+        if (resumePosition != null) {
+            at = resumePosition.compareTo(at) > 0 ? resumePosition : at;
             from = LiveEffect.StreamStarted.AFTER_LAST_DELIVERED;
         } else if (!start.isNumber()) {
             long skipped = isOfUnknownAge(stream) ? at.number() : Math.min(at.number(), lastNumberBeforeReady(stream));
@@ -279,8 +279,8 @@ final class SubscriptionState extends Outlet {
 
     /** Interrupts the subscription if it is ready. Interruptions are coalesced while it has no credit. */
     void interrupt(LiveState state) {
-        if (ready && interruptedNanos != state.nowNanos) {
-            interruptedNanos = state.nowNanos;
+        if (ready && lastInterruptionNanos != state.nowNanos) {
+            lastInterruptionNanos = state.nowNanos;
             interruptionPending = true;
             flushNotifications(state);
         }

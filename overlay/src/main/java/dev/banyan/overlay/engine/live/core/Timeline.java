@@ -85,7 +85,7 @@ final class Timeline {
         downsample(nowNanos);
     }
 
-    RecoveryMessage.History history(StreamId stream, long nowNanos) {
+    RecoveryMessage.History toHistoryMessage(StreamId stream, long nowNanos) {
         List<RecoveryMessage.Mark> marks = new ArrayList<>(points.size());
         for (Point point : points) {
             marks.add(new RecoveryMessage.Mark(point.number, LiveState.ageNanos(point.nanos, nowNanos)));
@@ -101,17 +101,17 @@ final class Timeline {
      */
     private void downsample(long nowNanos) {
         while (points.size() > RecoveryMessage.MARKS_MAX) {
-            int densest = 1;
-            double least = Double.MAX_VALUE;
+            int leastCostIndex = 1;
+            double leastCost = Double.MAX_VALUE;
             for (int i = 1; i < points.size() - 1; i++) {
                 double span = (double) (points.get(i + 1).nanos - points.get(i - 1).nanos);
                 double cost = span / (double) (1 + nowNanos - points.get(i).nanos);
-                if (cost < least) {
-                    least = cost;
-                    densest = i;
+                if (cost < leastCost) {
+                    leastCost = cost;
+                    leastCostIndex = i;
                 }
             }
-            points.remove(densest);
+            points.remove(leastCostIndex);
         }
     }
 }

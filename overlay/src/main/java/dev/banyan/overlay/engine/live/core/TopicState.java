@@ -23,7 +23,7 @@ final class TopicState {
     final List<TopicState> patterns = new ArrayList<>(0);
 
     /** For a pattern, the matching topics that have streams. */
-    final LinkedHashSet<TopicState> matches = new LinkedHashSet<>();
+    final LinkedHashSet<TopicState> matchingTopics = new LinkedHashSet<>();
 
     final TreeMap<StreamId, StreamState> streams = new TreeMap<>();
 
@@ -45,7 +45,7 @@ final class TopicState {
     boolean keptForOrphans;
 
     /** Whether this node still counts as a subscriber after a cancellation; see {@link LingeringCounts}. */
-    boolean isCountPending;
+    boolean isCountLingering;
 
     TopicState(String name) {
         this.name = name;
@@ -62,7 +62,7 @@ final class TopicState {
 
     /** Returns the topics whose streams a subscriber of this topic or pattern receives. */
     Collection<TopicState> coveredTopics() {
-        return isPattern() ? matches : List.of(this);
+        return isPattern() ? matchingTopics : List.of(this);
     }
 
     /** Whether a subscriber of this topic or pattern receives the topic with the given name. */
@@ -81,7 +81,7 @@ final class TopicState {
     }
 
     boolean isWantedHere() {
-        return !subscriptions.isEmpty() || isCountPending;
+        return !subscriptions.isEmpty() || isCountLingering;
     }
 
     /** Whether this node, or a neighbour other than the one on the given link, wants the topic. */
@@ -129,8 +129,8 @@ final class TopicState {
      * Whether the subtree of the child on the given link has a subscription with the policy {@link SlowPolicy#BLOCK}.
      */
     boolean hasBlockingSubscriberBelow(int link) {
-        SubscriberCount audience = countsByChild.get(link);
-        return (audience != null && audience.blocking())
+        SubscriberCount count = countsByChild.get(link);
+        return (count != null && count.blocking())
                 || patterns.stream().anyMatch(pattern -> pattern.hasBlockingSubscriberBelow(link));
     }
 

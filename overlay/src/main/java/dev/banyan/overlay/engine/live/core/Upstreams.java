@@ -19,11 +19,11 @@ final class Upstreams {
         if (stream.local) {
             return;
         }
-        choose(stream);
+        updateUpstream(stream);
         resolveGrantAhead(stream);
     }
 
-    private void choose(StreamState stream) {
+    private void updateUpstream(StreamState stream) {
         if (stream.isComplete()) {
             dropUpstream(stream);
             return;

@@ -36,13 +36,13 @@ final class DepartureDetector {
     /** Until this time, the root is new, and every member that returns postpones departures. */
     private long newRootUntilNanos;
     /** Departures are postponed until this time, because missing members are still returning. */
-    private long growingUntilNanos;
+    private long postponedUntilNanos;
 
     void becameRoot(List<NodeId> present, long nowNanos) {
         ceasedToBeRoot();
         isRoot = true;
         newRootUntilNanos = nowNanos + TIMEOUT_MAX_NANOS;
-        growingUntilNanos = nowNanos;
+        postponedUntilNanos = nowNanos;
         present.forEach(member -> attached(member, nowNanos));
     }
 
@@ -73,15 +73,15 @@ final class DepartureDetector {
         members.computeIfAbsent(member.name(), _ -> new TreeSet<>()).add(member.incarnation());
         boolean returned = missingSinceNanos.remove(member.name()) != null;
         if (returned && (nowNanos < newRootUntilNanos || missingSinceNanos.size() >= LARGE_GROUP_MEMBERS)) {
-            growingUntilNanos = nowNanos + timeoutNanos();
+            postponedUntilNanos = nowNanos + timeoutNanos();
         }
     }
 
     void detached(NodeId member) {
-        TreeSet<Long> lives = members.get(member.name());
-        if (lives != null) {
-            lives.remove(member.incarnation());
-            if (lives.isEmpty()) {
+        TreeSet<Long> incarnations = members.get(member.name());
+        if (incarnations != null) {
+            incarnations.remove(member.incarnation());
+            if (incarnations.isEmpty()) {
                 members.remove(member.name());
             }
         }
@@ -115,6 +115,6 @@ final class DepartureDetector {
                 && missingSinceNanos.size() + members.size() >= LARGE_GROUP_MEMBERS;
         return isHalfMissing
                 ? latestNanos
-                : Math.min(latestNanos, Math.max(sinceNanos + timeoutNanos(), growingUntilNanos));
+                : Math.min(latestNanos, Math.max(sinceNanos + timeoutNanos(), postponedUntilNanos));
     }
 }

@@ -24,7 +24,7 @@ final class Departures {
     private final OwnEntries own;
     private final Reconciler reconciler;
     private final DepartureDetector detector;
-    private long refuteNanos = TreeProtocol.NEVER;
+    private long refuteAtNanos = TreeProtocol.NEVER;
 
     Departures(
             NodeId self,
@@ -46,7 +46,7 @@ final class Departures {
 
     void becameRoot(long nowNanos, List<NodeId> members) {
         detector.becameRoot(members, nowNanos);
-        replica.entries.forEachByBucket(entry -> startTimerIfOwnerMissing(nowNanos, entry));
+        replica.entries.forEachByBucket(entry -> startDepartureTimerIfOwnerMissing(nowNanos, entry));
         members.forEach(member -> retractDeparture(nowNanos, member.name()));
     }
 
@@ -57,10 +57,10 @@ final class Departures {
 
     void detached(long nowNanos, NodeId member) {
         detector.detached(member);
-        replica.entries.ofOwner(member.name()).forEach(entry -> startTimerIfOwnerMissing(nowNanos, entry));
+        replica.entries.ofOwner(member.name()).forEach(entry -> startDepartureTimerIfOwnerMissing(nowNanos, entry));
     }
 
-    private void startTimerIfOwnerMissing(long nowNanos, Entry entry) {
+    private void startDepartureTimerIfOwnerMissing(long nowNanos, Entry entry) {
         if (replica.isAlive(entry)) {
             detector.startTimerIfMissing(entry.owner(), nowNanos);
         }
@@ -103,20 +103,20 @@ final class Departures {
             own.rewriteAbove(nowNanos, presence);
         }
         if (isOwn && hasCertificates && presence.gone()) {
-            refuteNanos = Math.min(refuteNanos, nowNanos + REFUTE_AFTER_NANOS);
+            refuteAtNanos = Math.min(refuteAtNanos, nowNanos + REFUTE_AFTER_NANOS);
         }
         if (presence.gone()) {
             retractDeparture(nowNanos, presence.owner());
         }
         // The root of another partition may have announced that the owner is a member, although the owner is not in
         // this root's tree.
-        remaining.forEach(entry -> startTimerIfOwnerMissing(nowNanos, entry));
+        remaining.forEach(entry -> startDepartureTimerIfOwnerMissing(nowNanos, entry));
     }
 
     /** Rewrites own entries if the root has not retracted this node's departure (unsigned, so maybe forged) in time. */
     void refuteIfDue(long nowNanos) {
-        if (nowNanos >= refuteNanos) {
-            refuteNanos = TreeProtocol.NEVER;
+        if (nowNanos >= refuteAtNanos) {
+            refuteAtNanos = TreeProtocol.NEVER;
             Presence presence = replica.presences.get(self);
             if (presence != null && !replica.entries.ofOwner(self).stream().allMatch(replica::isAlive)) {
                 own.rewriteAbove(nowNanos, presence);
@@ -126,15 +126,15 @@ final class Departures {
 
     void announceDueDepartures(long nowNanos) {
         for (String owner : detector.takeDeparted(nowNanos)) {
-            long newest = replica.entries.ofOwner(owner).stream()
+            long highestLife = replica.entries.ofOwner(owner).stream()
                     .mapToLong(Entry::life)
                     .max()
                     .orElse(0);
-            announce(nowNanos, owner, true, graceMillis, newest, false);
+            announce(nowNanos, owner, true, graceMillis, highestLife, false);
         }
     }
 
     long nextWakeNanos() {
-        return Math.min(refuteNanos, detector.nextWakeNanos());
+        return Math.min(refuteAtNanos, detector.nextWakeNanos());
     }
 }

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The member then restores the discarded version, so that its reads stay monotonic.
  */
 final class DiscardedEntries {
-    private static final long KEPT_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    private record Discarded(Entry entry, long endNanos) {}
+    private record Discarded(Entry entry, long expiryNanos) {}
 
     /** Oldest first. */
     private final LinkedHashMap<Key, Discarded> discarded = new LinkedHashMap<>();
@@ -23,7 +23,7 @@ final class DiscardedEntries {
 
     void add(Entry entry, long nowNanos) {
         remove(entry);
-        discarded.put(entry.key(), new Discarded(entry, nowNanos + KEPT_NANOS));
+        discarded.put(entry.key(), new Discarded(entry, nowNanos + RETENTION_NANOS));
         bytes += entry.bytes();
     }
 
@@ -50,7 +50,7 @@ final class DiscardedEntries {
     void trim(long nowNanos, long bytesMax) {
         for (Iterator<Discarded> oldestFirst = discarded.values().iterator(); oldestFirst.hasNext(); ) {
             Discarded oldest = oldestFirst.next();
-            if (oldest.endNanos() > nowNanos && bytes <= bytesMax) {
+            if (oldest.expiryNanos() > nowNanos && bytes <= bytesMax) {
                 return;
             }
             oldestFirst.remove();

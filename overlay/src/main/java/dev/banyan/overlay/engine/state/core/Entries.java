@@ -21,7 +21,7 @@ final class Entries {
     private static final int OWNER_TAG_MASK = 0xff;
 
     private static final int INITIAL_CAPACITY = 16;
-    private static final int FREE = 0;
+    private static final int FREE_SLOT_HASH = 0;
 
     private final long[] digests = new long[BUCKETS];
     /** The capacity is a power of two, and the load factor at most 3/4. */
@@ -36,7 +36,7 @@ final class Entries {
         return (int) (Digest.mix(owner.hashCode()) >>> (Long.SIZE - 8));
     }
 
-    /** The result is never {@link #FREE}. {@link String#hashCode} is cached, and the same in every process. */
+    /** The result is never {@link #FREE_SLOT_HASH}. {@link String#hashCode} is cached, and the same in every process. */
     private static int hash(String owner, String table) {
         int within = (int) Digest.mix(31L * owner.hashCode() + table.hashCode()) & WITHIN_BUCKET_MASK;
         return bucketOf(owner) << BUCKET_SHIFT | (within & ~OWNER_TAG_MASK) | tagOf(owner);
@@ -82,7 +82,7 @@ final class Entries {
     /** Returns the entry's slot, or the free slot at which probing has ended. */
     private int findSlot(int hash, String owner, String table) {
         int slot = homeSlot(hash);
-        while (hashes[slot] != FREE && !(hashes[slot] == hash && hasKey(slots[slot], owner, table))) {
+        while (hashes[slot] != FREE_SLOT_HASH && !(hashes[slot] == hash && hasKey(slots[slot], owner, table))) {
             slot = nextSlot(slot);
         }
         return slot;
@@ -108,9 +108,9 @@ final class Entries {
     void put(Entry entry) {
         int hash = hash(entry.owner(), entry.table());
         int slot = findSlot(hash, entry.owner(), entry.table());
-        Entry before = slots[slot];
-        if (before != null) {
-            updateDigestAndSize(before, -1);
+        Entry previous = slots[slot];
+        if (previous != null) {
+            updateDigestAndSize(previous, -1);
         } else if (++count > hashes.length / 4 * 3) {
             grow();
             slot = findSlot(hash, entry.owner(), entry.table());
@@ -133,39 +133,39 @@ final class Entries {
 
     private void grow() {
         int[] formerHashes = hashes;
-        @Nullable Entry[] former = slots;
-        hashes = new int[2 * former.length];
-        slots = new Entry[2 * former.length];
-        for (int i = 0; i < former.length; i++) {
-            if (formerHashes[i] != FREE) {
+        @Nullable Entry[] formerSlots = slots;
+        hashes = new int[2 * formerSlots.length];
+        slots = new Entry[2 * formerSlots.length];
+        for (int i = 0; i < formerSlots.length; i++) {
+            if (formerHashes[i] != FREE_SLOT_HASH) {
                 int slot = homeSlot(formerHashes[i]);
-                while (hashes[slot] != FREE) {
+                while (hashes[slot] != FREE_SLOT_HASH) {
                     slot = nextSlot(slot);
                 }
                 hashes[slot] = formerHashes[i];
-                slots[slot] = former[i];
+                slots[slot] = formerSlots[i];
             }
         }
     }
 
     void remove(Entry entry) {
-        int free = findSlot(hash(entry.owner(), entry.table()), entry.owner(), entry.table());
-        Entry held = slots[free];
+        int gap = findSlot(hash(entry.owner(), entry.table()), entry.owner(), entry.table());
+        Entry held = slots[gap];
         if (held == null) {
             return;
         }
         updateDigestAndSize(held, -1);
         count--;
         // Backward-shift deletion: a later entry moves into the gap, unless the gap precedes that entry's home slot.
-        for (int next = nextSlot(free); hashes[next] != FREE; next = nextSlot(next)) {
-            if (distance(homeSlot(hashes[next]), next) >= distance(free, next)) {
-                hashes[free] = hashes[next];
-                slots[free] = slots[next];
-                free = next;
+        for (int next = nextSlot(gap); hashes[next] != FREE_SLOT_HASH; next = nextSlot(next)) {
+            if (distance(homeSlot(hashes[next]), next) >= distance(gap, next)) {
+                hashes[gap] = hashes[next];
+                slots[gap] = slots[next];
+                gap = next;
             }
         }
-        hashes[free] = FREE;
-        slots[free] = null;
+        hashes[gap] = FREE_SLOT_HASH;
+        slots[gap] = null;
     }
 
     List<Entry> ofOwner(String owner) {
@@ -205,7 +205,7 @@ final class Entries {
         int slot = first;
         for (int seen = 0; seen < hashes.length; seen++) {
             int hash = hashes[slot];
-            if (hash == FREE) {
+            if (hash == FREE_SLOT_HASH) {
                 if (seen >= last - first) {
                     return;
                 }

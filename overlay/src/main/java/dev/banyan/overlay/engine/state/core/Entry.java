@@ -59,8 +59,8 @@ public record Entry(
         return life != other.life ? life > other.life : number > other.number;
     }
 
-    Entry withSeal(Seal other) {
-        return new Entry(owner, table, life, number, writtenMillis, value, Optional.of(other));
+    Entry withSeal(Seal newSeal) {
+        return new Entry(owner, table, life, number, writtenMillis, value, Optional.of(newSeal));
     }
 
     /** Whether both entries have the same version, and only this one is signed. */

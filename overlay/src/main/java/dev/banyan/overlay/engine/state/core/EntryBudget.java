@@ -28,8 +28,8 @@ final class EntryBudget {
 
     /** @param before the version that {@code entry} would replace, if any */
     boolean hasRoomFor(Entry entry, @Nullable Entry before) {
-        long more = (long) entry.bytes() - (before == null ? 0 : before.bytes());
-        return more <= 0 || more <= freeBytes();
+        long additionalBytes = (long) entry.bytes() - (before == null ? 0 : before.bytes());
+        return additionalBytes <= 0 || additionalBytes <= freeBytes();
     }
 
     long freeBytes() {

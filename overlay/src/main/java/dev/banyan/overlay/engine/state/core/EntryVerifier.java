@@ -48,11 +48,11 @@ final class EntryVerifier {
             signatures.rejected(presence.owner(), "its departure is announced with an impossible version");
             return Optional.empty();
         }
-        boolean isAmbiguous = !presence.equals(presence.canonical(presence.stamp()));
-        return Optional.of(isAmbiguous ? presence.canonical(presence.stamp() + 1) : presence);
+        boolean isNonCanonical = !presence.equals(presence.canonical(presence.stamp()));
+        return Optional.of(isNonCanonical ? presence.canonical(presence.stamp() + 1) : presence);
     }
 
-    void received(long nowNanos, List<Entry> sent, Neighbour from) {
+    void enqueue(long nowNanos, List<Entry> sent, Neighbour from) {
         long nowMillis = signatures.nowMillis();
         for (Entry abbreviated : sent) {
             if (abbreviated.seal().filter(Seal::isOversized).isPresent()) {
@@ -131,8 +131,8 @@ final class EntryVerifier {
     /** Deduplicates the entry's certificate chain among its owner's entries; empty if the owner has too many. */
     private Optional<Entry> withSharedChain(Entry entry) {
         Seal seal = entry.seal().orElseThrow();
-        Entry member = replica.entries.get(entry.owner(), StateCore.MEMBER_TABLE);
-        List<Value> chains = member == null ? List.of() : chainsOf(List.of(member));
+        Entry memberTableEntry = replica.entries.get(entry.owner(), StateCore.MEMBER_TABLE);
+        List<Value> chains = memberTableEntry == null ? List.of() : chainsOf(List.of(memberTableEntry));
         if (!chains.contains(seal.certificates())) {
             chains = chainsOf(replica.entries.ofOwner(entry.owner()));
         }

@@ -21,7 +21,7 @@ final class Floors {
     private static final Optional<Value> PLACEHOLDER_VALUE = Optional.of(new Value(new byte[0]));
 
     /** By lower-cased owner, oldest first. One certificate covers a name in any case, so all share one limit. */
-    private final LinkedHashMap<String, LinkedHashMap<Key, Entry>> owners = new LinkedHashMap<>();
+    private final LinkedHashMap<String, LinkedHashMap<Key, Entry>> floorsByOwner = new LinkedHashMap<>();
 
     private int count;
 
@@ -36,23 +36,24 @@ final class Floors {
                 : new Entry(
                         entry.owner(), entry.table(), entry.life(), entry.number(), 0, PLACEHOLDER_VALUE, entry.seal());
         remove(entry);
-        Map<Key, Entry> tables = owners.computeIfAbsent(normalizedOwnerOf(entry), _ -> new LinkedHashMap<>());
-        tables.put(entry.key(), floor);
+        Map<Key, Entry> ownerFloors =
+                floorsByOwner.computeIfAbsent(normalizedOwnerOf(entry), _ -> new LinkedHashMap<>());
+        ownerFloors.put(entry.key(), floor);
         count++;
-        if (tables.size() > PER_OWNER_MAX) {
-            remove(tables.values().iterator().next());
+        if (ownerFloors.size() > PER_OWNER_MAX) {
+            remove(ownerFloors.values().iterator().next());
         } else if (count > TOTAL_MAX) {
-            remove(owners.values().iterator().next().values().iterator().next());
+            remove(floorsByOwner.values().iterator().next().values().iterator().next());
         }
     }
 
     /** Drops the floor that has the key of {@code entry}, if there is one. */
     void remove(Entry entry) {
-        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(normalizedOwnerOf(entry));
-        if (tables != null && tables.remove(entry.key()) != null) {
+        Map<Key, Entry> ownerFloors = floorsByOwner.isEmpty() ? null : floorsByOwner.get(normalizedOwnerOf(entry));
+        if (ownerFloors != null && ownerFloors.remove(entry.key()) != null) {
             count--;
-            if (tables.isEmpty()) {
-                owners.remove(normalizedOwnerOf(entry));
+            if (ownerFloors.isEmpty()) {
+                floorsByOwner.remove(normalizedOwnerOf(entry));
             }
         }
     }
@@ -60,18 +61,18 @@ final class Floors {
     /** The floor that is newer than {@code entry}; null if there is none. */
     @Nullable
     Entry newerThan(Entry entry) {
-        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(normalizedOwnerOf(entry));
-        Entry floor = tables == null ? null : tables.get(entry.key());
+        Map<Key, Entry> ownerFloors = floorsByOwner.isEmpty() ? null : floorsByOwner.get(normalizedOwnerOf(entry));
+        Entry floor = ownerFloors == null ? null : ownerFloors.get(entry.key());
         return floor != null && floor.isNewerThan(entry) ? floor : null;
     }
 
     void forEach(Consumer<Entry> visitor) {
-        owners.values().forEach(tables -> tables.values().forEach(visitor));
+        floorsByOwner.values().forEach(ownerFloors -> ownerFloors.values().forEach(visitor));
     }
 
     void removeIf(Predicate<Entry> filter) {
-        owners.values().stream()
-                .flatMap(tables -> tables.values().stream())
+        floorsByOwner.values().stream()
+                .flatMap(ownerFloors -> ownerFloors.values().stream())
                 .filter(filter)
                 .toList()
                 .forEach(this::remove);

@@ -10,11 +10,11 @@ final class Neighbour {
     /** The keys to send, oldest first. A key that changes often is queued once, so it delays no other key. */
     LinkedHashSet<Key> keysToSend = new LinkedHashSet<>();
 
-    long pausedUntilNanos;
+    long earliestSendNanos;
     /** The number of sent batches whose acknowledgement ({@link StateMessage.Taken}) has not arrived. */
     int unacknowledgedBatches;
     /** Whether the bucket digests have been sent in the current round of anti-entropy; see {@link Reconciler}. */
-    boolean sentBuckets;
+    boolean hasSentBucketDigests;
     /** The buckets that were not empty according to those digests. */
     final BitSet bucketsSentAsNonEmpty = new BitSet();
 
@@ -29,6 +29,6 @@ final class Neighbour {
     Neighbour(int link, boolean isParent, long nowNanos) {
         this.link = link;
         this.isParent = isParent;
-        this.pausedUntilNanos = nowNanos;
+        this.earliestSendNanos = nowNanos;
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnEntries {
     private final String self;
     private final Replica replica;
-    private final MemberTableListener memberTable;
+    private final MemberTableListener memberTableListener;
     private final @Nullable StateSignatures signatures;
     /** The tables whose entries have not been signed yet, oldest first. */
     private final Set<String> unsignedTables = new LinkedHashSet<>();
@@ -21,22 +21,26 @@ final class OwnEntries {
     private long life;
     private long lastNumber;
 
-    OwnEntries(NodeId self, Replica replica, MemberTableListener memberTable, @Nullable StateSignatures signatures) {
+    OwnEntries(
+            NodeId self,
+            Replica replica,
+            MemberTableListener memberTableListener,
+            @Nullable StateSignatures signatures) {
         this.self = self.name();
         this.life = self.incarnation();
         this.replica = replica;
-        this.memberTable = memberTable;
+        this.memberTableListener = memberTableListener;
         this.signatures = signatures;
     }
 
     /** Writes or removes a value, or returns why not. The memory limit does not apply to the member table. */
     Optional<String> put(long nowNanos, String table, long writtenMillis, Optional<Value> value) {
-        Entry before = replica.entries.get(self, table);
-        if (value.isEmpty() && (before == null || before.value().isEmpty())) {
+        Entry previous = replica.entries.get(self, table);
+        if (value.isEmpty() && (previous == null || previous.value().isEmpty())) {
             return Optional.empty();
         }
         Entry entry = newEntry(table, writtenMillis, value);
-        if (!entry.isOfMemberTable() && !replica.valueBudget.hasRoomFor(entry, before)) {
+        if (!entry.isOfMemberTable() && !replica.valueBudget.hasRoomFor(entry, previous)) {
             return Optional.of("the group's values use " + replica.entries.valueBytes()
                     + " bytes on this node; the limit is " + replica.valueBudget.limitBytes + " (banyan.state.memory)");
         }
@@ -82,7 +86,7 @@ final class OwnEntries {
             return;
         }
         if (former.isOfMemberTable()) {
-            memberTable.overwritten(former);
+            memberTableListener.overwritten(former);
         }
         life = Math.max(life, former.life() + 1);
         lastNumber = Math.max(lastNumber, former.number());

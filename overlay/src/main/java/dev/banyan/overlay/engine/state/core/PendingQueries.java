@@ -30,10 +30,10 @@ final class PendingQueries {
         final long deadlineNanos;
         final TreeSet<String> missing;
         final TreeSet<String> answered = new TreeSet<>();
-        int waves = 1;
+        int waveCount = 1;
         long waveStartNanos;
         long retryNanos;
-        boolean waveOver;
+        boolean hasAnyWaveEnded;
 
         PendingQuery(StateMessage.Asked question, Collection<String> members, long nowNanos) {
             this.question = question;
@@ -52,12 +52,12 @@ final class PendingQueries {
         }
 
         boolean isOver(long nowNanos) {
-            return nowNanos >= deadlineNanos || (waveOver && missing.isEmpty());
+            return nowNanos >= deadlineNanos || (hasAnyWaveEnded && missing.isEmpty());
         }
     }
 
     private final StateActions actions;
-    private final LinkedHashMap<Long, PendingQuery> open = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, PendingQuery> queriesById = new LinkedHashMap<>();
 
     PendingQueries(StateActions actions) {
         this.actions = actions;
@@ -65,22 +65,22 @@ final class PendingQueries {
 
     /** @param members the members that are expected to respond; others may respond too */
     void begin(long nowNanos, StateMessage.Asked question, Collection<String> members) {
-        open.put(question.id(), new PendingQuery(question, members, nowNanos));
+        queriesById.put(question.id(), new PendingQuery(question, members, nowNanos));
     }
 
     /** Accepts responses. Signed responses are verified first, so that a member whose response was forged is asked again. */
     void responsesReceived(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        PendingQuery query = open.get(id);
+        PendingQuery query = queriesById.get(id);
         if (query != null && query.question.wantsSignatures()) {
             actions.verifyResponses(id, answers, waveOver);
         } else {
-            answers(nowNanos, id, answers, waveOver);
+            acceptResponses(nowNanos, id, answers, waveOver);
         }
     }
 
     /** Records and delivers responses that need no further verification. {@code waveOver} marks the last responses to a wave. */
-    void answers(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        PendingQuery query = open.get(id);
+    void acceptResponses(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        PendingQuery query = queriesById.get(id);
         if (query == null) {
             return;
         }
@@ -92,19 +92,20 @@ final class PendingQueries {
             }
         }
         if (waveOver) {
-            query.waveOver = true;
-            long pauseNanos = Math.max(Backoff.doubled(PAUSE_NANOS, query.waves - 1), nowNanos - query.waveStartNanos);
+            query.hasAnyWaveEnded = true;
+            long pauseNanos =
+                    Math.max(Backoff.doubled(PAUSE_NANOS, query.waveCount - 1), nowNanos - query.waveStartNanos);
             query.retryNanos = Math.min(query.retryNanos, nowNanos + pauseNanos);
         } else if (!fresh.isEmpty()) {
             query.retryNanos = Math.max(query.retryNanos, nowNanos + PROGRESS_NANOS);
         }
-        report(query, fresh, nowNanos);
+        reportAndRemoveIfOver(query, fresh, nowNanos);
     }
 
-    private void report(PendingQuery query, List<StateMessage.Answer> fresh, long nowNanos) {
+    private void reportAndRemoveIfOver(PendingQuery query, List<StateMessage.Answer> fresh, long nowNanos) {
         boolean over = query.isOver(nowNanos);
         if (over) {
-            open.remove(query.question.id());
+            queriesById.remove(query.question.id());
         }
         if (over || !fresh.isEmpty()) {
             actions.responsesReceived(query.question.id(), fresh, over);
@@ -113,16 +114,17 @@ final class PendingQueries {
 
     /** Ends the queries that are complete or have timed out, and returns the waves that are due. */
     List<StateMessage.Asked> takeRetries(long nowNanos) {
-        List<StateMessage.Asked> again = new ArrayList<>();
-        for (PendingQuery query : List.copyOf(open.values())) {
-            report(query, List.of(), nowNanos);
+        List<StateMessage.Asked> retries = new ArrayList<>();
+        for (PendingQuery query : List.copyOf(queriesById.values())) {
+            reportAndRemoveIfOver(query, List.of(), nowNanos);
             if (!query.isOver(nowNanos) && query.nextWakeNanos() <= nowNanos) {
-                again.add(query.question.laterWave(query.waves++, remainingMillis(query, nowNanos), recipients(query)));
+                retries.add(query.question.laterWave(
+                        query.waveCount++, remainingMillis(query, nowNanos), recipients(query)));
                 query.waveStartNanos = nowNanos;
                 query.retryNanos = query.halfwayToDeadline(nowNanos);
             }
         }
-        return again;
+        return retries;
     }
 
     private static long remainingMillis(PendingQuery query, long nowNanos) {
@@ -135,7 +137,7 @@ final class PendingQueries {
     }
 
     long nextWakeNanos() {
-        return open.values().stream()
+        return queriesById.values().stream()
                 .mapToLong(PendingQuery::nextWakeNanos)
                 .min()
                 .orElse(TreeProtocol.NEVER);

@@ -122,10 +122,10 @@ final class Presences {
         if (period == null || period.forgotten) {
             return presence;
         }
-        long restMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(period.endNanos - nowNanos));
-        return presence.graceMillis() - restMillis <= GRACE_TOLERANCE_MILLIS
+        long remainingMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(period.endNanos - nowNanos));
+        return presence.graceMillis() - remainingMillis <= GRACE_TOLERANCE_MILLIS
                 ? presence
-                : presence.withGrace(restMillis);
+                : presence.withGrace(remainingMillis);
     }
 
     void forEachUnforgotten(int bucketIndex, Consumer<Presence> visitor) {
@@ -172,10 +172,10 @@ final class Presences {
         period.presences.add(bucket.presences[index]);
         bucket.periods[index] = period;
         forgottenCount++;
-        dropForgotten(nowNanos);
+        pruneForgotten(nowNanos);
     }
 
-    private void dropForgotten(long nowNanos) {
+    private void pruneForgotten(long nowNanos) {
         while (!forgotten.isEmpty() && (forgottenCount > FORGOTTEN_MAX || forgotten.element().endNanos < nowNanos)) {
             Period oldest = forgotten.element();
             String owner = oldest.presences.remove().owner();
@@ -194,7 +194,7 @@ final class Presences {
     /** Forgets the next owner whose grace time is over, and returns its void presence; null if there is none. */
     @Nullable
     Presence pollExpired(long nowNanos) {
-        dropForgotten(nowNanos);
+        pruneForgotten(nowNanos);
         while (nextWakeNanos() <= nowNanos) {
             Map.Entry<Long, Period> first = gracePeriods.firstEntry();
             Period grace = first.getValue();
@@ -205,9 +205,9 @@ final class Presences {
             Bucket bucket = buckets[Entries.bucketOf(owner)];
             int index = bucket == null ? -1 : bucket.indexOf(owner);
             if (bucket != null && index >= 0 && grace.equals(bucket.periods[index])) {
-                Presence over = bucket.presences[index].afterGrace();
+                Presence expired = bucket.presences[index].afterGrace();
                 forget(bucket, index, nowNanos);
-                return over;
+                return expired;
             }
         }
         return null;

@@ -68,19 +68,19 @@ public final class QueryRouter {
 
     private final String self;
     private final Collection<Neighbour> neighbours;
-    private final int messageBytes;
+    private final int messageBytesMax;
     private final StateActions actions;
     private final PendingQueries ownQueries;
     private final LinkedHashMap<WaveId, OpenWave> openWaves = new LinkedHashMap<>();
     /** By query ID. Also detects a wave that arrives twice, because a tree can have a transient cycle. */
-    private final LinkedHashMap<Long, SeenQuery> seen = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, SeenQuery> seenQueries = new LinkedHashMap<>();
 
     private final LinkedHashSet<Long> ended = new LinkedHashSet<>();
 
-    QueryRouter(String self, Collection<Neighbour> neighbours, int messageBytes, StateActions actions) {
+    QueryRouter(String self, Collection<Neighbour> neighbours, int messageBytesMax, StateActions actions) {
         this.self = self;
         this.neighbours = neighbours;
-        this.messageBytes = messageBytes;
+        this.messageBytesMax = messageBytesMax;
         this.actions = actions;
         this.ownQueries = new PendingQueries(actions);
     }
@@ -99,47 +99,47 @@ public final class QueryRouter {
     void route(long nowNanos, StateMessage.Asked question, @Nullable Neighbour upstream) {
         WaveId wave = new WaveId(question.id(), question.wave());
         long endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.max(0, question.atMostMillis()));
-        SeenQuery known = seen(question.id(), nowNanos, endNanos);
-        if (known == null || question.wave() <= known.lastWave || openWaves.size() >= OPEN_WAVES_MAX) {
+        SeenQuery query = findOrAddQuery(question.id(), nowNanos, endNanos);
+        if (query == null || question.wave() <= query.lastWave || openWaves.size() >= OPEN_WAVES_MAX) {
             forward(nowNanos, wave, upstream, List.of(), true);
             return;
         }
-        known.lastWave = question.wave();
-        OpenWave state = new OpenWave(wave, upstream, endNanos);
-        openWaves.put(wave, state);
-        long left = question.atMostMillis() - HOP_MILLIS;
+        query.lastWave = question.wave();
+        OpenWave openWave = new OpenWave(wave, upstream, endNanos);
+        openWaves.put(wave, openWave);
+        long remainingMillis = question.atMostMillis() - HOP_MILLIS;
         boolean toRoot = question.topic().startsWith(StateMessage.Asked.TO_ROOT_PREFIX);
         for (Neighbour neighbour : neighbours) {
-            if (neighbour != upstream && left > 0 && (neighbour.isParent || !toRoot)) {
-                state.awaitedLinks.add(neighbour.link);
-                actions.send(neighbour.link, question.withTimeout(left));
+            if (neighbour != upstream && remainingMillis > 0 && (neighbour.isParent || !toRoot)) {
+                openWave.awaitedLinks.add(neighbour.link);
+                actions.send(neighbour.link, question.withTimeout(remainingMillis));
             }
         }
         if (question.to().isEmpty() || question.to().contains(self)) {
-            requestOwnResponse(state, known, question);
+            requestOwnResponse(openWave, query, question);
         }
-        forwardIfDue(state, nowNanos);
+        forwardIfDue(openWave, nowNanos);
     }
 
     /** Returns the state of a query, creating it if necessary; null if the query has ended. Also evicts old queries. */
-    private @Nullable SeenQuery seen(long id, long nowNanos, long endNanos) {
-        seen.entrySet().removeIf(former -> {
-            boolean isOver = nowNanos - former.getValue().endNanos > RESPONSE_RETENTION_NANOS;
+    private @Nullable SeenQuery findOrAddQuery(long id, long nowNanos, long endNanos) {
+        seenQueries.entrySet().removeIf(entry -> {
+            boolean isOver = nowNanos - entry.getValue().endNanos > RESPONSE_RETENTION_NANOS;
             if (isOver) {
-                rememberEnded(former.getKey());
+                rememberEnded(entry.getKey());
             }
             return isOver;
         });
         if (ended.contains(id)) {
             return null;
         }
-        SeenQuery known = seen.computeIfAbsent(id, _ -> new SeenQuery(endNanos));
-        if (seen.size() > SEEN_MAX) {
-            long oldest = seen.keySet().iterator().next();
-            seen.remove(oldest);
+        SeenQuery query = seenQueries.computeIfAbsent(id, _ -> new SeenQuery(endNanos));
+        if (seenQueries.size() > SEEN_MAX) {
+            long oldest = seenQueries.keySet().iterator().next();
+            seenQueries.remove(oldest);
             rememberEnded(oldest);
         }
-        return known;
+        return query;
     }
 
     private void rememberEnded(long id) {
@@ -149,89 +149,94 @@ public final class QueryRouter {
         }
     }
 
-    private void requestOwnResponse(OpenWave state, SeenQuery known, StateMessage.Asked question) {
-        if (known.answer != null) {
-            state.gathered.add(known.answer);
+    private void requestOwnResponse(OpenWave openWave, SeenQuery query, StateMessage.Asked question) {
+        if (query.answer != null) {
+            openWave.gathered.add(query.answer);
             return;
         }
-        state.awaitsOwnResponse = true;
-        if (!known.ownResponseRequested) {
-            known.ownResponseRequested = true;
+        openWave.awaitsOwnResponse = true;
+        if (!query.ownResponseRequested) {
+            query.ownResponseRequested = true;
             actions.queryReceived(question);
         }
     }
 
     /** Accepts this node's response to {@link StateActions#queryReceived}: a value, a failure, or neither if there is no responder. */
     public void submitOwnResponse(long nowNanos, long id, Optional<Value> value, Optional<String> failure) {
-        SeenQuery known = seen.get(id);
-        if (known == null || known.answer != null) {
+        SeenQuery query = seenQueries.get(id);
+        if (query == null || query.answer != null) {
             return;
         }
         StateMessage.Answer answer = new StateMessage.Answer(self, value, failure);
-        known.answer = answer;
-        for (OpenWave state : List.copyOf(openWaves.values())) {
-            if (state.wave.id() == id && state.awaitsOwnResponse) {
-                state.awaitsOwnResponse = false;
-                state.gathered.add(answer);
-                forwardIfDue(state, nowNanos);
+        query.answer = answer;
+        for (OpenWave openWave : List.copyOf(openWaves.values())) {
+            if (openWave.wave.id() == id && openWave.awaitsOwnResponse) {
+                openWave.awaitsOwnResponse = false;
+                openWave.gathered.add(answer);
+                forwardIfDue(openWave, nowNanos);
             }
         }
     }
 
     void responsesReceived(long nowNanos, int link, StateMessage.Answers message) {
-        OpenWave state = openWaves.get(new WaveId(message.id(), message.wave()));
-        if (state != null && state.awaitedLinks.contains(link)) {
+        OpenWave openWave = openWaves.get(new WaveId(message.id(), message.wave()));
+        if (openWave != null && openWave.awaitedLinks.contains(link)) {
             // This node's own response never arrives over a link, and is accepted unsigned, so drop forgeries of it
             // here.
             message.answers().stream()
-                    .filter(answer -> state.upstream != null || !answer.member().equals(self))
-                    .forEach(state.gathered::add);
+                    .filter(answer ->
+                            openWave.upstream != null || !answer.member().equals(self))
+                    .forEach(openWave.gathered::add);
             if (message.last()) {
-                state.awaitedLinks.remove(link);
+                openWave.awaitedLinks.remove(link);
             }
-            forwardIfDue(state, nowNanos);
+            forwardIfDue(openWave, nowNanos);
         }
     }
 
     /** Accepts the result of {@link StateActions#verifyResponses}: the authentic responses. */
     public void verified(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        ownQueries.answers(nowNanos, id, answers, waveOver);
+        ownQueries.acceptResponses(nowNanos, id, answers, waveOver);
     }
 
     void linkClosed(long nowNanos, int link) {
-        for (OpenWave state : List.copyOf(openWaves.values())) {
-            if (state.upstream != null && state.upstream.link == link) {
-                openWaves.remove(state.wave);
-            } else if (state.awaitedLinks.remove(link)) {
-                forwardIfDue(state, nowNanos);
+        for (OpenWave openWave : List.copyOf(openWaves.values())) {
+            if (openWave.upstream != null && openWave.upstream.link == link) {
+                openWaves.remove(openWave.wave);
+            } else if (openWave.awaitedLinks.remove(link)) {
+                forwardIfDue(openWave, nowNanos);
             }
         }
     }
 
     void tick(long nowNanos) {
-        List.copyOf(openWaves.values()).forEach(state -> forwardIfDue(state, nowNanos));
+        List.copyOf(openWaves.values()).forEach(openWave -> forwardIfDue(openWave, nowNanos));
         ownQueries.takeRetries(nowNanos).forEach(question -> route(nowNanos, question, null));
     }
 
     long nextWakeNanos() {
         long next = ownQueries.nextWakeNanos();
-        for (OpenWave state : openWaves.values()) {
+        for (OpenWave openWave : openWaves.values()) {
             next = Math.min(
-                    next, state.gathered.isEmpty() ? state.endNanos : Math.min(state.endNanos, state.nextForwardNanos));
+                    next,
+                    openWave.gathered.isEmpty()
+                            ? openWave.endNanos
+                            : Math.min(openWave.endNanos, openWave.nextForwardNanos));
         }
         return next;
     }
 
-    private void forwardIfDue(OpenWave state, long nowNanos) {
-        boolean last = (!state.awaitsOwnResponse && state.awaitedLinks.isEmpty()) || nowNanos >= state.endNanos;
+    private void forwardIfDue(OpenWave openWave, long nowNanos) {
+        boolean last =
+                (!openWave.awaitsOwnResponse && openWave.awaitedLinks.isEmpty()) || nowNanos >= openWave.endNanos;
         if (last) {
-            openWaves.remove(state.wave);
+            openWaves.remove(openWave.wave);
         }
-        if (last || (!state.gathered.isEmpty() && nowNanos >= state.nextForwardNanos)) {
-            state.nextForwardNanos = nowNanos + FORWARD_INTERVAL_NANOS;
-            List<StateMessage.Answer> gathered = List.copyOf(state.gathered);
-            state.gathered.clear();
-            forward(nowNanos, state.wave, state.upstream, gathered, last);
+        if (last || (!openWave.gathered.isEmpty() && nowNanos >= openWave.nextForwardNanos)) {
+            openWave.nextForwardNanos = nowNanos + FORWARD_INTERVAL_NANOS;
+            List<StateMessage.Answer> gathered = List.copyOf(openWave.gathered);
+            openWave.gathered.clear();
+            forward(nowNanos, openWave.wave, openWave.upstream, gathered, last);
         }
     }
 
@@ -249,7 +254,7 @@ public final class QueryRouter {
         int bytes = 0;
         for (StateMessage.Answer answer : gathered) {
             int more = answer.wireBytes();
-            if (!batch.isEmpty() && bytes + more > messageBytes) {
+            if (!batch.isEmpty() && bytes + more > messageBytesMax) {
                 actions.send(upstream.link, new StateMessage.Answers(wave.id(), wave.number(), batch, false));
                 batch.clear();
                 bytes = 0;

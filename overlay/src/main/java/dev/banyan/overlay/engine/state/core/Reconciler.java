@@ -57,7 +57,7 @@ final class Reconciler {
     }
 
     void startComparison(Neighbour neighbour) {
-        neighbour.sentBuckets = false;
+        neighbour.hasSentBucketDigests = false;
         long digest = replica.entries.digest();
         if (digest != 0) {
             actions.send(neighbour.link, new StateMessage.Whole(digest));
@@ -65,15 +65,15 @@ final class Reconciler {
     }
 
     void received(Neighbour sender, StateMessage.Whole message) {
-        sender.sentBuckets = false;
+        sender.hasSentBucketDigests = false;
         if (message.digest() != replica.entries.digest()) {
             sendBuckets(sender);
         }
     }
 
     private void sendBuckets(Neighbour neighbour) {
-        if (!neighbour.sentBuckets) {
-            neighbour.sentBuckets = true;
+        if (!neighbour.hasSentBucketDigests) {
+            neighbour.hasSentBucketDigests = true;
             List<Long> digests = new ArrayList<>(Entries.BUCKETS);
             for (int bucket = 0; bucket < Entries.BUCKETS; bucket++) {
                 digests.add(replica.entries.digest(bucket));

@@ -27,7 +27,7 @@ final class Replica {
     private final String self;
     private final boolean hasCertificates;
     private final StateActions actions;
-    private final MemberTableListener memberTable;
+    private final MemberTableListener memberTableListener;
     private final Collection<Neighbour> neighbours;
     private final DepartureDetector detector;
 
@@ -36,14 +36,14 @@ final class Replica {
             long valueBytesMax,
             boolean hasCertificates,
             StateActions actions,
-            MemberTableListener memberTable,
+            MemberTableListener memberTableListener,
             Collection<Neighbour> neighbours,
             DepartureDetector detector) {
         this.self = self;
         this.valueBudget = new EntryBudget(valueBytesMax, entries::valueBytes);
         this.hasCertificates = hasCertificates;
         this.actions = actions;
-        this.memberTable = memberTable;
+        this.memberTableListener = memberTableListener;
         this.neighbours = neighbours;
         this.detector = detector;
     }
@@ -121,7 +121,7 @@ final class Replica {
         boolean alive = isAlive(entry);
         actions.valueChanged(entry, alive);
         if (entry.isOfMemberTable()) {
-            memberTable.changed(entry, alive);
+            memberTableListener.changed(entry, alive);
         }
     }
 
@@ -140,7 +140,7 @@ final class Replica {
         }
         actions.valueForgotten(entry);
         if (entry.isOfMemberTable()) {
-            memberTable.forgotten(entry);
+            memberTableListener.forgotten(entry);
         } else {
             discarded.add(entry, nowNanos);
         }
@@ -154,17 +154,21 @@ final class Replica {
     /** Drops the entries whose grace period has ended, and the tombstones that have expired. */
     @SuppressWarnings("ReferenceEquality") // an equal but newer object must not match
     void expire(long nowNanos, Consumer<Entry> ownTombstoneExpired) {
-        for (Presence over = presences.pollExpired(nowNanos); over != null; over = presences.pollExpired(nowNanos)) {
-            entries.toggleDigest(over);
-            forgetVoid(nowNanos, over);
+        for (Presence expired = presences.pollExpired(nowNanos);
+                expired != null;
+                expired = presences.pollExpired(nowNanos)) {
+            entries.toggleDigest(expired);
+            forgetVoid(nowNanos, expired);
         }
-        for (Entry old = tombstones.pollExpired(nowNanos); old != null; old = tombstones.pollExpired(nowNanos)) {
-            if (entries.get(old.owner(), old.table()) == old) {
-                entries.remove(old);
-                if (old.owner().equals(self)) {
-                    ownTombstoneExpired.accept(old);
+        for (Entry tombstone = tombstones.pollExpired(nowNanos);
+                tombstone != null;
+                tombstone = tombstones.pollExpired(nowNanos)) {
+            if (entries.get(tombstone.owner(), tombstone.table()) == tombstone) {
+                entries.remove(tombstone);
+                if (tombstone.owner().equals(self)) {
+                    ownTombstoneExpired.accept(tombstone);
                 } else if (hasCertificates) {
-                    floors.add(old);
+                    floors.add(tombstone);
                 }
             }
         }

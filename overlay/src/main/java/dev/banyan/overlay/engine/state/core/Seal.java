@@ -11,11 +11,11 @@ public record Seal(Value certificates, Value digests, Value signature) {
 
     private static final int CERTIFICATES_BYTES_MAX = 16 << 10;
     /** Allows for an RSA key of 8,192 bits. */
-    private static final int OTHER_BYTES_MAX = 32 * ENTRIES_MAX + 1024;
+    private static final int DIGESTS_AND_SIGNATURE_BYTES_MAX = 32 * ENTRIES_MAX + 1024;
 
     boolean isOversized() {
         return certificates.bytes().length > CERTIFICATES_BYTES_MAX
-                || digests.bytes().length + signature.bytes().length > OTHER_BYTES_MAX;
+                || digests.bytes().length + signature.bytes().length > DIGESTS_AND_SIGNATURE_BYTES_MAX;
     }
 
     int bytes() {

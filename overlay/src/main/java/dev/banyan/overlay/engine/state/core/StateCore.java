@@ -22,32 +22,35 @@ public final class StateCore {
     private final TreeMap<Integer, Neighbour> neighbours = new TreeMap<>();
     private final DepartureDetector detector = new DepartureDetector();
     private final Replica replica;
-    private final OwnEntries own;
+    private final OwnEntries ownEntries;
     private final UpdateSender sender;
     private final Reconciler reconciler;
     private final Departures departures;
     private final UpdateReceiver receiver;
     private final QueryRouter queries;
 
-    public StateCore(NodeId self, StateSettings settings, StateActions actions, MemberTableListener memberTable) {
+    public StateCore(
+            NodeId self, StateSettings settings, StateActions actions, MemberTableListener memberTableListener) {
         String name = self.name();
         StateSignatures signatures = actions.signatures().orElse(null);
         boolean signs = signatures != null;
-        Collection<Neighbour> all = neighbours.values();
+        Collection<Neighbour> allNeighbours = neighbours.values();
         // Fill only half of a message, because the encoded sizes of keys are only estimated.
         int batchBytes = settings.messageBytesMax() / 2;
-        this.replica = new Replica(name, settings.totalBytesMax(), signs, actions, memberTable, all, detector);
-        this.own = new OwnEntries(self, replica, memberTable, signatures);
-        this.sender = new UpdateSender(replica, own, all, batchBytes, actions);
-        this.reconciler = new Reconciler(replica, sender, all, batchBytes, actions);
-        this.departures = new Departures(self, settings.grace().toMillis(), signs, replica, own, reconciler, detector);
-        this.receiver = new UpdateReceiver(name, replica, own, departures, reconciler, actions, signatures);
-        this.queries = new QueryRouter(name, all, batchBytes, actions);
+        this.replica = new Replica(
+                name, settings.totalBytesMax(), signs, actions, memberTableListener, allNeighbours, detector);
+        this.ownEntries = new OwnEntries(self, replica, memberTableListener, signatures);
+        this.sender = new UpdateSender(replica, ownEntries, allNeighbours, batchBytes, actions);
+        this.reconciler = new Reconciler(replica, sender, allNeighbours, batchBytes, actions);
+        this.departures =
+                new Departures(self, settings.grace().toMillis(), signs, replica, ownEntries, reconciler, detector);
+        this.receiver = new UpdateReceiver(name, replica, ownEntries, departures, reconciler, actions, signatures);
+        this.queries = new QueryRouter(name, allNeighbours, batchBytes, actions);
     }
 
     /** Sets whether this node is short of CPU time. */
     public void cpuStarved(boolean starved) {
-        sender.cpuStarved(starved);
+        sender.setCpuStarved(starved);
         detector.cpuStarved(starved);
     }
 
@@ -64,7 +67,7 @@ public final class StateCore {
      * @return the reason for a refusal, if the memory limit leaves no room
      */
     public Optional<String> put(long now, String table, long writtenMillis, Optional<Value> value) {
-        Optional<String> refusal = own.put(now, table, writtenMillis, value);
+        Optional<String> refusal = ownEntries.put(now, table, writtenMillis, value);
         sender.flush(now);
         return refusal;
     }
@@ -120,7 +123,7 @@ public final class StateCore {
 
     /** Signs this node's entries again, with its new certificate. */
     public void certificateChanged(long now) {
-        own.rewriteAll(now);
+        ownEntries.rewriteAll(now);
         sender.flush(now);
     }
 
@@ -186,7 +189,7 @@ public final class StateCore {
                 case StateMessage.Versions versions -> reconciler.received(from, versions);
                 case StateMessage.Wanted wanted -> reconciler.received(from, wanted);
                 case StateMessage.Changes changes -> receiver.received(now, from, changes);
-                case StateMessage.Taken _ -> sender.acknowledged(from);
+                case StateMessage.Taken _ -> sender.onBatchAcknowledged(from);
                 case StateMessage.Asked asked -> queries.route(now, asked, from);
                 case StateMessage.Answers answers -> queries.responsesReceived(now, from.link, answers);
             }
@@ -203,7 +206,7 @@ public final class StateCore {
 
     /** Runs the timers that are due. May be called early. */
     public void tick(long now) {
-        replica.expire(now, own::tombstoneExpired);
+        replica.expire(now, ownEntries::tombstoneExpired);
         departures.refuteIfDue(now);
         reconciler.tick(now);
         replica.trimDiscarded(now);

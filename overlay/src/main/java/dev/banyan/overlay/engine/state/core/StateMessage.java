@@ -91,12 +91,12 @@ public sealed interface StateMessage {
             return wave >= FIRST_SIGNED_WAVE;
         }
 
-        Asked withTimeout(long millis) {
-            return new Asked(id, wave, topic, question, millis, to);
+        Asked withTimeout(long timeoutMillis) {
+            return new Asked(id, wave, topic, question, timeoutMillis, to);
         }
 
-        Asked laterWave(int wavesLater, long millis, List<String> missing) {
-            return new Asked(id, wave + wavesLater, topic, question, millis, missing);
+        Asked laterWave(int wavesLater, long timeoutMillis, List<String> unansweredMembers) {
+            return new Asked(id, wave + wavesLater, topic, question, timeoutMillis, unansweredMembers);
         }
     }
 

@@ -17,10 +17,11 @@ public record StateSettings(Duration grace, int valueBytesMax, long totalBytesMa
 
     /** Reads {@code banyan.state}; errors name the full key. */
     public static StateSettings from(Section state, int messageBytesMax) {
-        int longest = messageBytesMax / 2;
+        int valueBytesUpperBound = messageBytesMax / 2;
         return new StateSettings(
                 state.positiveDuration("grace", Duration.ofMinutes(1)),
-                (int) state.bytesBetween(1, longest, "value-limit", Math.min(longest, 16 * KIB)),
+                (int) state.bytesBetween(
+                        1, valueBytesUpperBound, "value-limit", Math.min(valueBytesUpperBound, 16 * KIB)),
                 state.bytesBetween(MIB, Long.MAX_VALUE / 2, "memory", 64L * MIB),
                 messageBytesMax);
     }

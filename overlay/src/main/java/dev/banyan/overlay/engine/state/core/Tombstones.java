@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Tombstones {
     private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private record Tombstone(Entry entry, long endsNanos) {}
+    private record Tombstone(Entry entry, long expiryNanos) {}
 
     private final ArrayDeque<Tombstone> oldestFirst = new ArrayDeque<>();
 
@@ -29,6 +29,6 @@ final class Tombstones {
     long nextWakeNanos() {
         return oldestFirst.isEmpty()
                 ? TreeProtocol.NEVER
-                : oldestFirst.element().endsNanos();
+                : oldestFirst.element().expiryNanos();
     }
 }

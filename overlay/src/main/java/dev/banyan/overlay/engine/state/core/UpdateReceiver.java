@@ -9,7 +9,7 @@ final class UpdateReceiver {
 
     private final String self;
     private final Replica replica;
-    private final OwnEntries own;
+    private final OwnEntries ownEntries;
     private final Departures departures;
     private final Reconciler reconciler;
     private final StateActions actions;
@@ -17,14 +17,14 @@ final class UpdateReceiver {
     UpdateReceiver(
             String self,
             Replica replica,
-            OwnEntries own,
+            OwnEntries ownEntries,
             Departures departures,
             Reconciler reconciler,
             StateActions actions,
             @Nullable StateSignatures signatures) {
         this.self = self;
         this.replica = replica;
-        this.own = own;
+        this.ownEntries = ownEntries;
         this.departures = departures;
         this.reconciler = reconciler;
         this.actions = actions;
@@ -38,7 +38,7 @@ final class UpdateReceiver {
             message.entries().forEach(entry -> merge(nowNanos, entry, sender));
             acknowledgeBatches(nowNanos, sender);
         } else {
-            verifier.received(nowNanos, message.entries(), sender);
+            verifier.enqueue(nowNanos, message.entries(), sender);
         }
     }
 
@@ -55,16 +55,17 @@ final class UpdateReceiver {
         }
     }
 
-    private void merge(long nowNanos, Presence sent, Neighbour from) {
-        Presence presence =
-                verifier == null ? sent : verifier.validateAndCanonicalize(sent).orElse(null);
+    private void merge(long nowNanos, Presence receivedPresence, Neighbour from) {
+        Presence presence = verifier == null
+                ? receivedPresence
+                : verifier.validateAndCanonicalize(receivedPresence).orElse(null);
         if (presence == null) {
             return;
         }
         Presence known = replica.presences.get(presence.owner());
         if (known == null || presence.isNewerThan(known)) {
-            departures.apply(nowNanos, presence, presence.equals(sent) ? from : null);
-        } else if (known.isForgotten() && known.isNewerThan(sent)) {
+            departures.apply(nowNanos, presence, presence.equals(receivedPresence) ? from : null);
+        } else if (known.isForgotten() && known.isNewerThan(receivedPresence)) {
             // Anti-entropy omits forgotten owners, so the sender would otherwise never get the newer presence.
             from.keysToSend.add(Key.presence(presence.owner()));
         }
@@ -76,7 +77,7 @@ final class UpdateReceiver {
         if (known != null && known.isSignedFormOf(entry)) {
             from.keysToSend.add(known.key());
         } else if (entry.owner().equals(self)) {
-            own.supersede(nowNanos, entry);
+            ownEntries.supersede(nowNanos, entry);
         } else if (replica.isVoid(entry)) {
             // The sender missed the departure. The presence makes it forget the entry, or rewrite it if it owns it.
             from.keysToSend.add(Key.presence(entry.owner()));
@@ -95,10 +96,10 @@ final class UpdateReceiver {
             // from a neighbour that had that value too.
             return;
         }
-        Entry restored = replica.discarded.newerThan(entry);
+        Entry newerDiscarded = replica.discarded.newerThan(entry);
         Entry floor = replica.floors.newerThan(entry);
-        if (restored != null) {
-            replica.storeIfRoom(nowNanos, restored, null, null);
+        if (newerDiscarded != null) {
+            replica.storeIfRoom(nowNanos, newerDiscarded, null, null);
         } else if (floor == null) {
             replica.storeIfRoom(nowNanos, entry, null, from);
         } else if (floor.value().isEmpty()) {

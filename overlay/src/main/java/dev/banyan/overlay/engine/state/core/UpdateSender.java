@@ -18,22 +18,26 @@ final class UpdateSender {
     private static final int UNACKNOWLEDGED_MAX = 4;
 
     private final Replica replica;
-    private final OwnEntries own;
+    private final OwnEntries ownEntries;
     private final Collection<Neighbour> neighbours;
     private final int batchBytes;
     private final StateActions actions;
     private boolean cpuStarved;
 
     UpdateSender(
-            Replica replica, OwnEntries own, Collection<Neighbour> neighbours, int batchBytes, StateActions actions) {
+            Replica replica,
+            OwnEntries ownEntries,
+            Collection<Neighbour> neighbours,
+            int batchBytes,
+            StateActions actions) {
         this.replica = replica;
-        this.own = own;
+        this.ownEntries = ownEntries;
         this.neighbours = neighbours;
         this.batchBytes = batchBytes;
         this.actions = actions;
     }
 
-    void cpuStarved(boolean nowStarved) {
+    void setCpuStarved(boolean nowStarved) {
         cpuStarved = nowStarved;
     }
 
@@ -41,14 +45,14 @@ final class UpdateSender {
         return cpuStarved ? STARVED_INTERVAL_NANOS : INTERVAL_NANOS;
     }
 
-    void acknowledged(Neighbour neighbour) {
+    void onBatchAcknowledged(Neighbour neighbour) {
         neighbour.unacknowledgedBatches = Math.max(0, neighbour.unacknowledgedBatches - 1);
     }
 
     long nextWakeNanos() {
         long next = TreeProtocol.NEVER;
         for (Neighbour neighbour : neighbours) {
-            next = canSendBatchTo(neighbour) ? Math.min(next, neighbour.pausedUntilNanos) : next;
+            next = canSendBatchTo(neighbour) ? Math.min(next, neighbour.earliestSendNanos) : next;
         }
         return next;
     }
@@ -59,14 +63,14 @@ final class UpdateSender {
 
     void flush(long nowNanos) {
         for (Neighbour neighbour : neighbours) {
-            while (canSendBatchTo(neighbour) && neighbour.pausedUntilNanos <= nowNanos) {
+            while (canSendBatchTo(neighbour) && neighbour.earliestSendNanos <= nowNanos) {
                 sendBatch(nowNanos, neighbour);
             }
         }
     }
 
     void flushWithoutPause(long nowNanos) {
-        neighbours.forEach(neighbour -> neighbour.pausedUntilNanos = Math.min(neighbour.pausedUntilNanos, nowNanos));
+        neighbours.forEach(neighbour -> neighbour.earliestSendNanos = Math.min(neighbour.earliestSendNanos, nowNanos));
         flush(nowNanos);
     }
 
@@ -81,7 +85,7 @@ final class UpdateSender {
             Presence presence =
                     key.isPresence() ? replica.presences.getWithRemainingGrace(key.owner(), nowNanos) : null;
             if (entry != null) {
-                entry = own.signIfNeeded(nowNanos, entry);
+                entry = ownEntries.signIfNeeded(nowNanos, entry);
                 if (bytes > 0 && bytes + entry.bytesWithSeal() > batchBytes) {
                     break;
                 }
@@ -98,7 +102,7 @@ final class UpdateSender {
         if (more) {
             neighbour.unacknowledgedBatches++;
         } else {
-            neighbour.pausedUntilNanos = nowNanos + intervalNanos();
+            neighbour.earliestSendNanos = nowNanos + intervalNanos();
             // Replace the empty set to free its table, which never shrinks and may have held every key.
             neighbour.keysToSend = new LinkedHashSet<>();
         }

@@ -18,8 +18,8 @@ final class VersionLimits {
 
     private VersionLimits() {}
 
-    static boolean admits(Presence presence, boolean isOwn, long nowMillis) {
-        long limit = nowMillis + AHEAD_MILLIS + (isOwn ? SKEW_MILLIS : 0);
+    static boolean admits(Presence presence, boolean isAboutThisNode, long nowMillis) {
+        long limit = nowMillis + AHEAD_MILLIS + (isAboutThisNode ? SKEW_MILLIS : 0);
         return presence.stamp() <= limit && presence.life() >= 0 && presence.life() <= limit;
     }
 

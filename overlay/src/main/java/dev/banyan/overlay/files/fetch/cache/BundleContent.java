@@ -21,24 +21,24 @@ import java.util.zip.CRC32C;
 public final class BundleContent implements SourceContent {
     private static final int BLOCK_BYTES = TransferHeader.CHUNK_BYTES_MIN;
 
-    private final ContentCache store;
+    private final ContentCache cache;
     private final Bundle bundle;
-    private final Runnable onLost;
+    private final Runnable onUnusable;
 
     /** The CRC-32C of each block when it was first read, by position. */
     private final Map<Long, Long> checksums = new ConcurrentHashMap<>();
 
-    /** Creates a view that keeps no file open. {@code onLost} runs if a part is unreadable or changed. */
-    public BundleContent(ContentCache store, Bundle bundle, Runnable onLost) {
-        this.store = store;
+    /** Creates a view that keeps no file open. {@code onUnusable} runs if a part is unreadable or changed. */
+    public BundleContent(ContentCache cache, Bundle bundle, Runnable onUnusable) {
+        this.cache = cache;
         this.bundle = bundle;
-        this.onLost = onLost;
+        this.onUnusable = onUnusable;
     }
 
     /** Returns whether the cache has every part, with the stated length. Updates the parts' times of last use. */
-    public static boolean isCached(ContentCache store, Bundle bundle) {
+    public static boolean isCached(ContentCache cache, Bundle bundle) {
         return bundle.parts().stream()
-                .allMatch(part -> store.find(part.key())
+                .allMatch(part -> cache.find(part.key())
                         .filter(entry -> entry.bytes() == part.bytes())
                         .isPresent());
     }
@@ -51,9 +51,9 @@ public final class BundleContent implements SourceContent {
         for (int offset = 0; offset < length; offset += BLOCK_BYTES) {
             CRC32C checksum = new CRC32C();
             checksum.update(into.nioBuffer(begin + offset, Math.min(BLOCK_BYTES, length - offset)));
-            Long first = checksums.putIfAbsent(position + offset, checksum.getValue());
-            if (first != null && first != checksum.getValue()) {
-                onLost.run();
+            Long firstChecksum = checksums.putIfAbsent(position + offset, checksum.getValue());
+            if (firstChecksum != null && firstChecksum != checksum.getValue()) {
+                onUnusable.run();
                 throw new StoreException(
                         StoreException.Kind.SOURCE_CHANGED, "a cached layer has changed; check the disk");
             }
@@ -66,11 +66,11 @@ public final class BundleContent implements SourceContent {
             long from = Math.max(position, start);
             long to = Math.min(position + length, start + part.bytes());
             if (from < to) {
-                Path file = store.path(part.key());
+                Path file = cache.path(part.key());
                 try (FileChannel channel = FileChannel.open(file)) {
                     PositionalIo.read(channel, from - start, (int) (to - from), into);
                 } catch (IOException e) {
-                    onLost.run();
+                    onUnusable.run();
                     throw StoreException.of("read", file, e);
                 }
             }
@@ -80,7 +80,7 @@ public final class BundleContent implements SourceContent {
 
     @Override
     public Path path() {
-        return store.directory();
+        return cache.directory();
     }
 
     @Override

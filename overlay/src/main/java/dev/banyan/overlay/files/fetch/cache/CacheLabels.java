@@ -30,31 +30,31 @@ final class CacheLabels {
 
     private CacheLabels() {}
 
-    static Path of(Path content) {
-        return content.resolveSibling("." + ContentCache.entryNameOf(content) + SUFFIX);
+    static Path labelFileOf(Path entryFile) {
+        return entryFile.resolveSibling("." + ContentCache.entryNameOf(entryFile) + SUFFIX);
     }
 
-    static void write(Path content, Label label) throws IOException {
+    static void write(Path entryFile, Label label) throws IOException {
         // Do not rewrite an identical label: it may already be durable, and its unsynced replacement would not be.
-        if (Files.isRegularFile(of(content)) && read(content).equals(Optional.of(label))) {
+        if (Files.isRegularFile(labelFileOf(entryFile)) && read(entryFile).equals(Optional.of(label))) {
             return;
         }
-        List<String> lines = List.of(line(label.key()), line(label.name()), FORMAT_2);
-        AtomicFile.writeUnsynced(of(content), ContentCache.createTemporaryFor(content), out -> {
+        List<String> lines = List.of(toSingleLine(label.key()), toSingleLine(label.name()), FORMAT_2);
+        AtomicFile.writeUnsynced(labelFileOf(entryFile), ContentCache.createTemporaryFor(entryFile), out -> {
             for (String line : label.hasDigests() ? lines : lines.subList(0, 2)) {
                 out.write((line + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));
             }
         });
     }
 
-    private static String line(String text) {
+    private static String toSingleLine(String text) {
         return LINE_BREAK.matcher(text).replaceAll(" ");
     }
 
     /** Empty if the entry has no readable label. */
-    static Optional<Label> read(Path content) {
+    static Optional<Label> read(Path entryFile) {
         try {
-            List<String> lines = Files.readAllLines(of(content));
+            List<String> lines = Files.readAllLines(labelFileOf(entryFile));
             return lines.size() < 2
                     ? Optional.empty()
                     : Optional.of(new Label(lines.get(0), lines.get(1), lines.size() > 2));

@@ -40,22 +40,22 @@ public final class CacheMigration {
      * Renames the entries whose keys differ in the current format. Their partial downloads are deleted, because the
      * files for resuming them hold the old key. Can be repeated after a crash.
      */
-    public static void upgradeKeys(ContentCache store, SharingRules rules) {
-        List<Path> files = store.files();
+    public static void upgradeKeys(ContentCache cache, SharingRules rules) {
+        List<Path> files = cache.files();
         for (Path file : files) {
             Optional<CacheLabels.Label> label =
-                    file.equals(CacheLabels.of(file)) ? CacheLabels.read(file) : Optional.empty();
-            String key = label.map(known -> rules.upgradeKey(known.key())).orElse("");
-            if (label.isEmpty() || key.equals(label.get().key())) {
+                    file.equals(CacheLabels.labelFileOf(file)) ? CacheLabels.read(file) : Optional.empty();
+            String newKey = label.map(known -> rules.upgradeKey(known.key())).orElse("");
+            if (label.isEmpty() || newKey.equals(label.get().key())) {
                 continue;
             }
             try {
-                Path whole = file.resolveSibling(ContentCache.entryNameOf(file));
-                if (Files.exists(whole) && !Files.exists(store.path(key))) {
+                Path contentFile = file.resolveSibling(ContentCache.entryNameOf(file));
+                if (Files.exists(contentFile) && !Files.exists(cache.path(newKey))) {
                     CacheLabels.write(
-                            store.path(key),
-                            new CacheLabels.Label(key, label.get().name(), false));
-                    AtomicRenamer.system().move(whole, store.path(key));
+                            cache.path(newKey),
+                            new CacheLabels.Label(newKey, label.get().name(), false));
+                    AtomicRenamer.system().move(contentFile, cache.path(newKey));
                 }
                 for (Path other : files) {
                     if (!other.equals(file) && ContentCache.entryNameOf(other).equals(ContentCache.entryNameOf(file))) {
@@ -75,24 +75,24 @@ public final class CacheMigration {
      * @throws IOException if the content does not match the digest in its key
      */
     static void addDigests(Path content, String key) throws IOException {
-        List<byte[]> chunks = new ArrayList<>();
-        MessageDigest whole = Sha256.create();
+        List<byte[]> chunkDigests = new ArrayList<>();
+        MessageDigest contentDigest = Sha256.create();
         long bytes = 0;
         try (InputStream in = Files.newInputStream(content)) {
             byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, Files.size(content))];
             int length;
             while ((length = in.readNBytes(chunk, 0, chunk.length)) > 0) {
-                chunks.add(Digests.ofChunk(Unpooled.wrappedBuffer(chunk, 0, length)));
+                chunkDigests.add(Digests.ofChunk(Unpooled.wrappedBuffer(chunk, 0, length)));
                 if (key.startsWith(Digests.KEY_PREFIX)) {
-                    whole.update(chunk, 0, length);
+                    contentDigest.update(chunk, 0, length);
                 }
                 bytes += length;
             }
         }
         if (key.startsWith(Digests.KEY_PREFIX)) {
-            Digests.requireMatchesKey(key, whole);
+            Digests.requireMatchesKey(key, contentDigest);
         }
-        DigestFile.write(content, bytes, CHUNK_BYTES, chunks::get);
+        DigestFile.write(content, bytes, CHUNK_BYTES, chunkDigests::get);
     }
 
     /**
@@ -111,8 +111,8 @@ public final class CacheMigration {
      * @throws StoreException if it must be downloaded again
      */
     static void requireMatchingEtag(Path content, String key) throws IOException {
-        Matcher tag = HASH_ETAG.matcher(key);
-        if (key.matches("(?s)https?://.*") && !(tag.find() && hasHash(content, tag.group(1)))) {
+        Matcher etag = HASH_ETAG.matcher(key);
+        if (key.matches("(?s)https?://.*") && !(etag.find() && hasHash(content, etag.group(1)))) {
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED, "it was stored without digests, and cannot be verified");
         }

@@ -104,10 +104,10 @@ public final class CacheSpace implements StorageArea {
     /**
      * Reserves room for content until {@link #release}. Evicts other content only if that frees enough room. Blocking.
      *
-     * @param name describes the content in a refusal
+     * @param description describes the content in a refusal
      * @return why the content does not fit; empty if it does
      */
-    public Optional<String> reserve(String key, String name, long bytes) {
+    public Optional<String> reserve(String key, String description, long bytes) {
         try {
             store.createDirectory();
         } catch (IOException e) {
@@ -127,32 +127,32 @@ public final class CacheSpace implements StorageArea {
             pushedKeys.put(CacheKeys.withoutImage(key), key);
         }
         Optional<String> refusal = reserveWithinLimit(ContentCache.entryNameOf(store.path(key)), bytes)
-                .or(() -> claim(key, name, bytes));
+                .or(() -> claim(key, description, bytes));
         refusal.ifPresent(_ -> release(key));
         return refusal;
     }
 
     /** Makes room within the size limit for content that will be hard-linked, and returns whether it fits. Reserves nothing. */
     synchronized boolean makeRoom(String key, long bytes) {
-        String name = ContentCache.entryNameOf(store.path(key));
+        String entryName = ContentCache.entryNameOf(store.path(key));
         return fitsLimit(bytes)
-                && !reservations.containsKey(name)
-                && reserveWithinLimit(name, bytes).isEmpty()
-                && reservations.remove(name) != null;
+                && !reservations.containsKey(entryName)
+                && reserveWithinLimit(entryName, bytes).isEmpty()
+                && reservations.remove(entryName) != null;
     }
 
     /** Evicts content as needed, and records the reservation. Returns the reason if there is no room. */
-    private synchronized Optional<String> reserveWithinLimit(String name, long bytes) {
+    private synchronized Optional<String> reserveWithinLimit(String entryName, long bytes) {
         if (bytes <= SMALL_BYTES
                 && bytes + METADATA_BYTES <= spareBytes
                 && System.nanoTime() - listedNanos < LISTING_TTL.toNanos()) {
             spareBytes -= bytes + METADATA_BYTES;
-            reservations.put(name, bytes);
+            reservations.put(entryName, bytes);
             return Optional.empty();
         }
         // Take a snapshot, so that a reservation that ends during the listing still counts in full.
         Map<String, Long> reserved = new HashMap<>(reservations);
-        reserved.put(name, bytes);
+        reserved.put(entryName, bytes);
         List<StoredFile> others = contentFiles(reserved).stream()
                 .filter(file -> !reserved.containsKey(ContentCache.entryNameOf(file.path())))
                 .toList();
@@ -183,12 +183,12 @@ public final class CacheSpace implements StorageArea {
                             : "")
                     + "; raise banyan.origin.limit");
         }
-        reservations.put(name, bytes);
+        reservations.put(entryName, bytes);
         return Optional.empty();
     }
 
     /** Claims disk space, or returns why it cannot. The transfer that writes the content takes the claim over. */
-    private Optional<String> claim(String key, String name, long bytes) {
+    private Optional<String> claim(String key, String description, long bytes) {
         Path path = store.path(key);
         long writtenBytes = bytes <= SMALL_BYTES
                 ? 0
@@ -199,7 +199,7 @@ public final class CacheSpace implements StorageArea {
                         .orElse(0);
         long neededBytes = Math.max(0, bytes - writtenBytes) + bytes / METADATA_DIVISOR + METADATA_BYTES;
         try {
-            SpaceClaim claim = budget.claim(path, name);
+            SpaceClaim claim = budget.claim(path, description);
             if (CacheKeys.isSegment(key)) {
                 // Only tests that the spare space exists; the next resize returns it.
                 claim.resize(neededBytes + SPARE_SEGMENTS * bytes);
@@ -220,12 +220,12 @@ public final class CacheSpace implements StorageArea {
         Set<String> names = content.stream()
                 .map(file -> ContentCache.entryNameOf(file.path()))
                 .collect(Collectors.toSet());
-        Instant old = Instant.now().minus(ORPHAN_AGE);
+        Instant orphanCutoff = Instant.now().minus(ORPHAN_AGE);
         for (StoredFile file : byMetadata.getOrDefault(true, List.of())) {
-            String name = ContentCache.entryNameOf(file.path());
-            if (!names.contains(name)
-                    && !reserved.containsKey(name)
-                    && file.used().toInstant().isBefore(old)) {
+            String entryName = ContentCache.entryNameOf(file.path());
+            if (!names.contains(entryName)
+                    && !reserved.containsKey(entryName)
+                    && file.used().toInstant().isBefore(orphanCutoff)) {
                 store.remove(file.path());
             }
         }
@@ -275,7 +275,7 @@ public final class CacheSpace implements StorageArea {
 
     @Override
     public List<Path> withLength(Set<Long> lengths) {
-        return ContentIndex.list(store.directory(), ContentIndex.LISTED_MAX).stream()
+        return ContentIndex.list(store.directory(), ContentIndex.DIRECTORY_ENTRIES_MAX).stream()
                 .filter(file -> !String.valueOf(file.getFileName()).startsWith(".")
                         && lengths.contains(file.toFile().length()))
                 .toList();

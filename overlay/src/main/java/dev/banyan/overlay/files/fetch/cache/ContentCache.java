@@ -76,7 +76,7 @@ public final class ContentCache {
 
     record StoredFile(Path path, long bytes, FileTime used) {
         boolean isMetadata() {
-            return path.equals(CacheLabels.of(path)) || path.equals(DigestFile.of(path));
+            return path.equals(CacheLabels.labelFileOf(path)) || path.equals(DigestFile.of(path));
         }
     }
 
@@ -190,21 +190,21 @@ public final class ContentCache {
     /**
      * Opens a complete entry. An entry that an earlier release stored without digests is first read whole, to compute them.
      *
-     * @param evicted runs after the entry was evicted as damaged, now or during a later read
+     * @param onEvicted runs after the entry was evicted as damaged, now or during a later read
      * @throws StoreException if it is missing or damaged
      */
-    public CachedFile open(String key, Runnable evicted) throws StoreException {
+    public CachedFile open(String key, Runnable onEvicted) throws StoreException {
         Path path = path(key);
         Object identity = fileIdentity(path);
         try {
             if (!Files.exists(DigestFile.of(path))) {
                 addMissingDigests(key, path);
             }
-            return open(path, evicted);
+            return open(path, onEvicted);
         } catch (IOException e) {
             StoreException failure = StoreException.of("open", path, e);
             if (!(e instanceof ClosedChannelException)) {
-                evict(path, identity, failure, evicted);
+                evictDamaged(path, identity, failure, onEvicted);
             }
             throw failure;
         }
@@ -216,11 +216,11 @@ public final class ContentCache {
         if (!mustHaveDigests || key.startsWith(Digests.KEY_PREFIX)) {
             CacheMigration.requireMatchingEtag(path, key);
             CacheMigration.addDigests(path, key);
-            label.ifPresent(known -> label(key, known.name()));
+            label.ifPresent(known -> writeLabel(key, known.name()));
         }
     }
 
-    private CachedFile open(Path path, Runnable evicted) throws IOException {
+    private CachedFile open(Path path, Runnable onEvicted) throws IOException {
         synchronized (replaceLock) {
             Object identity = fileIdentity(path);
             FileChannel channel = FileChannel.open(path);
@@ -234,7 +234,7 @@ public final class ContentCache {
                 return new CachedFile(
                         path,
                         new VerifiedFile(content, digests.contentBytes(), digests.chunkBytes(), digests),
-                        failure -> evict(path, identity, failure, evicted));
+                        failure -> evictDamaged(path, identity, failure, onEvicted));
             } catch (IOException e) {
                 channel.close();
                 throw e;
@@ -251,7 +251,7 @@ public final class ContentCache {
     }
 
     /** Evicts a damaged entry, unless its file has been replaced since it was opened. Several readers can find the same damage. */
-    private void evict(Path path, @Nullable Object identity, StoreException failure, Runnable evicted) {
+    private void evictDamaged(Path path, @Nullable Object identity, StoreException failure, Runnable onEvicted) {
         // Entries are not synced, so a power loss can leave their files empty.
         boolean isUnwritten = isEmpty(DigestFile.of(path)) || isEmpty(path);
         if (Files.exists(path) && Objects.equals(identity, fileIdentity(path)) && remove(path)) {
@@ -260,7 +260,7 @@ public final class ContentCache {
             } else {
                 LOG.warn("evicted {} from the cache: {}", path, failure.getMessage());
             }
-            evicted.run();
+            onEvicted.run();
         }
     }
 
@@ -269,7 +269,7 @@ public final class ContentCache {
     }
 
     /** Writes an entry's label: its key and display name. Call before storing the content. */
-    public void label(String key, String name) {
+    public void writeLabel(String key, String name) {
         try {
             CacheLabels.write(path(key), new CacheLabels.Label(key, name, true));
         } catch (IOException e) {
@@ -315,7 +315,7 @@ public final class ContentCache {
             }
             try {
                 AtomicRenamer.system().move(DigestFile.of(path(key)), DigestFile.of(path(newKey)));
-                label(newKey, name);
+                writeLabel(newKey, name);
                 AtomicRenamer.system().move(path(key), path(newKey));
                 return remove(path(key));
             } catch (IOException e) {
@@ -374,7 +374,7 @@ public final class ContentCache {
             if (!space.makeRoom(key, Files.size(file))) {
                 return false;
             }
-            label(key, name);
+            writeLabel(key, name);
             add(key, part -> linkOrCopy(file, part));
             return true;
         } catch (IOException e) {
@@ -461,7 +461,7 @@ public final class ContentCache {
             Files.deleteIfExists(file);
             if (!Files.exists(file.resolveSibling(entryNameOf(file)))) {
                 Files.deleteIfExists(DigestFile.of(file));
-                Files.deleteIfExists(CacheLabels.of(file));
+                Files.deleteIfExists(CacheLabels.labelFileOf(file));
             }
             return true;
         } catch (IOException e) {

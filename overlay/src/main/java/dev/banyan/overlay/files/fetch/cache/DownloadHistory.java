@@ -49,14 +49,14 @@ public final class DownloadHistory {
     /** A layer of an image, or a file. */
     private record Part(String key, long bytes) {}
 
-    private final ContentCache store;
+    private final ContentCache cache;
     private final Path file;
     private final Map<String, List<Part>> layersByManifest = new HashMap<>();
     private @Nullable List<Request> requests;
 
-    DownloadHistory(ContentCache store) {
-        this.store = store;
-        this.file = store.directory().resolve(".history");
+    DownloadHistory(ContentCache cache) {
+        this.cache = cache;
+        this.file = cache.directory().resolve(".history");
     }
 
     /** Records a client's request, if it is for a manifest or a large file. {@code key} is the cache key. */
@@ -82,9 +82,11 @@ public final class DownloadHistory {
             return;
         }
         all.add(0, request);
-        List<Request> family = family(request.family());
-        if (family.size() > REQUESTS_PER_FAMILY_MAX || all.size() > REQUESTS_MAX) {
-            Request oldest = family.size() > REQUESTS_PER_FAMILY_MAX ? family.getLast() : all.get(REQUESTS_MAX);
+        List<Request> requestsInFamily = family(request.family());
+        if (requestsInFamily.size() > REQUESTS_PER_FAMILY_MAX || all.size() > REQUESTS_MAX) {
+            Request oldest = requestsInFamily.size() > REQUESTS_PER_FAMILY_MAX
+                    ? requestsInFamily.getLast()
+                    : all.get(REQUESTS_MAX);
             all.remove(oldest);
             layersByManifest.remove(oldest.key());
         }
@@ -92,7 +94,7 @@ public final class DownloadHistory {
                 .map(one -> one.family() + " " + one.key())
                 .collect(Collectors.joining("\n", FORMAT + "\n", "\n"));
         try {
-            store.createDirectory();
+            cache.createDirectory();
             AtomicFile.writeUnsynced(
                     file,
                     file.resolveSibling(".history" + AtomicFile.TEMPORARY_SUFFIX),
@@ -149,7 +151,7 @@ public final class DownloadHistory {
                             .flatMap(other -> predecessorIn(part, parts, other).stream())
                             .map(Part::key)
                             .distinct()
-                            .filter(store::has)
+                            .filter(cache::has)
                             .toList();
                 }
             }
@@ -164,18 +166,20 @@ public final class DownloadHistory {
     private Optional<Part> predecessorIn(Part wanted, List<Part> parts, Request other) {
         List<Part> candidates = other.family().startsWith(IMAGE_FAMILY_PREFIX)
                 ? layersOf(other)
-                : List.of(new Part(other.key(), store.path(other.key()).toFile().length()));
+                : List.of(new Part(other.key(), cache.path(other.key()).toFile().length()));
         List<Part> dropped = without(candidates, parts);
         List<Part> added = without(parts, candidates);
         if (!added.contains(wanted)) {
             return Optional.empty();
         }
-        Predicate<Part> isComparable = part -> part.bytes() >= wanted.bytes() / 2 && part.bytes() / 4 <= wanted.bytes();
-        Optional<Part> inOrder =
+        Predicate<Part> hasSimilarSize =
+                part -> part.bytes() >= wanted.bytes() / 2 && part.bytes() / 4 <= wanted.bytes();
+        Optional<Part> atSamePosition =
                 dropped.size() == added.size() ? Optional.of(dropped.get(added.indexOf(wanted))) : Optional.empty();
-        return inOrder.filter(isComparable)
+        return atSamePosition
+                .filter(hasSimilarSize)
                 .or(() -> dropped.stream()
-                        .filter(isComparable)
+                        .filter(hasSimilarSize)
                         .min(Comparator.comparingLong(part -> Math.abs(part.bytes() - wanted.bytes()))));
     }
 
@@ -187,8 +191,8 @@ public final class DownloadHistory {
 
     private List<Part> layersOf(Request request) {
         String key = request.key();
-        if (request.family().startsWith(IMAGE_FAMILY_PREFIX) && !layersByManifest.containsKey(key) && store.has(key)) {
-            layersByManifest.put(key, readLayers(store.path(key)));
+        if (request.family().startsWith(IMAGE_FAMILY_PREFIX) && !layersByManifest.containsKey(key) && cache.has(key)) {
+            layersByManifest.put(key, readLayers(cache.path(key)));
         }
         return layersByManifest.getOrDefault(key, List.of());
     }

@@ -39,7 +39,7 @@ public final class OutputFiles implements AutoCloseable {
     private static final int SEGMENTS_MAX = 1024;
 
     /** An open file keeps its disk space after it is deleted, so it is closed when no member has requested a segment for this time. */
-    private static final Duration LINGER = Duration.ofMinutes(1);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
     private record Segment(Output output, long offset, VerifiedFile content) {}
 
@@ -133,22 +133,22 @@ public final class OutputFiles implements AutoCloseable {
 
         /** Records that the client has received this cached segment, and will write it at {@code offset} of this file. */
         public void add(String key, long offset, VerifiedFile cached) throws StoreException {
-            int width = Digests.DIGEST_BYTES;
-            byte[] digests = new byte[cached.chunkCount() * width];
+            int digestBytes = Digests.DIGEST_BYTES;
+            byte[] digests = new byte[cached.chunkCount() * digestBytes];
             for (int index = 0; index < cached.chunkCount(); index++) {
-                System.arraycopy(cached.digest(index), 0, digests, index * width, width);
+                System.arraycopy(cached.digest(index), 0, digests, index * digestBytes, digestBytes);
             }
             VerifiedFile content = new VerifiedFile(
                     new FileRegion(path, channel, offset, () -> {}), cached.sizeBytes(), cached.chunkBytes(), index -> {
                         recentlyRequested.set(true);
-                        return Arrays.copyOfRange(digests, index * width, (index + 1) * width);
+                        return Arrays.copyOfRange(digests, index * digestBytes, (index + 1) * digestBytes);
                     });
             put(key, new Segment(this, offset, content));
         }
 
         /** Closes the file once members have stopped requesting it. Call when the client has finished. */
         public void closeWhenIdle() {
-            CompletableFuture.delayedExecutor(LINGER.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL)
+            CompletableFuture.delayedExecutor(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL)
                     .execute(() -> {
                         if (recentlyRequested.getAndSet(false)) {
                             closeWhenIdle();

@@ -35,7 +35,7 @@ public final class StoredBlob {
     private final int chunkCount;
     private final MessageDigest wholeDigest = Sha256.create();
     private final ChunkChecksums checksums = new ChunkChecksums();
-    private volatile int hashedCount;
+    private volatile int hashedChunks;
     private volatile boolean isDamaged;
 
     StoredBlob(String key, Path path, long bytes) {
@@ -51,7 +51,7 @@ public final class StoredBlob {
 
     /** Returns how much has been hashed; the whole length only once the digest has matched. Does not block. */
     public long hashedBytes() {
-        return Math.min(bytes, (long) hashedCount * CHUNK_BYTES);
+        return Math.min(bytes, (long) hashedChunks * CHUNK_BYTES);
     }
 
     /**
@@ -87,9 +87,9 @@ public final class StoredBlob {
     /** Hashes the first {@code count} chunks. Locks per chunk, so that readers of earlier chunks need not wait. */
     private void hashUpTo(FileRegion file, int count) throws StoreException {
         ByteBuf buffer = Unpooled.buffer(0, CHUNK_BYTES);
-        while (hashedCount < count) {
+        while (hashedChunks < count) {
             synchronized (wholeDigest) {
-                int index = hashedCount;
+                int index = hashedChunks;
                 if (index < count) {
                     ByteBuf chunk = read(file, index, buffer);
                     wholeDigest.update(chunk.nioBuffer());
@@ -97,7 +97,7 @@ public final class StoredBlob {
                         Digests.requireMatchesKey(key, wholeDigest);
                     }
                     checksums.put(index, chunk);
-                    hashedCount = index + 1;
+                    hashedChunks = index + 1;
                 }
             }
         }

@@ -30,7 +30,7 @@ public final class StoredBlobs {
     private record FileVersion(String key, Path path, long bytes, long modifiedMillis) {}
 
     private final ContentIndex index;
-    private final Map<FileVersion, StoredBlob> known = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<FileVersion, StoredBlob> remembered = new LinkedHashMap<>(16, 0.75f, true);
 
     public StoredBlobs(ContentIndex index) {
         this.index = index;
@@ -43,7 +43,7 @@ public final class StoredBlobs {
      */
     public Optional<StoredBlob> find(String key, boolean isAuthorized) {
         String digest = CacheKeys.withoutImage(key);
-        boolean isVisible = isAuthorized || key.startsWith(CacheKeys.PUSHED_PREFIX) || isKnown(key);
+        boolean isVisible = isAuthorized || key.startsWith(CacheKeys.PUSHED_PREFIX) || isRemembered(key);
         for (Path path : isVisible ? candidatePaths(key) : List.<Path>of()) {
             File file = path.toFile();
             StoredBlob blob = remember(new FileVersion(key, path, file.length(), file.lastModified()), digest);
@@ -72,14 +72,14 @@ public final class StoredBlobs {
                 : List.of();
     }
 
-    private synchronized boolean isKnown(String key) {
-        return known.keySet().stream().anyMatch(version -> version.key().equals(key));
+    private synchronized boolean isRemembered(String key) {
+        return remembered.keySet().stream().anyMatch(version -> version.key().equals(key));
     }
 
     private synchronized StoredBlob remember(FileVersion version, String digest) {
-        StoredBlob blob = known.computeIfAbsent(version, one -> new StoredBlob(digest, one.path(), one.bytes()));
-        if (known.size() > REMEMBERED_BLOBS_MAX) {
-            known.remove(known.keySet().iterator().next());
+        StoredBlob blob = remembered.computeIfAbsent(version, one -> new StoredBlob(digest, one.path(), one.bytes()));
+        if (remembered.size() > REMEMBERED_BLOBS_MAX) {
+            remembered.remove(remembered.keySet().iterator().next());
         }
         return blob;
     }

@@ -46,7 +46,7 @@ public final class FetchCore {
         final long bytes;
         /** The URL that this node would download from; null while no client allows a download. */
         @Nullable
-        String origin;
+        String originUrl;
         /** Whether a client has requested it. Only requested content counts towards {@link #INCOMPLETE_MAX}. */
         boolean requested;
         /** Whether a preload waits for this node's download. */
@@ -64,7 +64,7 @@ public final class FetchCore {
         boolean cached;
         /** Whether the answer to the root's cache lookup waits for that rename. */
         boolean lookupPending;
-        /** When and why the request fails unless a transfer starts. Set only while {@link #origin} is null. */
+        /** When and why the request fails unless a transfer starts. Set only while {@link #originUrl} is null. */
         @Nullable
         Deadline deadline;
 
@@ -129,7 +129,7 @@ public final class FetchCore {
                     nowNanos);
             return effects.take();
         }
-        entry.origin = entry.origin == null ? request.origin() : entry.origin;
+        entry.originUrl = entry.originUrl == null ? request.origin() : entry.originUrl;
         entry.deadline = null;
         entry.preloadWaiting |= request.mode() == FetchRequest.Mode.PRELOAD;
         boolean preloadWaiting = entry.preloadWaiting;
@@ -139,7 +139,7 @@ public final class FetchCore {
     }
 
     private void setTransferDeadline(Entry entry, String timeoutReason, long nowNanos) {
-        if (entry.origin == null && entry.transfer == null && entry.deadline == null) {
+        if (entry.originUrl == null && entry.transfer == null && entry.deadline == null) {
             entry.deadline = new Deadline(nowNanos + GROUP_ONLY_TIMEOUT.toNanos(), timeoutReason);
             effects.add(new FetchEffect.Wake(GROUP_ONLY_TIMEOUT.toNanos()));
         }
@@ -150,7 +150,7 @@ public final class FetchCore {
         new TreeMap<>(entries).forEach((key, entry) -> {
             Deadline deadline = entry.deadline;
             if (deadline != null && nowNanos - deadline.atNanos() >= 0) {
-                fail(key, deadline.reason(), Fallback.NONE);
+                failAndUnwant(key, deadline.reason(), Fallback.NONE);
             }
         });
         return effects.take();
@@ -206,7 +206,7 @@ public final class FetchCore {
 
     /** The node's copy, complete or not, failed verification. */
     public List<FetchEffect> onDamaged(String key) {
-        fail(key, "the cached copy is damaged or was removed", Fallback.REJOIN);
+        failAndUnwant(key, "the cached copy is damaged or was removed", Fallback.REJOIN);
         tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, key));
         return effects.take();
     }
@@ -230,7 +230,7 @@ public final class FetchCore {
     /** Whether the content is incomplete, and a client has allowed this node to request it from the origin. */
     public boolean mayDownload(String key) {
         Entry entry = entries.get(key);
-        return entry != null && entry.origin != null && !entry.complete;
+        return entry != null && entry.originUrl != null && !entry.complete;
     }
 
     public boolean isOwnDownload(TransferHeader header) {
@@ -257,7 +257,7 @@ public final class FetchCore {
             entries.put(key, entry);
         }
         if (entry != null && entry.bytes != header.fileBytes()) {
-            fail(key, lengthMismatchMessage(entry.bytes, header.fileBytes()), Fallback.BYPASS);
+            failAndUnwant(key, lengthMismatchMessage(entry.bytes, header.fileBytes()), Fallback.BYPASS);
         } else if (entry != null && (!isOwn || isOwnDownload(header))) {
             entry.transfer = header.id();
             entry.openTransfers.add(header.id());
@@ -297,7 +297,10 @@ public final class FetchCore {
         }
         if (failure == DownloadFailure.WRONG_CONTENT) {
             rejections.add(
-                    keyOf(header), Optional.ofNullable(entry.origin), new Rejection(reason, Fallback.NONE), nowNanos);
+                    keyOf(header),
+                    Optional.ofNullable(entry.originUrl),
+                    new Rejection(reason, Fallback.NONE),
+                    nowNanos);
         }
         Fallback fallback = switch (failure) {
             case WRONG_CONTENT, WRONG_AFTER_RESUMING -> Fallback.RETRY_ONCE;
@@ -309,7 +312,7 @@ public final class FetchCore {
         if (fallback == Fallback.RETRY_ONCE) {
             tellCoordinator((coordinator, now) -> coordinator.markWrongContent(now, header.id()));
         }
-        fail(keyOf(header), reason, fallback);
+        failAndUnwant(keyOf(header), reason, fallback);
         return effects.take();
     }
 
@@ -320,7 +323,7 @@ public final class FetchCore {
             // Another member's transfer has started meanwhile.
             stopDownload(keyOf(header), entry);
         } else if (entry != null) {
-            fail(keyOf(header), reason, Fallback.REJOIN);
+            failAndUnwant(keyOf(header), reason, Fallback.REJOIN);
         }
         return effects.take();
     }
@@ -328,7 +331,7 @@ public final class FetchCore {
     /** The group supplied content that does not match the digest in its key. The group would do so again, so clients go to the origin for a while. */
     public List<FetchEffect> onWrongContent(long nowNanos, String key, String reason) {
         rejections.add(key, Optional.empty(), new Rejection(reason, Fallback.BYPASS), nowNanos);
-        fail(key, reason, Fallback.BYPASS);
+        failAndUnwant(key, reason, Fallback.BYPASS);
         return effects.take();
     }
 
@@ -336,9 +339,9 @@ public final class FetchCore {
      * A file read in segments did not match its digest. Members may still offer the wrong segment, so clients bypass
      * the group for a while: requests for the first segment are rejected.
      */
-    public List<FetchEffect> onWrongSegments(long nowNanos, String firstKey) {
+    public List<FetchEffect> onWrongSegments(long nowNanos, String firstSegmentKey) {
         rejections.addUntil(
-                firstKey,
+                firstSegmentKey,
                 Optional.empty(),
                 new Rejection("its segments recently failed the digest check", Fallback.BYPASS),
                 nowNanos + WRONG_SEGMENTS_REJECTION_TTL.toNanos());
@@ -371,7 +374,7 @@ public final class FetchCore {
                     isOwn ? coordinator.downloadCompleted(now, key) : coordinator.unwant(now, key));
             answerPendingLookup(key, entry, true);
         } else if (entry != null && state instanceof MemberState.Failed failed) {
-            fail(key, failed.reason(), Fallback.BYPASS);
+            failAndUnwant(key, failed.reason(), Fallback.BYPASS);
         }
         return effects.take();
     }
@@ -392,9 +395,9 @@ public final class FetchCore {
             tellCoordinator((coordinator, now) -> coordinator.unwant(now, key));
             forgetUnlessRenamePending(key, entry);
         } else if (end.isWrongContent()) {
-            fail(key, end.reason(), Fallback.RETRY_ONCE);
+            failAndUnwant(key, end.reason(), Fallback.RETRY_ONCE);
         } else if (wasDownload && !end.mayReturn()) {
-            fail(key, end.reason(), Fallback.NONE);
+            failAndUnwant(key, end.reason(), Fallback.NONE);
         } else {
             setTransferDeadline(entry, "the member that had cached it stopped sending: " + end.reason(), nowNanos);
         }
@@ -421,7 +424,7 @@ public final class FetchCore {
         }
     }
 
-    private void fail(String key, String reason, Fallback fallback) {
+    private void failAndUnwant(String key, String reason, Fallback fallback) {
         if (entries.containsKey(key)) {
             failAndForget(key, reason, fallback);
             tellCoordinator((coordinator, now) -> coordinator.unwant(now, key));

@@ -203,14 +203,17 @@ final class ApacheTransport implements HttpTransport {
                 request.cancel();
                 throw refusedByProxy(url, route, response.getCode());
             }
-            Map<String, List<String>> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            Map<String, List<String>> responseHeaders = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             for (Header header : response.getHeaders()) {
-                lines.computeIfAbsent(header.getName(), _ -> new ArrayList<>())
+                responseHeaders
+                        .computeIfAbsent(header.getName(), _ -> new ArrayList<>())
                         .add(header.getValue() == null ? "" : header.getValue());
             }
-            OriginTrust.restrictCachingIfClientCertified(context.getSSLSession(), lines);
+            OriginTrust.restrictCachingIfClientCertified(context.getSSLSession(), responseHeaders);
             return new Response(
-                    response.getCode(), lines, new ResponseBody(url, request, response.getEntity(), connection));
+                    response.getCode(),
+                    responseHeaders,
+                    new ResponseBody(url, request, response.getEntity(), connection));
         } catch (OriginException e) {
             throw e;
         } catch (IOException e) {

@@ -31,8 +31,8 @@ final class CookieJar {
         static final CookieSpec SPEC = new RFC6265LaxSpec();
     }
 
-    void store(HttpUrl url, List<String> lines) {
-        for (String line : lines) {
+    void store(HttpUrl url, List<String> setCookieValues) {
+        for (String line : setCookieValues) {
             if (line.length() > LINE_CHARS_MAX || cookies.getCookies().size() >= COOKIES_MAX) {
                 continue;
             }

@@ -16,30 +16,30 @@ final class MultiResponseBody extends HttpTransport.Body {
         OriginResponse requestFrom(long offset) throws OriginException;
     }
 
-    private final RangeRequester requests;
+    private final RangeRequester requester;
     private final long end;
-    private volatile OriginResponse part;
+    private volatile OriginResponse response;
     private volatile boolean closed;
     private long position;
-    private long partEnd;
+    private long responseEnd;
 
     /** Takes ownership of the first response. */
-    MultiResponseBody(OriginResponse first, long offset, long end, RangeRequester requests) throws OriginException {
-        this.requests = requests;
+    MultiResponseBody(OriginResponse first, long offset, long end, RangeRequester requester) throws OriginException {
+        this.requester = requester;
         this.end = end;
-        this.part = first;
+        this.response = first;
         this.position = offset;
         skipToPosition();
     }
 
     private void skipToPosition() throws OriginException {
-        BodyExtent extent = BodyExtent.of(part.head()).orElseThrow();
-        partEnd = extent.end();
+        BodyExtent extent = BodyExtent.of(response.head()).orElseThrow();
+        responseEnd = extent.end();
         try {
-            part.resumableBody().skipNBytes(position - extent.start());
+            response.resumableBody().skipNBytes(position - extent.start());
         } catch (IOException e) {
-            part.close();
-            throw e instanceof OriginException known ? known : broken(e);
+            response.close();
+            throw e instanceof OriginException known ? known : disconnected(e);
         }
     }
 
@@ -48,34 +48,34 @@ final class MultiResponseBody extends HttpTransport.Body {
         if (position == end) {
             return -1;
         }
-        if (position == partEnd) {
-            part.close();
-            part = requests.requestFrom(position);
+        if (position == responseEnd) {
+            response.close();
+            response = requester.requestFrom(position);
             if (closed) {
-                part.close();
-                throw broken(new ClosedChannelException());
+                response.close();
+                throw disconnected(new ClosedChannelException());
             }
             skipToPosition();
         }
-        int count = part.body().read(into, offset, (int) Math.min(length, Math.min(end, partEnd) - position));
+        int count = response.body().read(into, offset, (int) Math.min(length, Math.min(end, responseEnd) - position));
         if (count < 0) {
-            throw broken(new EOFException("a range ended at byte " + position + " instead of " + partEnd));
+            throw disconnected(new EOFException("a range ended at byte " + position + " instead of " + responseEnd));
         }
         position += count;
         // Reading to the end of the body also returns the connection to the pool.
-        if (position == partEnd && part.body().read() >= 0) {
-            throw broken(new IOException("a response is longer than its Content-Range"));
+        if (position == responseEnd && response.body().read() >= 0) {
+            throw disconnected(new IOException("a response is longer than its Content-Range"));
         }
         return count;
     }
 
-    private OriginException broken(IOException cause) {
-        return OriginException.disconnected(part.head().url(), cause);
+    private OriginException disconnected(IOException cause) {
+        return OriginException.disconnected(response.head().url(), cause);
     }
 
     @Override
     public void close() {
         closed = true;
-        part.close();
+        response.close();
     }
 }

@@ -39,10 +39,10 @@ public final class OriginClient implements AutoCloseable {
     private final Semaphore rangePermits = new Semaphore((int) Math.min(
             RangeRules.CONNECTIONS_MAX,
             Runtime.getRuntime().maxMemory() / RANGE_HEAP_DIVISOR / RangeRules.RANGE_BYTES_MAX));
-    private final RangeRules ranges;
+    private final RangeRules rangeRules;
     private final HttpTransport transport;
     private final Routes routes;
-    private final SharingRules rules;
+    private final SharingRules sharingRules;
     private final Duration timeout;
     private final Function<String, Optional<String>> logins;
     private volatile Predicate<OriginContent> hasTrustedDigest = _ -> false;
@@ -64,8 +64,8 @@ public final class OriginClient implements AutoCloseable {
             HttpTransport transport, Routes routes, HttpSettings settings, Function<String, Optional<String>> logins) {
         this.transport = transport;
         this.routes = routes;
-        this.rules = settings.sharing();
-        this.ranges = settings.ranges();
+        this.sharingRules = settings.sharing();
+        this.rangeRules = settings.ranges();
         this.timeout = settings.firstByteTimeout();
         this.logins = logins;
     }
@@ -200,9 +200,9 @@ public final class OriginClient implements AutoCloseable {
         answer.close();
         Optional<Representation> found = Optional.empty();
         if (response.status() == ResponseHead.PARTIAL_CONTENT) {
-            found = Optional.of(rules.describe(request, response));
+            found = Optional.of(sharingRules.describe(request, response));
         } else if (response.status() == ResponseHead.NOT_MODIFIED && head.isPresent()) {
-            found = rules.confirmHead(request, head.get(), response);
+            found = sharingRules.confirmHead(request, head.get(), response);
             if (found.isEmpty()) {
                 return probeWithGet(request, Optional.empty());
             }
@@ -257,7 +257,7 @@ public final class OriginClient implements AutoCloseable {
 
     /** Returns the content and the body of a successful response to a plain GET. */
     public ContentAndBody toContentAndBody(OriginRequest request, OriginResponse answer) {
-        Representation representation = rules.describe(request, answer.head());
+        Representation representation = sharingRules.describe(request, answer.head());
         InputStream body = representation.identity().isPresent() ? answer.resumableBody() : answer.body();
         return new ContentAndBody(content(request, representation, answer), Optional.of(body));
     }
@@ -325,29 +325,29 @@ public final class OriginClient implements AutoCloseable {
         // A file's segments are downloaded in sequence, so use the length of the whole file, not of this segment.
         long remainingBytes = content.representation().length().orElse(0) - offset;
         // One range at a time would be slower than one response.
-        if (!ranges.allowsParallelDownload(content.request(), content.representation(), remainingBytes)
+        if (!rangeRules.allowsParallelDownload(content.request(), content.representation(), remainingBytes)
                 || rangePermits.availablePermits() < 2
                 || !rangePermits.tryAcquire()) {
             return Optional.empty();
         }
         int rangeBytes = Math.min(
-                ranges.rangeBytes(remainingBytes),
+                rangeRules.rangeBytes(remainingBytes),
                 content.segment()
-                        .map(part -> ranges.segmentRangeBytes(part.bytes()))
+                        .map(part -> rangeRules.segmentRangeBytes(part.bytes()))
                         .orElse(Integer.MAX_VALUE));
-        Duration limit = RANGE_TIMEOUT.compareTo(timeout) < 0 ? RANGE_TIMEOUT : timeout;
+        Duration responseTimeout = RANGE_TIMEOUT.compareTo(timeout) < 0 ? RANGE_TIMEOUT : timeout;
         return Optional.of(new ParallelBody(
-                rangeRequests(content, limit),
+                rangeRequests(content, responseTimeout),
                 offset,
-                new ParallelBody.Resources(ranges.connections(), rangeBytes, rangePermits, threads)));
+                new ParallelBody.Resources(rangeRules.connections(), rangeBytes, rangePermits, threads)));
     }
 
-    private RangeRequests rangeRequests(OriginContent content, Duration limit) {
-        return new RangeRequests(content, rules, routes, request -> newRedirectChain(request, limit));
+    private RangeRequests rangeRequests(OriginContent content, Duration responseTimeout) {
+        return new RangeRequests(content, sharingRules, routes, request -> newRedirectChain(request, responseTimeout));
     }
 
-    private RedirectChain newRedirectChain(OriginRequest request, Duration limit) {
-        return new RedirectChain(transport, routes, request, logins, limit);
+    private RedirectChain newRedirectChain(OriginRequest request, Duration responseTimeout) {
+        return new RedirectChain(transport, routes, request, logins, responseTimeout);
     }
 
     /**
@@ -357,7 +357,7 @@ public final class OriginClient implements AutoCloseable {
      * @throws OriginException with the reason if segments cannot be used
      */
     public OriginContent checkSegments(OriginContent content) throws OriginException {
-        if (ranges.connections() == 1) {
+        if (rangeRules.connections() == 1) {
             throw OriginException.permanent("banyan.origin.connections = 1 disables range requests");
         }
         OriginContent whole = content;
@@ -402,7 +402,7 @@ public final class OriginClient implements AutoCloseable {
 
     /** Returns the representation that a successful response to the request describes. */
     public Representation describe(OriginRequest request, OriginResponse answer) {
-        return rules.describe(request, answer.head());
+        return sharingRules.describe(request, answer.head());
     }
 
     /**

@@ -39,7 +39,7 @@ public record OriginContent(
         this(request, representation, Optional.empty(), Optional.empty());
     }
 
-    public OriginContent part(Segment part) {
+    public OriginContent withSegment(Segment part) {
         return new OriginContent(request, representation, Optional.of(part), target);
     }
 

@@ -55,10 +55,10 @@ public final class OriginException extends IOException {
 
     /** The origin answered a request for {@code url} with a status other than the expected one. */
     static OriginException unexpectedStatus(HttpUrl url, ResponseHead response) {
-        boolean isElsewhere = !url.sharesCredentialsWith(response.url());
+        boolean isOtherServer = !url.sharesCredentialsWith(response.url());
         String advice = switch (response.status()) {
             case 401, 403 ->
-                isElsewhere
+                isOtherServer
                         ? ": access was denied by " + response.url().authority()
                                 + ", to which it redirects and which does not receive your headers"
                         : ": access was denied; pass credentials in a header";
@@ -71,7 +71,7 @@ public final class OriginException extends IOException {
                 url + " responded with status " + response.status() + advice,
                 null,
                 response,
-                isElsewhere ? response.url() : null);
+                isOtherServer ? response.url() : null);
     }
 
     static OriginException permanent(String message) {

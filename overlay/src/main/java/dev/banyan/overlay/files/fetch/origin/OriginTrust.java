@@ -46,7 +46,7 @@ final class OriginTrust {
     /** Bounds the cache of contexts. Servers without TLS files of their own share one context. */
     private static final int CONTEXTS_MAX = 64;
 
-    private record CachedContext(List<Long> times, SSLContext context) {}
+    private record CachedContext(List<Long> modificationTimes, SSLContext context) {}
 
     private final HttpSettings settings;
     private final TlsFiles.Source tlsFiles;
@@ -60,7 +60,7 @@ final class OriginTrust {
     /** @throws OriginException if the CA file cannot be used */
     synchronized SSLContext context(HttpUrl server) throws OriginException {
         TlsFiles serverFiles = tlsFiles.of(server);
-        List<Long> times = Stream.of(
+        List<Long> modificationTimes = Stream.of(
                         SYSTEM_BUNDLES,
                         settings.caFile().stream().toList(),
                         settings.caDirectories(),
@@ -69,8 +69,8 @@ final class OriginTrust {
                 .map(path -> Files.isReadable(path) ? path.toFile().lastModified() : -1)
                 .toList();
         CachedContext loaded = contexts.get(serverFiles);
-        if (loaded == null || !times.equals(loaded.times())) {
-            loaded = new CachedContext(times, load(server, serverFiles));
+        if (loaded == null || !modificationTimes.equals(loaded.modificationTimes())) {
+            loaded = new CachedContext(modificationTimes, load(server, serverFiles));
             contexts.put(serverFiles, loaded);
         }
         return loaded.context();

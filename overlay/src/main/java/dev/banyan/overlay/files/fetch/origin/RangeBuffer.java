@@ -11,31 +11,31 @@ import org.jspecify.annotations.Nullable;
 final class RangeBuffer {
     private final RangeRequests requests;
     private final byte[] memory;
-    private final long offset;
-    private final int bytes;
+    private final long rangeOffset;
+    private final int rangeBytes;
 
     // Guarded by this.
     private @Nullable InputStream body;
     private @Nullable OriginException failure;
     private int filledBytes;
-    private int readBytes;
+    private int consumedBytes;
 
-    RangeBuffer(RangeRequests requests, byte[] memory, long offset, int bytes) {
+    RangeBuffer(RangeRequests requests, byte[] memory, long rangeOffset, int rangeBytes) {
         this.requests = requests;
         this.memory = memory;
-        this.offset = offset;
-        this.bytes = bytes;
+        this.rangeOffset = rangeOffset;
+        this.rangeBytes = rangeBytes;
     }
 
     /** Downloads the range. {@link #read} reports any failure. */
     void download() {
-        try (InputStream in = requests.open(offset, bytes)) {
+        try (InputStream in = requests.open(rangeOffset, rangeBytes)) {
             registerBody(in);
             int filled = 0;
-            while (filled < bytes) {
-                int count = in.read(memory, filled, bytes - filled);
+            while (filled < rangeBytes) {
+                int count = in.read(memory, filled, rangeBytes - filled);
                 if (count < 0) {
-                    throw new EOFException("a range ended after " + filled + " of " + bytes + " bytes");
+                    throw new EOFException("a range ended after " + filled + " of " + rangeBytes + " bytes");
                 }
                 filled += count;
                 setFilledBytes(filled);
@@ -54,7 +54,7 @@ final class RangeBuffer {
 
     private synchronized void setFilledBytes(int filled) {
         filledBytes = filled;
-        if (filled == bytes) {
+        if (filled == rangeBytes) {
             // The connection returns to the pool, and must no longer be aborted.
             body = null;
         }
@@ -72,7 +72,7 @@ final class RangeBuffer {
 
     /** Waits for at least one byte. Bytes that arrived before a failure are returned first. Requires {@code !isConsumed()}. */
     synchronized int read(byte[] into, int at, int length) throws IOException {
-        while (readBytes == filledBytes) {
+        while (consumedBytes == filledBytes) {
             if (failure != null) {
                 throw failure;
             }
@@ -83,14 +83,14 @@ final class RangeBuffer {
                 throw new InterruptedIOException("interrupted");
             }
         }
-        int count = Math.min(length, filledBytes - readBytes);
-        System.arraycopy(memory, readBytes, into, at, count);
-        readBytes += count;
+        int count = Math.min(length, filledBytes - consumedBytes);
+        System.arraycopy(memory, consumedBytes, into, at, count);
+        consumedBytes += count;
         return count;
     }
 
     synchronized boolean isConsumed() {
-        return readBytes == bytes;
+        return consumedBytes == rangeBytes;
     }
 
     /** Returns the array, which another range may use once this one is consumed. */

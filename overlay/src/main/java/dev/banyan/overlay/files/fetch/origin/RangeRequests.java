@@ -36,7 +36,7 @@ final class RangeRequests {
     private final Function<OriginRequest, RedirectChain> chainFactory;
     private volatile Optional<OriginContent.Target> lastRedirectTarget = Optional.empty();
     private volatile boolean sendsIfRange = true;
-    private volatile boolean isEndConfirmed;
+    private volatile boolean isLengthConfirmed;
 
     RangeRequests(
             OriginContent content,
@@ -63,10 +63,11 @@ final class RangeRequests {
         long offset =
                 position + content.segment().map(OriginContent.Segment::offset).orElse(0L);
         long end = offset + bytes;
-        MultiResponseBody.RangeRequester parts = from -> requestSpan(new Span(from, OptionalInt.of((int) (end - from))))
-                .orElseThrow(
-                        () -> OriginException.permanent(content.request() + " did not return the requested range"));
-        return new MultiResponseBody(parts.requestFrom(offset), offset, end, parts);
+        MultiResponseBody.RangeRequester requester =
+                from -> requestSpan(new Span(from, OptionalInt.of((int) (end - from))))
+                        .orElseThrow(() ->
+                                OriginException.permanent(content.request() + " did not return the requested range"));
+        return new MultiResponseBody(requester.requestFrom(offset), offset, end, requester);
     }
 
     /** Opens the content from an offset to its end; see {@link OriginClient#open}. */
@@ -79,12 +80,12 @@ final class RangeRequests {
 
     private OriginResponse requestRest(long offset) throws OriginException {
         // The identity proves the version. Without the length, a truncated response would look complete.
-        boolean isProvable =
+        boolean canResume =
                 expected.identity().isPresent() && offset <= expected.length().orElse(0);
-        for (int attempt = 0; attempt < MATCH_ATTEMPTS && isProvable; attempt++) {
-            Optional<OriginResponse> answer = requestSpan(new Span(offset, OptionalInt.empty()));
-            if (answer.isPresent()) {
-                return answer.get();
+        for (int attempt = 0; attempt < MATCH_ATTEMPTS && canResume; attempt++) {
+            Optional<OriginResponse> response = requestSpan(new Span(offset, OptionalInt.empty()));
+            if (response.isPresent()) {
+                return response.get();
             }
         }
         throw OriginException.changed(content.request().url());
@@ -92,20 +93,20 @@ final class RangeRequests {
 
     /** Returns a response that has the first byte of the span; empty if the origin sends something else. */
     private Optional<OriginResponse> requestSpan(Span span) throws OriginException {
-        Optional<OriginResponse> answer = trySendTo(lastRedirectTarget, span);
-        if (answer.isPresent()) {
-            return answer;
+        Optional<OriginResponse> response = trySendTo(lastRedirectTarget, span);
+        if (response.isPresent()) {
+            return response;
         }
         OriginRequest request = content.request();
         try {
-            answer = send(new OriginContent.Target(request, routes.routeForClientUrl(request.url())), span);
+            response = send(new OriginContent.Target(request, routes.routeForClientUrl(request.url())), span);
         } catch (OriginException e) {
             if (e.isTimeout() || ResponseHead.isTransient(e.status())) {
                 throw e;
             }
             return Optional.of(trySendTo(content.target(), span).orElseThrow(() -> e));
         }
-        return answer.isPresent() ? answer : trySendTo(content.target(), span);
+        return response.isPresent() ? response : trySendTo(content.target(), span);
     }
 
     private Optional<OriginResponse> trySendTo(Optional<OriginContent.Target> target, Span span)
@@ -130,15 +131,15 @@ final class RangeRequests {
         if (!sendsIfRange) {
             headers.remove("If-Range");
         }
-        OriginResponse answer = get(target, headers);
-        ResponseHead head = answer.head();
+        OriginResponse response = get(target, headers);
+        ResponseHead head = response.head();
         boolean isPartial = head.status() == ResponseHead.PARTIAL_CONTENT;
         Representation found = rules.describe(content.request(), head);
-        if (expected.isSameAs(found) && covers(head, span) && (!isPartial || confirmLength(answer, found))) {
-            lastRedirectTarget = answer.redirectTargetOf(content.request());
-            return Optional.of(answer);
+        if (expected.isSameAs(found) && covers(head, span) && (!isPartial || confirmLength(response, found))) {
+            lastRedirectTarget = response.redirectTargetOf(content.request());
+            return Optional.of(response);
         }
-        answer.close();
+        response.close();
         if (isPartial && !expected.isSameAs(found) && headers.containsKey("If-Range")) {
             // Retry without If-Range, which lets a 206 omit the fields that identify the version (RFC 9110, 15.3.7).
             sendsIfRange = false;
@@ -171,7 +172,7 @@ final class RangeRequests {
      * belong to a longer file. One request for the last byte rules out both before wrong bytes are delivered. Closes {@code part} on an exception.
      */
     private boolean confirmLength(OriginResponse part, Representation found) throws OriginException {
-        if (isEndConfirmed
+        if (isLengthConfirmed
                 || (part.contentLength().isPresent() && found.length().isPresent())) {
             return true;
         }
@@ -189,8 +190,8 @@ final class RangeRequests {
                 return false;
             }
             last.body().skipNBytes(length - tail.get().start());
-            isEndConfirmed = last.body().read() < 0;
-            return isEndConfirmed;
+            isLengthConfirmed = last.body().read() < 0;
+            return isLengthConfirmed;
         } catch (IOException e) {
             part.close();
             throw e instanceof OriginException known ? known : OriginException.disconnected(request.url(), e);

@@ -39,7 +39,7 @@ final class RedirectChain {
     private final Function<String, Optional<String>> logins;
     private final Duration timeout;
     private final CookieJar cookies = new CookieJar();
-    private Predicate<ResponseHead> isFinal = _ -> false;
+    private Predicate<ResponseHead> stopsAt = _ -> false;
 
     private final List<ResponseHead> responses = new ArrayList<>();
 
@@ -67,7 +67,7 @@ final class RedirectChain {
 
     /** Makes {@link #follow} return a matching redirect instead of following it. */
     RedirectChain stoppingAt(Predicate<ResponseHead> redirect) {
-        isFinal = redirect;
+        stopsAt = redirect;
         return this;
     }
 
@@ -93,31 +93,32 @@ final class RedirectChain {
      * Sends the request and follows redirects.
      *
      * @param extraHeaders range and preconditions, for every server of the chain
-     * @param first the route to the requested URL
+     * @param firstRoute the route to the requested URL
      */
-    OriginResponse follow(String method, Map<String, String> extraHeaders, Routes.Route first) throws OriginException {
+    OriginResponse follow(String method, Map<String, String> extraHeaders, Routes.Route firstRoute)
+            throws OriginException {
         requireValidHeaders();
         HttpUrl url = request.url();
-        Routes.Route route = first;
+        Routes.Route route = firstRoute;
         for (ResponseHead redirect : responses) {
             cookies.store(redirect.url(), redirect.headerLines("Set-Cookie"));
             url = resolveRedirect(redirect.url(), redirect.header("Location").orElseThrow());
         }
         while (responses.size() <= REDIRECTS_MAX) {
-            OriginResponse answer;
+            OriginResponse response;
             try {
-                route = responses.isEmpty() ? first : routes.routeForServerNamedUrl(url, route);
-                answer = send(method, url, extraHeaders, route);
+                route = responses.isEmpty() ? firstRoute : routes.routeForServerNamedUrl(url, route);
+                response = send(method, url, extraHeaders, route);
             } catch (OriginException e) {
                 throw request.url().sharesCredentialsWith(url) ? e : e.atRedirectTarget(url);
             }
-            Optional<String> location = answer.header("Location");
-            if (!REDIRECT_STATUSES.contains(answer.status()) || location.isEmpty() || isFinal.test(answer.head())) {
-                return answer;
+            Optional<String> location = response.header("Location");
+            if (!REDIRECT_STATUSES.contains(response.status()) || location.isEmpty() || stopsAt.test(response.head())) {
+                return response;
             }
-            answer.close();
-            body = METHOD_PRESERVING_STATUSES.contains(answer.status()) ? body : Optional.empty();
-            cookies.store(url, answer.headers("Set-Cookie"));
+            response.close();
+            body = METHOD_PRESERVING_STATUSES.contains(response.status()) ? body : Optional.empty();
+            cookies.store(url, response.headers("Set-Cookie"));
             url = resolveRedirect(url, location.get());
         }
         throw OriginException.permanent(
@@ -155,17 +156,17 @@ final class RedirectChain {
 
     private OriginResponse send(String method, HttpUrl url, Map<String, String> extraHeaders, Routes.Route route)
             throws OriginException {
-        Map<String, String> ofClient = clientHeaders(url, route);
+        Map<String, String> clientHeaders = clientHeaders(url, route);
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.put("User-Agent", "banyan");
         headers.put("Accept", "*/*");
         // Content that is compressed on the way would not match its digest or its byte ranges.
         headers.put("Accept-Encoding", "identity");
-        headers.putAll(ofClient);
+        headers.putAll(clientHeaders);
         headers.putAll(extraHeaders);
         HttpTransport.Response response =
                 transport.send(body.isPresent() ? "POST" : method, url, headers, body, route, timeout);
-        ResponseHead head = new ResponseHead(url, response.status(), response.headers(), ofClient);
+        ResponseHead head = new ResponseHead(url, response.status(), response.headers(), clientHeaders);
         responses.add(headers.containsKey("Range") ? head.asRangeResponse() : head);
         return new OriginResponse(responses, route, response.body());
     }
@@ -187,7 +188,9 @@ final class RedirectChain {
             FORWARDED_HEADERS.forEach(name ->
                     Optional.ofNullable(request.headers().get(name)).ifPresent(value -> headers.put(name, value)));
         }
-        cookies.cookieHeaderFor(url).ifPresent(line -> headers.merge("Cookie", line, (own, set) -> own + "; " + set));
+        cookies.cookieHeaderFor(url)
+                .ifPresent(line -> headers.merge(
+                        "Cookie", line, (clientCookies, jarCookies) -> clientCookies + "; " + jarCookies));
         return headers;
     }
 }

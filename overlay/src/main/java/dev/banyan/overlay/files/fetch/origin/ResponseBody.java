@@ -32,8 +32,8 @@ final class ResponseBody extends HttpTransport.Body {
     /** Negative if the length is unknown. */
     private long remainingBytes;
 
-    private boolean hasStarted;
-    private boolean stallTimeoutPending;
+    private boolean hasReadData;
+    private boolean needsStallTimeout;
     /** Whether the body has ended or been aborted. The connection may then belong to another request. */
     private volatile boolean ended;
 
@@ -50,7 +50,7 @@ final class ResponseBody extends HttpTransport.Body {
 
     @Override
     void markResumable() {
-        stallTimeoutPending = true;
+        needsStallTimeout = true;
     }
 
     @Override
@@ -60,17 +60,17 @@ final class ResponseBody extends HttpTransport.Body {
             int count = content.read(into, offset, length);
             if (count < 0) {
                 ended = true;
-            } else if (stallTimeoutPending && !ended) {
-                stallTimeoutPending = false;
+            } else if (needsStallTimeout && !ended) {
+                needsStallTimeout = false;
                 connection.setSocketTimeout(STALL_TIMEOUT);
             }
-            hasStarted = true;
+            hasReadData = true;
             remainingBytes -= Math.max(0, count);
             return count;
         } catch (IOException e) {
             ended = true;
             request.cancel();
-            if (e instanceof SocketTimeoutException && !hasStarted) {
+            if (e instanceof SocketTimeoutException && !hasReadData) {
                 throw new OriginException(
                         OriginException.Kind.TIMEOUT,
                         url + " sent no data in time (banyan.origin.first-byte-timeout)",

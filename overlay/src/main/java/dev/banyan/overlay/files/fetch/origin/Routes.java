@@ -65,9 +65,9 @@ public final class Routes {
     private Route checkedRoute(HttpUrl url, boolean mayBePrivate) throws OriginException {
         Optional<HttpUrl> proxy = settings.proxies().proxyFor(url);
         List<InetAddress> addresses = proxy.isPresent() ? addressesWithoutDns(url) : resolve(url, "the host ");
-        boolean isAllowed = settings.linkLocalHosts().contains(url.host())
+        boolean mayBeLinkLocal = settings.linkLocalHosts().contains(url.host())
                 || settings.linkLocalHosts().contains(url.bareHost());
-        if (!isAllowed && addresses.stream().anyMatch(Routes::isMetadata)) {
+        if (!mayBeLinkLocal && addresses.stream().anyMatch(Routes::isLinkLocalOrMetadata)) {
             throw OriginException.permanent(
                     url.host() + " has a link-local or cloud metadata address, where clouds serve machine credentials;"
                             + " to allow it, add it to banyan.origin.link-local-hosts");
@@ -89,13 +89,13 @@ public final class Routes {
         return ProxyRules.isLoopback(url) ? List.of(InetAddress.getLoopbackAddress()) : List.of();
     }
 
-    private List<InetAddress> resolve(HttpUrl url, String subject) throws OriginException {
+    private List<InetAddress> resolve(HttpUrl url, String errorPrefix) throws OriginException {
         try {
             return (url.hasLiteralHost() ? Resolver.SYSTEM : resolver).addresses(url.bareHost());
         } catch (UnknownHostException e) {
             throw new OriginException(
                     Kind.UNREACHABLE,
-                    subject + url.host()
+                    errorPrefix + url.host()
                             + " cannot be resolved; check the URL, this machine's DNS and banyan.origin.proxy",
                     e);
         }
@@ -114,20 +114,20 @@ public final class Routes {
         }
     }
 
-    private static boolean isMetadata(InetAddress original) {
+    private static boolean isLinkLocalOrMetadata(InetAddress original) {
         InetAddress address = unwrapNat64(original);
         return address.isLinkLocalAddress() || METADATA_ADDRESSES.contains(address.getHostAddress());
     }
 
     static boolean isPrivate(InetAddress original) {
         InetAddress address = unwrapNat64(original);
-        int first = address.getAddress()[0] & 0xff;
-        int second = address.getAddress()[1] & 0xff;
+        int firstByte = address.getAddress()[0] & 0xff;
+        int secondByte = address.getAddress()[1] & 0xff;
         // Ranges that InetAddress does not classify: unique local (fc00::/7), "this network" (0.0.0.0/8),
         // carrier-grade NAT (100.64.0.0/10) and, below, local NAT64 (64:ff9b:1::/48).
         boolean isReserved = address instanceof Inet6Address
-                ? (first & 0xfe) == 0xfc
-                : first == 0 || (first == 100 && second >> 6 == 1);
+                ? (firstByte & 0xfe) == 0xfc
+                : firstByte == 0 || (firstByte == 100 && secondByte >> 6 == 1);
         return isReserved
                 || address.getHostAddress().startsWith("64:ff9b:1:")
                 || address.isLoopbackAddress()

@@ -53,11 +53,11 @@ public final class FileOrder {
      * Records that a transfer to this member is on offer.
      *
      * @param group the transfer's group; stamps are compared only within a group, where senders see each other's transfers
-     * @param millis the transfer's stamp; 0 if none, in which case the order of the announcements decides
+     * @param stampMillis the transfer's stamp; 0 if none, in which case the order of the announcements decides
      * @return the transfers that are superseded from now on, which may include this one
      */
-    public List<Key> recordAnnouncement(Key key, String group, long millis) {
-        ReleaseStamp stamp = new ReleaseStamp(millis, key.transfer());
+    public List<Key> recordAnnouncement(Key key, String group, long stampMillis) {
+        ReleaseStamp stamp = new ReleaseStamp(stampMillis, key.transfer());
         List<Key> superseded = new ArrayList<>();
         // If the transfer already has an outcome, this announcement is a repeat, as after a restart, and its arrival
         // says nothing about the order.

@@ -23,9 +23,10 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
      *
      * @param name the name of the directory, for messages
      * @param selection names of the members that are to roll back; empty for all
-     * @param digits leading digits of a version ID; empty to undo the latest release that a selected member runs
+     * @param versionPrefix leading digits of a version ID; empty to undo the latest release that a selected member runs
      */
-    public static RollbackPlan of(String name, VersionSurvey survey, List<String> selection, Optional<String> digits)
+    public static RollbackPlan of(
+            String name, VersionSurvey survey, List<String> selection, Optional<String> versionPrefix)
             throws RollbackRefusedException {
         if (survey.versions().findAny().isEmpty()) {
             throw new RollbackRefusedException(
@@ -34,8 +35,8 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
         List<String> selected = filter(survey.members(), member -> selection.isEmpty() || selection.contains(member));
         List<String> running =
                 filter(selected, member -> survey.historyOf(member).current().isPresent());
-        VersionId version = digits.isPresent()
-                ? versionWithPrefix(name, survey, digits.get())
+        VersionId version = versionPrefix.isPresent()
+                ? versionWithPrefix(name, survey, versionPrefix.get())
                 : predecessorOfLatest(
                         name, survey, running.stream().map(survey::historyOf).toList());
         return new RollbackPlan(
@@ -75,19 +76,19 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
     public List<String> unintendedMembers(VersionSurvey survey, boolean isNamed) {
         List<String> running = filter(
                 survey.members(), member -> survey.historyOf(member).current().isPresent());
-        VersionId concerned = isNamed
+        VersionId namedOrUndone = isNamed
                 ? version
                 : latestCurrentVersion(
                         survey, running.stream().map(survey::historyOf).toList());
-        if (survey.versions().anyMatch(one -> one.id().matches(concerned) && one.forAll())) {
+        if (survey.versions().anyMatch(one -> one.id().matches(namedOrUndone) && one.forAll())) {
             return List.of();
         }
         return filter(
                 running,
                 member -> !unchanged.contains(member)
                         && (isNamed
-                                ? survey.historyOf(member).find(concerned).isEmpty()
-                                : !currentOf(survey.historyOf(member)).id().equals(concerned)));
+                                ? survey.historyOf(member).find(namedOrUndone).isEmpty()
+                                : !currentOf(survey.historyOf(member)).id().equals(namedOrUndone)));
     }
 
     /** Returns {@code reported}, or empty for an {@link #unaffected} member that has not verified the version. */
@@ -105,9 +106,9 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
         return history.current().orElseThrow();
     }
 
-    private static VersionId versionWithPrefix(String name, VersionSurvey survey, String digits)
+    private static VersionId versionWithPrefix(String name, VersionSurvey survey, String versionPrefix)
             throws RollbackRefusedException {
-        String prefix = digits.toLowerCase(Locale.ROOT);
+        String prefix = versionPrefix.toLowerCase(Locale.ROOT);
         List<VersionId> found = survey.versions()
                 .map(VersionCopy::id)
                 .filter(id -> id.startsWith(prefix))
@@ -117,8 +118,8 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                 .filter(id -> id.isExact() || found.stream().noneMatch(other -> other.isExact() && other.matches(id)))
                 .toList();
         if (prefix.isEmpty() || distinct.size() != 1) {
-            throw new RollbackRefusedException(distinct.size() + " versions of " + name + " begin with '" + digits
-                    + "', not one; 'banyan release list " + name + "' lists them");
+            throw new RollbackRefusedException(distinct.size() + " versions of " + name + " begin with '"
+                    + versionPrefix + "', not one; 'banyan release list " + name + "' lists them");
         }
         return distinct.getFirst();
     }

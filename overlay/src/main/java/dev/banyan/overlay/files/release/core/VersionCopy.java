@@ -33,7 +33,7 @@ public record VersionCopy(
         return new VersionCopy(number, id, replaced, released, forAll, keepVersions, millis);
     }
 
-    VersionCopy withId(VersionId exact) {
-        return new VersionCopy(number, exact, replaced, released, forAll, keepVersions, lastUseMillis);
+    VersionCopy withId(VersionId newId) {
+        return new VersionCopy(number, newId, replaced, released, forAll, keepVersions, lastUseMillis);
     }
 }

@@ -79,14 +79,14 @@ public record VersionHistory(
     private VersionHistory activate(int number, ReleaseStamp stamp, long nowMillis) {
         // The outgoing version's last use must be later than that of every other version, even if the wall clock was
         // set back.
-        long leftMillis = versions.stream()
+        long outgoingLastUseMillis = versions.stream()
                 .mapToLong(version -> version.lastUseMillis() + 1)
                 .reduce(nowMillis, Math::max);
-        VersionHistory left = current()
-                .map(current -> withCopy(current.withLastUse(leftMillis)))
+        VersionHistory updated = current()
+                .map(current -> withCopy(current.withLastUse(outgoingLastUseMillis)))
                 .orElse(this);
         ReleaseStamp next = new ReleaseStamp(Math.max(stamp.millis(), applied.millis()), stamp.transfer());
-        return new VersionHistory(left.versions, number, next, goodNumbers);
+        return new VersionHistory(updated.versions, number, next, goodNumbers);
     }
 
     /** Adds a copy, or replaces the one with the same number, without making it current. */
@@ -175,8 +175,8 @@ public record VersionHistory(
         List<VersionCopy> surplus = new ArrayList<>();
         for (VersionCopy version : previousInRetentionOrder(current)) {
             VersionId id = version.id();
-            boolean isCopy = id.isExact() && (id.equals(current.id()) || kept.contains(id));
-            if (!isCopy && kept.size() < current.keepVersions()) {
+            boolean isDuplicate = id.isExact() && (id.equals(current.id()) || kept.contains(id));
+            if (!isDuplicate && kept.size() < current.keepVersions()) {
                 kept.add(id);
             } else if (!good.contains(version.number())) {
                 surplus.add(version);
@@ -190,11 +190,11 @@ public record VersionHistory(
      * because a restored backup or a cancelled transfer changes the times of last use.
      */
     private List<VersionCopy> previousInRetentionOrder(VersionCopy current) {
-        Optional<VersionId> first = predecessor()
+        Optional<VersionId> preferred = predecessor()
                 .filter(_ -> applied.transfer().equals(current.released().transfer()));
         return versions.stream()
                 .filter(version -> version.number() != currentNumber)
-                .sorted(Comparator.comparing((VersionCopy version) -> !first.equals(Optional.of(version.id())))
+                .sorted(Comparator.comparing((VersionCopy version) -> !preferred.equals(Optional.of(version.id())))
                         .thenComparing(LAST_USED_FIRST))
                 .toList();
     }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** The versions of one directory that each member of a group reports to have. Immutable. */
 public final class VersionSurvey {
-    private final SortedMap<String, VersionHistory> members = new TreeMap<>();
+    private final SortedMap<String, VersionHistory> historiesByMember = new TreeMap<>();
     private final SortedMap<String, VersionId> idsByTransfer = new TreeMap<>();
 
     /** @param reported the history of every member that answered */
@@ -17,7 +17,7 @@ public final class VersionSurvey {
                 .flatMap(history -> history.versions().stream())
                 .filter(version -> version.id().isExact())
                 .forEach(version -> idsByTransfer.put(version.released().transfer(), version.id()));
-        reported.forEach((member, history) -> members.put(member, withContentIds(history)));
+        reported.forEach((member, history) -> historiesByMember.put(member, withContentIds(history)));
     }
 
     /** Fills in missing content IDs from other copies of the same transfer, because a transfer delivers the same bytes to all members. */
@@ -33,7 +33,7 @@ public final class VersionSurvey {
 
     /** The history of a member, with content IDs wherever the group knows them; {@link VersionHistory#EMPTY} if the member did not respond. */
     public VersionHistory historyOf(String member) {
-        return members.getOrDefault(member, VersionHistory.EMPTY);
+        return historiesByMember.getOrDefault(member, VersionHistory.EMPTY);
     }
 
     /** The members that lack the latest released version, sorted; empty if it was released to all members. */
@@ -50,10 +50,10 @@ public final class VersionSurvey {
     }
 
     List<String> members() {
-        return List.copyOf(members.keySet());
+        return List.copyOf(historiesByMember.keySet());
     }
 
     Stream<VersionCopy> versions() {
-        return members.values().stream().flatMap(history -> history.versions().stream());
+        return historiesByMember.values().stream().flatMap(history -> history.versions().stream());
     }
 }

@@ -47,7 +47,7 @@ public final class DirectoryContent implements SourceContent {
     /** Runs when an incoming directory proves identical to this stored one, which is then kept. */
     private final CommitGuard.Step onIdentical;
 
-    private final boolean bypassesCache;
+    private final boolean bypassesPageCache;
 
     /** Maps a relative path from the manifest to the file on disk. */
     private UnaryOperator<Path> locator;
@@ -69,7 +69,7 @@ public final class DirectoryContent implements SourceContent {
         this.opener = opener;
         this.onIdentical = onIdentical;
         this.index = index;
-        this.bypassesCache = DirectFile.displacesCache(contentBytes);
+        this.bypassesPageCache = DirectFile.displacesCache(contentBytes);
         this.locator = root::resolve;
     }
 
@@ -82,9 +82,14 @@ public final class DirectoryContent implements SourceContent {
 
     /** Opens a directory that has just arrived, whose manifest is already validated. Closing the result closes the manifest. */
     public static DirectoryContent ofValidated(
-            Path root, FileChannel manifest, ManifestIndex checked, long contentBytes, FileOpener opener) {
+            Path root, FileChannel manifest, ManifestIndex validatedIndex, long contentBytes, FileOpener opener) {
         return new DirectoryContent(
-                root, manifest, checked.forCopy(ManifestReader.Bytes.of(manifest)), contentBytes, opener, () -> {});
+                root,
+                manifest,
+                validatedIndex.forCopy(ManifestReader.Bytes.of(manifest)),
+                contentBytes,
+                opener,
+                () -> {});
     }
 
     /**
@@ -135,12 +140,12 @@ public final class DirectoryContent implements SourceContent {
             throw new IllegalArgumentException(
                     "range " + position + "+" + length + " is outside " + root + " of " + sizeBytes() + " bytes");
         }
-        int head = (int) Math.max(0, Math.min(length, manifestBytes - position));
+        int bytesFromManifest = (int) Math.max(0, Math.min(length, manifestBytes - position));
         try {
-            PositionalIo.read(manifest, position, head, into);
+            PositionalIo.read(manifest, position, bytesFromManifest, into);
             index.forEachPiece(
-                    position + head - manifestBytes,
-                    length - head,
+                    position + bytesFromManifest - manifestBytes,
+                    length - bytesFromManifest,
                     (file, at, _, count) -> read(file, at, count, into));
         } catch (IOException e) {
             throw StoreException.of("read", root, e);
@@ -150,7 +155,7 @@ public final class DirectoryContent implements SourceContent {
     private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
         Path path = locator.apply(RawNames.toPath(file.path()));
         try (FileChannel channel = opener.openNoFollow(path);
-                DirectFile reader = DirectFile.openForReading(path, channel, bypassesCache ? length : 0, opener)) {
+                DirectFile reader = DirectFile.openForReading(path, channel, bypassesPageCache ? length : 0, opener)) {
             try {
                 reader.readFully(position, length, into);
             } finally {
@@ -220,9 +225,9 @@ public final class DirectoryContent implements SourceContent {
     public static boolean isSameModificationTime(Instant expected, Instant actual) {
         return actual.equals(expected)
                 || TIME_RESOLUTIONS.stream()
-                        .anyMatch(tick -> actual.getLong(ChronoField.NANO_OF_SECOND) % tick.toNanos() == 0
+                        .anyMatch(resolution -> actual.getLong(ChronoField.NANO_OF_SECOND) % resolution.toNanos() == 0
                                 && !actual.isAfter(expected)
-                                && actual.plus(tick).isAfter(expected));
+                                && actual.plus(resolution).isAfter(expected));
     }
 
     private StoreException changedException(ManifestEntry file, String change) {

@@ -39,6 +39,6 @@ public record ManifestEntry(
     }
 
     public String displayPath() {
-        return path.isEmpty() ? "." : RawNames.text(path);
+        return path.isEmpty() ? "." : RawNames.printable(path);
     }
 }

@@ -103,7 +103,7 @@ public final class ManifestIndex {
      *
      * @param position the start of the range in the concatenated contents of all files
      */
-    public void forEachPiece(long position, int length, PieceVisitor piece) throws IOException {
+    public void forEachPiece(long position, int length, PieceVisitor visitor) throws IOException {
         if (length == 0) {
             return;
         }
@@ -114,10 +114,10 @@ public final class ManifestIndex {
         int done = 0;
         while (done < length) {
             ManifestEntry entry = reader.next();
-            long at = position + done - reader.contentOffset();
-            if (at < entry.sizeBytes()) {
-                int count = (int) Math.min(length - done, entry.sizeBytes() - at);
-                piece.accept(entry, at, done, count);
+            long filePosition = position + done - reader.contentOffset();
+            if (filePosition < entry.sizeBytes()) {
+                int count = (int) Math.min(length - done, entry.sizeBytes() - filePosition);
+                visitor.accept(entry, filePosition, done, count);
                 done += count;
             }
         }

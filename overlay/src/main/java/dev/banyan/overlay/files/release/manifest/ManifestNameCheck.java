@@ -24,40 +24,41 @@ public final class ManifestNameCheck {
      * Checks all entries. Keeps in memory only the names in the current entry's ancestor directories, which the
      * manifest's size bounds.
      *
-     * @param fileSystem is asked only about names that differ in case or normalization
+     * @param collisionTest is asked only about names that differ in case or normalization
      * @throws StoreException if a name cannot be stored, or two would be one file
      */
-    public static void requireStorable(ManifestReader entries, NameRules rules, CollisionTest fileSystem)
+    public static void requireStorable(ManifestReader entries, NameRules rules, CollisionTest collisionTest)
             throws IOException {
         if (!rules.mayFoldNames()) {
             return;
         }
-        Deque<Siblings> open = new ArrayDeque<>();
-        open.push(new Siblings(entries.next().path(), new HashMap<>()));
+        Deque<Siblings> ancestors = new ArrayDeque<>();
+        ancestors.push(new Siblings(entries.next().path(), new HashMap<>()));
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
-            while (!open.element().parent().equals(entry.parent())) {
-                open.pop();
+            while (!ancestors.element().parent().equals(entry.parent())) {
+                ancestors.pop();
             }
             String name = entry.path().substring(entry.path().lastIndexOf('/') + 1);
             Optional<String> violation = rules.rawViolation(name);
             if (violation.isPresent()) {
                 throw refused(entry, violation.get());
             }
-            String similar = open.element().byFolded().put(NameRules.folded(RawNames.decoded(name)), name);
-            if (similar != null && fileSystem.collide(similar, name)) {
+            String similar =
+                    ancestors.element().namesByFoldedName().put(NameRules.folded(RawNames.decoded(name)), name);
+            if (similar != null && collisionTest.collide(similar, name)) {
                 throw refused(
                         entry,
-                        "the recipient's file system treats it as '" + RawNames.text(similar)
+                        "the recipient's file system treats it as '" + RawNames.printable(similar)
                                 + "'; rename one of them");
             }
             if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
-                open.push(new Siblings(entry.path(), new HashMap<>()));
+                ancestors.push(new Siblings(entry.path(), new HashMap<>()));
             }
         }
     }
 
-    private record Siblings(String parent, Map<String, String> byFolded) {}
+    private record Siblings(String parent, Map<String, String> namesByFoldedName) {}
 
     private static StoreException refused(ManifestEntry entry, String reason) {
         return StoreException.nameRefused("rejected the directory because of '" + entry.displayPath() + "': " + reason);

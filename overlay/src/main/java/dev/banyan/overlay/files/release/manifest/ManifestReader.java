@@ -85,11 +85,12 @@ public final class ManifestReader {
     /** Returns the next entry, or throws {@link StoreException} if there is none. */
     public ManifestEntry next() throws IOException {
         ManifestEntry.Kind kind = kind(readByte());
-        int shared = (int) readNumber(previousPath.length(), "shared length");
-        String path = previousPath.substring(0, shared) + readText(PATH_BYTES_MAX - shared, "path");
-        int mode = (int) readNumber(07777 + 1, "mode") - 1;
+        int sharedPrefixLength = (int) readVarint(previousPath.length(), "shared length");
+        String path =
+                previousPath.substring(0, sharedPrefixLength) + readText(PATH_BYTES_MAX - sharedPrefixLength, "path");
+        int mode = (int) readVarint(07777 + 1, "mode") - 1;
         Instant modified = readTime();
-        long size = kind == ManifestEntry.Kind.FILE ? readNumber(Long.MAX_VALUE, "size") : 0;
+        long size = kind == ManifestEntry.Kind.FILE ? readVarint(Long.MAX_VALUE, "size") : 0;
         boolean isLink = kind == ManifestEntry.Kind.SYMBOLIC_LINK || kind == ManifestEntry.Kind.HARD_LINK;
         String target = isLink ? readText(PATH_BYTES_MAX, "target") : "";
         String owner = readText(OWNER_BYTES_MAX, "owner");
@@ -111,8 +112,8 @@ public final class ManifestReader {
     }
 
     private Instant readTime() throws IOException {
-        long zigzag = readNumber(Long.MAX_VALUE, "time");
-        int nanos = (int) readNumber(999_999_999, "nanoseconds");
+        long zigzag = readVarint(Long.MAX_VALUE, "time");
+        int nanos = (int) readVarint(999_999_999, "nanoseconds");
         try {
             return Instant.ofEpochSecond(zigzag >>> 1 ^ -(zigzag & 1), nanos);
         } catch (DateTimeException e) {
@@ -121,7 +122,7 @@ public final class ManifestReader {
     }
 
     private String readText(int max, String field) throws IOException {
-        int length = (int) readNumber(max, "length of a " + field);
+        int length = (int) readVarint(max, "length of a " + field);
         StringBuilder text = new StringBuilder(length);
         while (text.length() < length) {
             fill();
@@ -131,7 +132,7 @@ public final class ManifestReader {
         return text.toString();
     }
 
-    private long readNumber(long max, String field) throws IOException {
+    private long readVarint(long max, String field) throws IOException {
         long value = 0;
         for (int shift = 0; shift < NUMBER_BITS_MAX; shift += 7) {
             int next = readByte();

@@ -60,7 +60,7 @@ final class ManifestRules {
             String name = path.substring(from, to);
             if (name.isEmpty() || name.equals(".") || name.equals("..") || name.indexOf('\0') >= 0) {
                 throw ManifestReader.corruptManifest(
-                        "'" + RawNames.text(path) + "' is not a path inside the directory");
+                        "'" + RawNames.printable(path) + "' is not a path inside the directory");
             }
             if (name.length() > NAME_BYTES_MAX) {
                 throw ManifestReader.corruptManifest(

@@ -29,18 +29,18 @@ public final class ManifestWriter {
     private final ByteBuf buffer = Unpooled.buffer(FLUSH_BYTES * 2);
     private final MessageDigest digest = Sha256.create();
     private String previousPath = "";
-    private long count;
-    private long bytes;
+    private long entryCount;
+    private long writtenBytes;
 
     public ManifestWriter(FileChannel file) {
         this.file = file;
     }
 
     public void add(ManifestEntry entry) throws IOException {
-        int shared = count % BLOCK_ENTRIES == 0 ? 0 : shared(previousPath, entry.path());
+        int prefixLength = entryCount % BLOCK_ENTRIES == 0 ? 0 : commonPrefixLength(previousPath, entry.path());
         buffer.writeByte(entry.kind().code);
-        writeNumber(shared);
-        writeText(entry.path().substring(shared));
+        writeNumber(prefixLength);
+        writeText(entry.path().substring(prefixLength));
         writeNumber(entry.mode() + 1);
         Instant modified = entry.modified();
         long seconds = modified.getEpochSecond();
@@ -54,13 +54,13 @@ public final class ManifestWriter {
         writeText(entry.owner());
         writeText(entry.group());
         previousPath = entry.path();
-        count++;
+        entryCount++;
         if (buffer.readableBytes() >= FLUSH_BYTES) {
             flush();
         }
     }
 
-    private static int shared(String one, String other) {
+    private static int commonPrefixLength(String one, String other) {
         int end = Math.min(one.length(), other.length());
         int at = 0;
         while (at < end && one.charAt(at) == other.charAt(at)) {
@@ -87,7 +87,7 @@ public final class ManifestWriter {
         ByteBuffer part = buffer.nioBuffer();
         digest.update(part.duplicate());
         while (part.hasRemaining()) {
-            bytes += file.write(part, bytes);
+            writtenBytes += file.write(part, writtenBytes);
         }
         buffer.clear();
     }
@@ -100,6 +100,6 @@ public final class ManifestWriter {
 
     /** Length of the manifest, once it is finished. */
     public long bytes() {
-        return bytes;
+        return writtenBytes;
     }
 }

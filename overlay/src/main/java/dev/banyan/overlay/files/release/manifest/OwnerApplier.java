@@ -10,11 +10,11 @@ import java.nio.file.Path;
 public final class OwnerApplier {
     private static final int SETUID_SETGID_BITS = 06000;
 
-    private final boolean arePreserved;
+    private final boolean preservesOwners;
     private final FileOwners owners = new FileOwners();
 
-    public OwnerApplier(boolean arePreserved) {
-        this.arePreserved = arePreserved;
+    public OwnerApplier(boolean preservesOwners) {
+        this.preservesOwners = preservesOwners;
     }
 
     /** Whether this process runs as root, which changing an owner requires. */
@@ -23,12 +23,12 @@ public final class OwnerApplier {
     }
 
     public int modeOf(ManifestEntry entry) {
-        return arePreserved ? entry.mode() : entry.mode() & ~SETUID_SETGID_BITS;
+        return preservesOwners ? entry.mode() : entry.mode() & ~SETUID_SETGID_BITS;
     }
 
     public void apply(Path file, ManifestEntry entry) throws IOException {
         try {
-            if (arePreserved && !entry.owner().isEmpty()) {
+            if (preservesOwners && !entry.owner().isEmpty()) {
                 owners.setOwnerAndGroup(file, entry.owner(), entry.group());
             }
         } catch (FileOwners.UnknownOwnerException e) {

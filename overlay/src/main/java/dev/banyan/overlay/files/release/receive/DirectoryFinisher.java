@@ -97,7 +97,7 @@ final class DirectoryFinisher {
                 }
                 case HARD_LINK -> {
                     deleteStaleLink(path, entry);
-                    FileLinks.createHard(path, target(entry));
+                    FileLinks.createHard(path, hardLinkTarget(entry));
                 }
             }
         }
@@ -113,19 +113,19 @@ final class DirectoryFinisher {
     }
 
     private void finishDirectory() throws IOException {
-        OpenDirectory left = openDirectories.pop();
+        OpenDirectory directory = openDirectories.pop();
         long entryCount = 0;
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(left.path)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.path)) {
             for (Path ignored : files) {
                 entryCount++;
             }
         }
-        if (entryCount != left.entryCount) {
-            requireFilesOf(left.entry);
-            throw nameCollision(left.entry.displayPath() + " has " + left.entryCount + " entries, but " + entryCount
-                    + " were created");
+        if (entryCount != directory.entryCount) {
+            requireFilesOf(directory.entry);
+            throw nameCollision(directory.entry.displayPath() + " has " + directory.entryCount + " entries, but "
+                    + entryCount + " were created");
         }
-        applyMetadata(left.entry, left.path);
+        applyMetadata(directory.entry, directory.path);
     }
 
     /** Throws if a non-empty file of the directory has disappeared; {@link #finish} skips those that were finished. */
@@ -220,10 +220,10 @@ final class DirectoryFinisher {
     private int defaultMode(ManifestEntry.Kind kind) throws IOException {
         Integer mode = defaultModes.get(kind);
         if (mode == null) {
-            Path holder = root.resolveSibling("");
+            Path parentOfRoot = root.resolveSibling("");
             mode = kind == ManifestEntry.Kind.DIRECTORY
-                    ? FileModes.ofNewDirectories(holder)
-                    : FileModes.ofNewFiles(holder);
+                    ? FileModes.ofNewDirectories(parentOfRoot)
+                    : FileModes.ofNewFiles(parentOfRoot);
             defaultModes.put(kind, mode);
         }
         return mode;
@@ -236,7 +236,7 @@ final class DirectoryFinisher {
     }
 
     /** Returns the target of a hard link. Refuses one behind a symbolic link, which would bring an outside file into the tree. */
-    private Path target(ManifestEntry link) throws IOException {
+    private Path hardLinkTarget(ManifestEntry link) throws IOException {
         for (String parent = ManifestEntry.parentOf(link.target());
                 !parent.isEmpty();
                 parent = ManifestEntry.parentOf(parent)) {

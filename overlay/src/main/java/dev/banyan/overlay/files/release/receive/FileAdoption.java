@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * @param versions the stored versions of the incoming directory
  * @param verifiedLayout a local OCI layout with trusted blobs; see {@link ReceivedDirectories#withBlobsLinkedFrom}
  */
-record FileAdoption(TransferHeader header, Versions versions, ContentIndex stored, Optional<Path> verifiedLayout) {
+record FileAdoption(
+        TransferHeader header, Versions versions, ContentIndex contentIndex, Optional<Path> verifiedLayout) {
     private static final Logger LOG = LoggerFactory.getLogger(FileAdoption.class);
 
     /** A shorter file has few whole chunks, and is not worth a clone. */
@@ -82,9 +83,9 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         if (!header.isWorthReusing() || isImage()) {
             return header.isWorthReusing();
         }
-        String own = String.valueOf(versions.target().getFileName());
+        String ownName = String.valueOf(versions.target().getFileName());
         return VersionLayout.names(receiveDirectory()).stream()
-                .anyMatch(name -> !name.equals(own) || Clones.mayBeSupportedIn(receiveDirectory()));
+                .anyMatch(name -> !name.equals(ownName) || Clones.mayBeSupportedIn(receiveDirectory()));
     }
 
     /**
@@ -101,22 +102,23 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         } else if (Clones.mayBeSupportedIn(staging)) {
             staged.addAll(cloneAll(found, staging));
         }
-        Set<Long> done = staged.stream().map(LocalFile::position).collect(Collectors.toSet());
+        Set<Long> stagedPositions = staged.stream().map(LocalFile::position).collect(Collectors.toSet());
         // Files of this directory's own versions are not copied here: the delta transfer copies just their unchanged
         // parts.
-        List<LocalFile> copied = found.stream()
-                .filter(source -> !done.contains(source.position()) && (isImage() || !isInOwnVersions(source.file())))
+        List<LocalFile> toCopy = found.stream()
+                .filter(source ->
+                        !stagedPositions.contains(source.position()) && (isImage() || !isInOwnVersions(source.file())))
                 .toList();
-        if (!copied.isEmpty() && fits(copied, room)) {
-            copied.forEach(source -> copy(source, staging).ifPresent(staged::add));
+        if (!toCopy.isEmpty() && tryReserve(toCopy, room)) {
+            toCopy.forEach(source -> copy(source, staging).ifPresent(staged::add));
         }
         return staged;
     }
 
     /** Reserves disk space for the copies. A failure is no error yet, because a resumed transfer needs less space. */
-    private static boolean fits(List<LocalFile> copied, DirectoryCopy.SpaceReservation room) {
+    private static boolean tryReserve(List<LocalFile> toCopy, DirectoryCopy.SpaceReservation room) {
         try {
-            room.reserve(copied.stream()
+            room.reserve(toCopy.stream()
                     .mapToLong(source -> source.entry().sizeBytes())
                     .sum());
             return true;
@@ -134,7 +136,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         long manifestBytes = TransferKind.Directory.of(header).directory().manifestBytes();
         Optional<StoredVersion> current = versions.current();
         boolean isImage = isImage();
-        boolean clones = Clones.mayBeSupportedIn(receiveDirectory());
+        boolean canClone = Clones.mayBeSupportedIn(receiveDirectory());
         List<LocalFile> found = new ArrayList<>();
         List<LocalFile> unmatched = new ArrayList<>();
         for (ManifestReader entries = index.newReader();
@@ -143,7 +145,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
             LocalFile wanted = new LocalFile(entry, manifestBytes + entries.contentOffset(), Path.of(""), false);
             if (isImage) {
                 findVerifiedBlob(entry).ifPresent(file -> found.add(wanted.withFile(file, false)));
-            } else if (entry.sizeBytes() >= (clones ? CLONE_BYTES_MIN : ContentIndex.FILE_BYTES_MIN)) {
+            } else if (entry.sizeBytes() >= (canClone ? CLONE_BYTES_MIN : ContentIndex.FILE_BYTES_MIN)) {
                 Optional<Path> previous = current.map(version -> version.sentLocation(entry))
                         .filter(file -> hasLength(file, entry.sizeBytes()));
                 if (previous.isPresent()) {
@@ -153,7 +155,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
                 }
             }
         }
-        Map<Long, List<Path>> byLength = stored.withLength(
+        Map<Long, List<Path>> byLength = contentIndex.withLength(
                 unmatched.stream().map(source -> source.entry().sizeBytes()).collect(Collectors.toSet()));
         for (LocalFile wanted : unmatched) {
             bestCandidate(wanted.entry(), byLength.getOrDefault(wanted.entry().sizeBytes(), List.of()))
@@ -166,8 +168,8 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         Optional<Path> verified = verifiedLayout.map(layout -> layout.resolve(entry.path()));
         return StoredImages.digestOf(entry)
                 .filter(_ -> entry.mode() == BLOB_MODE && entry.sizeBytes() > 0)
-                .flatMap(digest -> stored.withDigest(digest, entry.sizeBytes()).stream()
-                        .filter(file -> verified.map(own -> hasSameBytes(own, file))
+                .flatMap(digest -> contentIndex.withDigest(digest, entry.sizeBytes()).stream()
+                        .filter(file -> verified.map(verifiedFile -> hasSameBytes(verifiedFile, file))
                                 .orElseGet(() -> ContentIndex.hasDigest(file, digest)))
                         .findFirst()
                         .or(() -> verified));

@@ -25,19 +25,19 @@ final class IncomingContentHasher {
     private static final int WAITING_BYTES_MAX = 16 << 20;
 
     private final TransferHeader header;
-    private final ManifestReader.Bytes stored;
+    private final ManifestReader.Bytes storedBytes;
     private final BitSet writtenChunks = new BitSet();
     /** Copies of written chunks that are not hashed yet, by index. Guarded by {@link #writtenChunks}, as is {@link #closed}. */
     private final Map<Integer, ByteBuf> unhashedChunks = new HashMap<>();
 
     private boolean closed;
     private final Lock hashLock = new ReentrantLock();
-    private final ContentId id = new ContentId();
+    private final ContentId digest = new ContentId();
     private int nextChunk;
 
-    IncomingContentHasher(TransferHeader header, ManifestReader.Bytes stored) {
+    IncomingContentHasher(TransferHeader header, ManifestReader.Bytes storedBytes) {
         this.header = header;
-        this.stored = stored;
+        this.storedBytes = storedBytes;
     }
 
     /** Adds bytes that have just been stored. May read chunks back, so the caller must hold no lock that reads need. */
@@ -65,7 +65,7 @@ final class IncomingContentHasher {
                 synchronized (writtenChunks) {
                     writtenChunks.set(nextChunk++);
                 }
-                id.add(bytes);
+                digest.add(bytes);
             } else {
                 bufferChunk(chunk, bytes);
             }
@@ -103,16 +103,16 @@ final class IncomingContentHasher {
     }
 
     private void hashNext() throws IOException {
-        ByteBuf held;
+        ByteBuf buffered;
         synchronized (writtenChunks) {
-            held = unhashedChunks.remove(nextChunk);
+            buffered = unhashedChunks.remove(nextChunk);
         }
-        if (held == null) {
+        if (buffered == null) {
             long from = header.chunkOffset(nextChunk);
-            id.add(stored, from, from + header.chunkLength(nextChunk));
+            digest.add(storedBytes, from, from + header.chunkLength(nextChunk));
         } else {
-            id.add(held);
-            held.release();
+            digest.add(buffered);
+            buffered.release();
         }
         nextChunk++;
     }
@@ -124,7 +124,7 @@ final class IncomingContentHasher {
             while (nextChunk < header.chunkCount()) {
                 hashNext();
             }
-            return id.finish();
+            return digest.finish();
         } finally {
             hashLock.unlock();
         }

@@ -56,10 +56,10 @@ final class IncomingDirectory implements DirectoryCopy {
     private static final int MOVE_BYTES = 1 << 20;
 
     /** The average disk overhead of a file or directory. */
-    private static final int ENTRY_BYTES = 4096;
+    private static final int ENTRY_OVERHEAD_BYTES = 4096;
 
     /** A local file is not reused (see {@link FileAdoption}) if more than this many chunks of its new version have already arrived. */
-    private static final int CARRIED_CHUNKS_MAX = 4;
+    private static final int ARRIVED_CHUNKS_MAX = 4;
 
     private static final String ADOPTION_STAGING_DIRECTORY = "adopted";
 
@@ -75,7 +75,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private final FileOpener opener;
     private final RecursiveSync sync;
     private final PartialFiles files;
-    private final IncomingContentHasher id;
+    private final IncomingContentHasher contentHasher;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     /** Chunks that arrived before the manifest was complete, or before a restart. */
@@ -108,10 +108,10 @@ final class IncomingDirectory implements DirectoryCopy {
          *
          * @param holder contains the manifest and the files, and is moved
          * @param withOwners whether the files have the owners of the originals
-         * @param content the directory's {@link ContentId}
+         * @param contentId the directory's {@link ContentId}
          * @return the directory's stream at the new location
          */
-        ChunkFile commit(Path holder, ManifestIndex index, boolean withOwners, String content) throws IOException;
+        ChunkFile commit(Path holder, ManifestIndex index, boolean withOwners, String contentId) throws IOException;
     }
 
     /**
@@ -141,11 +141,11 @@ final class IncomingDirectory implements DirectoryCopy {
         this.opener = opener;
         this.sync = new RecursiveSync(root, opener);
         this.files = new PartialFiles(opener);
-        this.id = new IncomingContentHasher(header, this::read);
+        this.contentHasher = new IncomingContentHasher(header, this::read);
         this.chunksInStreamFile = (BitSet) storedChunks.clone();
         this.stream = new SparseFile(streamFile, header.fileBytes());
         if (streamFile.size() > 0 && isManifestVerified()) {
-            ManifestIndex known = unpack();
+            ManifestIndex known = unpackStreamFile();
             index = known;
             RecursiveDelete.delete(holder.resolve(ADOPTION_STAGING_DIRECTORY));
             unlinkBlobs(known);
@@ -183,7 +183,7 @@ final class IncomingDirectory implements DirectoryCopy {
                 manifestKnown.complete(null);
             }
         }
-        id.add(position, bytes);
+        contentHasher.add(position, bytes);
     }
 
     /** Deletes hard links to image blobs, which a resumed transfer could overwrite. Adoption links them again. */
@@ -202,7 +202,7 @@ final class IncomingDirectory implements DirectoryCopy {
     @Override
     public long metadataBytes() {
         ManifestIndex known = index;
-        return known == null ? 0 : (long) known.entryCount() * ENTRY_BYTES + directoryHeader.manifestBytes();
+        return known == null ? 0 : (long) known.entryCount() * ENTRY_OVERHEAD_BYTES + directoryHeader.manifestBytes();
     }
 
     @Override
@@ -259,16 +259,16 @@ final class IncomingDirectory implements DirectoryCopy {
         long end = source.position() + source.entry().sizeBytes();
         int first = (int) (source.position() / header.chunkBytes());
         int last = (int) ((end - 1) / header.chunkBytes());
-        BitSet stored = chunksInFiles.get(first, last + 1);
-        stored.or(chunksInStreamFile.get(first, last + 1));
-        if (stored.isEmpty() || !Files.exists(pathOf(source.entry()))) {
+        BitSet arrived = chunksInFiles.get(first, last + 1);
+        arrived.or(chunksInStreamFile.get(first, last + 1));
+        if (arrived.isEmpty() || !Files.exists(pathOf(source.entry()))) {
             return true;
         }
-        if (stored.cardinality() > CARRIED_CHUNKS_MAX) {
+        if (arrived.cardinality() > ARRIVED_CHUNKS_MAX) {
             return false;
         }
         try (FileChannel candidate = PrivateFile.open(source.file(), opener)) {
-            for (int chunk : stored.stream().toArray()) {
+            for (int chunk : arrived.stream().toArray()) {
                 long from = Math.max(source.position(), header.chunkOffset(first + chunk));
                 int length = (int) (Math.min(end, header.chunkOffset(first + chunk) + header.chunkBytes()) - from);
                 ByteBuf bytes = Unpooled.buffer(length);
@@ -288,7 +288,7 @@ final class IncomingDirectory implements DirectoryCopy {
         requireNoMoveFailure();
         if (index == null && hasWholeManifest() && isManifestVerified()) {
             try {
-                index = unpack();
+                index = unpackStreamFile();
             } catch (IOException e) {
                 moveFailure = e;
                 throw e;
@@ -302,7 +302,7 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    private ManifestIndex unpack() throws IOException {
+    private ManifestIndex unpackStreamFile() throws IOException {
         ManifestIndex known = ManifestIndex.of(
                 stream::read, directoryHeader.manifestBytes(), header.fileBytes() - directoryHeader.manifestBytes());
         boolean isNew = !Files.exists(root, LinkOption.NOFOLLOW_LINKS);
@@ -346,14 +346,20 @@ final class IncomingDirectory implements DirectoryCopy {
 
     private void writeIntoFiles(ManifestIndex known, long position, ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
-        int head = (int) Math.max(0, Math.min(length, directoryHeader.manifestBytes() - position));
-        if (head > 0) {
-            requireSameManifest(position, bytes.slice(bytes.readerIndex(), head));
+        int manifestPartBytes = (int) Math.max(0, Math.min(length, directoryHeader.manifestBytes() - position));
+        if (manifestPartBytes > 0) {
+            requireSameManifest(position, bytes.slice(bytes.readerIndex(), manifestPartBytes));
         }
         known.forEachPiece(
-                position + head - directoryHeader.manifestBytes(), length - head, (file, at, offset, count) -> {
+                position + manifestPartBytes - directoryHeader.manifestBytes(),
+                length - manifestPartBytes,
+                (file, at, offset, count) -> {
                     if (!isHardLinkByAdoptedPath.getOrDefault(file.path(), false)) {
-                        files.write(file, pathOf(file), at, bytes.slice(bytes.readerIndex() + head + offset, count));
+                        files.write(
+                                file,
+                                pathOf(file),
+                                at,
+                                bytes.slice(bytes.readerIndex() + manifestPartBytes + offset, count));
                     }
                 });
         markChunks(chunksInFiles, position, length);
@@ -370,14 +376,14 @@ final class IncomingDirectory implements DirectoryCopy {
     /** Fails if the bytes differ from the stored manifest, whose paths were validated and so must not change. */
     private void requireSameManifest(long position, ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
-        ByteBuf known = BufferPools.FILES.directBuffer(length, length);
+        ByteBuf storedBytes = BufferPools.FILES.directBuffer(length, length);
         try {
-            stream.read(position, length, known);
-            if (!known.equals(bytes)) {
+            stream.read(position, length, storedBytes);
+            if (!storedBytes.equals(bytes)) {
                 throw ManifestReader.corruptManifest("the source sent a different manifest for the same version");
             }
         } finally {
-            known.release();
+            storedBytes.release();
         }
     }
 
@@ -397,18 +403,18 @@ final class IncomingDirectory implements DirectoryCopy {
         lock.readLock().lock();
         try {
             requireNoMoveFailure();
-            ChunkFile whole = committedStream;
+            ChunkFile committed = committedStream;
             ManifestIndex known = index;
-            if (whole != null) {
-                whole.read(position, length, into);
+            if (committed != null) {
+                committed.read(position, length, into);
             } else if (known == null) {
                 stream.read(position, length, into);
             } else {
-                int head = (int) Math.max(0, Math.min(length, directoryHeader.manifestBytes() - position));
-                stream.read(position, head, into);
+                int manifestPartBytes = (int) Math.max(0, Math.min(length, directoryHeader.manifestBytes() - position));
+                stream.read(position, manifestPartBytes, into);
                 known.forEachPiece(
-                        position + head - directoryHeader.manifestBytes(),
-                        length - head,
+                        position + manifestPartBytes - directoryHeader.manifestBytes(),
+                        length - manifestPartBytes,
                         (file, at, _, count) -> read(file, at, count, into));
             }
         } finally {
@@ -472,13 +478,13 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     @Override
-    public void commit(CommitCallback beforeName) throws IOException {
+    public void commit(CommitCallback callback) throws IOException {
         ManifestIndex known = index;
         if (known == null) {
             throw new IllegalStateException(header.id() + " is not complete");
         }
         // Finish hashing before the files get their final modes, which may forbid this node to read them.
-        String content = id.finish();
+        String contentId = contentHasher.finish();
         finishing = true;
         boolean withOwners = directoryHeader.withOwners() && ownersAllowed;
         new DirectoryFinisher(root, known, withOwners, opener)
@@ -498,8 +504,8 @@ final class IncomingDirectory implements DirectoryCopy {
             if (removed) {
                 throw new IOException(header.id() + " was aborted");
             }
-            beforeName.beforeCommit(root);
-            committedStream = committer.commit(holder, known, withOwners, content);
+            callback.beforeCommit(root);
+            committedStream = committer.commit(holder, known, withOwners, contentId);
         } finally {
             lock.writeLock().unlock();
         }
@@ -529,10 +535,10 @@ final class IncomingDirectory implements DirectoryCopy {
 
     @Override
     public void close() throws IOException {
-        id.close();
-        ChunkFile whole = committedStream;
-        if (whole != null) {
-            whole.close();
+        contentHasher.close();
+        ChunkFile committed = committedStream;
+        if (committed != null) {
+            committed.close();
         }
     }
 }

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PartialFiles {
     private final FileOpener opener;
     private final Map<String, Progress> incomplete = new ConcurrentHashMap<>();
-    private volatile boolean modified;
+    private volatile boolean foundForeignChange;
 
     private static final class Progress {
         private final ChangeWatch watch;
@@ -53,7 +53,7 @@ final class PartialFiles {
             progress.writtenBytes += bytes.readableBytes();
             if (isLast) {
                 if (!progress.watch.isUntouched()) {
-                    modified = true;
+                    foundForeignChange = true;
                 }
                 DirectoryFinisher.applyMetadataEarly(file, path);
                 incomplete.remove(file.path());
@@ -87,10 +87,10 @@ final class PartialFiles {
     boolean isUntouched(ManifestEntry file, Path path) throws IOException {
         Progress progress = incomplete.get(file.path());
         if (progress != null) {
-            return !modified && progress.watch.isUntouched();
+            return !foundForeignChange && progress.watch.isUntouched();
         }
         FileStatus status = FileStatus.of(path);
-        return !modified
+        return !foundForeignChange
                 && status.sizeBytes() == file.sizeBytes()
                 && DirectoryContent.isSameModificationTime(file.modified(), status.modified());
     }

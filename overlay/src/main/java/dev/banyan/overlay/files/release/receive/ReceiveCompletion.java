@@ -23,11 +23,11 @@ public final class ReceiveCompletion implements Activation.Listener {
     private final BooleanSupplier isAuthentic;
 
     private volatile ReceivedFiles.@Nullable Delivery delivery;
-    private volatile Hooks.@Nullable PendingRun hook;
+    private volatile Hooks.@Nullable PendingRun pendingHook;
     private volatile @Nullable Activation activation;
     private volatile boolean unchanged;
     private volatile boolean sawFinalState;
-    private volatile Optional<String> requiredContent = Optional.empty();
+    private volatile Optional<String> requiredContentId = Optional.empty();
 
     /**
      * @param isAuthentic whether the transfer's signature, if required, has been verified; otherwise no hook starts.
@@ -42,18 +42,18 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /** Marks the transfer as a single file that this member stores. Call before the transfer runs. */
-    public void setFileDelivery(ReceivedFiles.Delivery file) {
-        delivery = file;
+    public void setFileDelivery(ReceivedFiles.Delivery fileDelivery) {
+        delivery = fileDelivery;
     }
 
     /** Allows the version to be stored only if it has this content ID. Call before the transfer runs. */
     public void requireContentId(Optional<String> contentId) {
-        requiredContent = contentId;
+        requiredContentId = contentId;
     }
 
     @Override
     public void storing(VersionId version) throws StoreException {
-        if (requiredContent
+        if (requiredContentId
                 .filter(required -> !required.equals(version.content()))
                 .isPresent()) {
             throw new StoreException(
@@ -72,35 +72,36 @@ public final class ReceiveCompletion implements Activation.Listener {
         Optional.ofNullable(delivery).ifPresent(ReceivedFiles.Delivery::ended);
     }
 
-    private Optional<ReceivedFiles.Delivery> repeatedFile() {
+    private Optional<ReceivedFiles.Delivery> repeatedFileDelivery() {
         return Optional.ofNullable(delivery).filter(ReceivedFiles.Delivery::isRepeat);
     }
 
     /** Whether a repeat of a file has failed, which means that the stored file has been modified or removed. */
     public boolean isModifiedRepeat(MemberState state) {
-        return state instanceof MemberState.Failed && repeatedFile().isPresent();
+        return state instanceof MemberState.Failed && repeatedFileDelivery().isPresent();
     }
 
     /** Checks that a file may be committed, and prepares its hook; see {@link #activating} for directories. Blocks. */
-    public void beforeFileCommit(Path target, Path staged, boolean wasThere) throws StoreException {
-        if (header.kind().isDirectory() || repeatedFile().isPresent()) {
+    public void beforeFileCommit(Path target, Path staged, boolean isContentUnchanged) throws StoreException {
+        if (header.kind().isDirectory() || repeatedFileDelivery().isPresent()) {
             return;
         }
         requireNotDeployed(target);
-        prepareCommit(target, staged, "", wasThere);
-        ReceivedFiles.Delivery file = delivery;
-        if (file != null && hook != null) {
-            file.markHookDue();
+        prepareCommit(target, staged, "", isContentUnchanged);
+        ReceivedFiles.Delivery fileDelivery = delivery;
+        if (fileDelivery != null && pendingHook != null) {
+            fileDelivery.markHookDue();
         }
     }
 
     @Override
-    public void activating(Activation known) throws StoreException {
-        if (known.change() != Activation.Change.REPEAT) {
-            requireNotDeployed(known.target());
+    public void activating(Activation upcoming) throws StoreException {
+        if (upcoming.change() != Activation.Change.REPEAT) {
+            requireNotDeployed(upcoming.target());
         }
-        prepareCommit(known.target(), known.files(), known.version(), known.change() != Activation.Change.SWITCH);
-        activation = known;
+        prepareCommit(
+                upcoming.target(), upcoming.files(), upcoming.version(), upcoming.change() != Activation.Change.SWITCH);
+        activation = upcoming;
     }
 
     /** Throws if a deployment has reserved the target, which may have happened since the transfer was announced. */
@@ -113,32 +114,34 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /** Stores the transfer's stamp and the pending hook, which must survive a crash after the commit. */
-    private void prepareCommit(Path target, Path staged, String version, boolean wasThere) throws StoreException {
+    private void prepareCommit(Path target, Path staged, String version, boolean isContentUnchanged)
+            throws StoreException {
         clock.raise(header.stamp().millis());
-        unchanged = wasThere;
+        unchanged = isContentUnchanged;
         if (hooks.isEnabledFor(header) && isAuthentic.getAsBoolean()) {
-            hook = hooks.prepare(header, target, staged, version, wasThere);
+            pendingHook = hooks.prepare(header, target, staged, version, isContentUnchanged);
         }
     }
 
     /** Whether the target had this content before the transfer. */
     public boolean isUnchanged() {
-        return unchanged || repeatedFile().isPresent();
+        return unchanged || repeatedFileDelivery().isPresent();
     }
 
     /** Whether the transfer took effect here earlier, so that it counts as successful even if it cannot be stored again. */
     public boolean isRepeat() {
-        Activation known = activation;
-        return repeatedFile().isPresent() || (known != null && known.change() == Activation.Change.REPEAT);
+        Activation knownActivation = activation;
+        return repeatedFileDelivery().isPresent()
+                || (knownActivation != null && knownActivation.change() == Activation.Change.REPEAT);
     }
 
     /**
      * Forwards this member's new state. Runs the pending hook on success, and drops it on failure.
      *
-     * @param next receives this member's state now, and again when the hook has ended; must not block
+     * @param stateListener receives this member's state now, and again when the hook has ended; must not block
      */
-    public void stateChanged(MemberState state, Consumer<MemberState> next) {
-        Hooks.PendingRun pending = hook;
+    public void stateChanged(MemberState state, Consumer<MemberState> stateListener) {
+        Hooks.PendingRun pending = pendingHook;
         if (pending != null && state.isFinal()) {
             sawFinalState = true;
         }
@@ -147,37 +150,38 @@ public final class ReceiveCompletion implements Activation.Listener {
             if (pending != null && state.isFinal()) {
                 hooks.forget(pending);
             }
-            next.accept(state);
-        } else if (repeatedFile().isPresent()) {
-            reportEarlierHook(repeatedFile().get(), next);
+            stateListener.accept(state);
+        } else if (repeatedFileDelivery().isPresent()) {
+            reportEarlierHook(repeatedFileDelivery().get(), stateListener);
         } else if (pending != null) {
-            next.accept(new MemberState.Verified(Optional.of(HookRun.IN_PROGRESS)));
-            hooks.run(pending, run -> hookEnded(run, next));
+            stateListener.accept(new MemberState.Verified(Optional.of(HookRun.IN_PROGRESS)));
+            hooks.run(pending, run -> hookEnded(run, stateListener));
         } else {
-            next.accept(
+            stateListener.accept(
                     activation == null && skippedHook().isEmpty() ? state : new MemberState.Verified(skippedHook()));
         }
     }
 
     /** Call after all disk work. Starts the hook if the transfer ended during a commit, without a final state. */
     public void transferEnded() {
-        Hooks.PendingRun pending = hook;
+        Hooks.PendingRun pending = pendingHook;
         if (pending != null && !sawFinalState) {
             hooks.runIfCommitted(pending, run -> hookEnded(run, _ -> {}));
         }
     }
 
-    private void reportEarlierHook(ReceivedFiles.Delivery file, Consumer<MemberState> next) {
-        Optional<HookRun> last = file.hook();
-        next.accept(new MemberState.Verified(last.map(_ -> HookRun.IN_PROGRESS).or(this::skippedHook)));
-        last.ifPresent(known ->
-                hooks.reportEarlierRun(file.target(), header.id().toString(), known, run -> hookEnded(run, next)));
+    private void reportEarlierHook(ReceivedFiles.Delivery fileDelivery, Consumer<MemberState> stateListener) {
+        Optional<HookRun> last = fileDelivery.hook();
+        stateListener.accept(
+                new MemberState.Verified(last.map(_ -> HookRun.IN_PROGRESS).or(this::skippedHook)));
+        last.ifPresent(lastRun -> hooks.reportEarlierRun(
+                fileDelivery.target(), header.id().toString(), lastRun, run -> hookEnded(run, stateListener)));
     }
 
     /** Runs on the hooks' scheduler thread, which also writes their records. */
-    private void hookEnded(HookRun run, Consumer<MemberState> next) {
-        Optional.ofNullable(delivery).ifPresent(file -> file.hookEnded(run));
-        next.accept(new MemberState.Verified(Optional.of(run)));
+    private void hookEnded(HookRun run, Consumer<MemberState> stateListener) {
+        Optional.ofNullable(delivery).ifPresent(fileDelivery -> fileDelivery.hookEnded(run));
+        stateListener.accept(new MemberState.Verified(Optional.of(run)));
     }
 
     /**
@@ -185,17 +189,19 @@ public final class ReceiveCompletion implements Activation.Listener {
      * For a rollback, does so only if the hook is enabled for the sender of the restored or the replaced version.
      */
     private Optional<HookRun> skippedHook() {
-        Activation known = activation;
+        Activation knownActivation = activation;
         boolean isSkipped = header.kind().isRollback()
-                ? known != null && known.senders().stream().anyMatch(hooks::isEnabledFor)
-                : (known != null || delivery != null) && hooks.isSkippedFor(header);
+                ? knownActivation != null && knownActivation.senders().stream().anyMatch(hooks::isEnabledFor)
+                : (knownActivation != null || delivery != null) && hooks.isSkippedFor(header);
         return isSkipped ? Optional.of(HookRun.skipped(header.source().name())) : Optional.empty();
     }
 
     /** Returns the state to report: a rollback to a modified copy takes effect, but is reported as failed. */
     public MemberState stateToReport(MemberState state) {
-        Activation known = activation;
-        if (known == null || known.damage().isEmpty() || !(state instanceof MemberState.Verified verified)) {
+        Activation knownActivation = activation;
+        if (knownActivation == null
+                || knownActivation.damage().isEmpty()
+                || !(state instanceof MemberState.Verified verified)) {
             return state;
         }
         if (!verified.isSettled()) {
@@ -203,6 +209,6 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
         String hookFailure = verified.hook().filter(run -> !run.succeeded()).isPresent() ? " and the hook failed" : "";
         return new MemberState.Failed("rolled back, but its copy is modified" + hookFailure + ": "
-                + known.damage().get());
+                + knownActivation.damage().get());
     }
 }

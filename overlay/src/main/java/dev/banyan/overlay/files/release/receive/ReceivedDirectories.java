@@ -55,7 +55,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     private final DiskBudget budget;
     private final Reservations reservations;
     private final Activation.Listener listener;
-    private final Optional<Path> verifiedLayout;
+    private final Optional<Path> verifiedOciLayout;
 
     /** @param ownersAllowed whether the operator lets senders choose the owners of files */
     public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, Pruning pruning, DiskBudget budget) {
@@ -69,19 +69,20 @@ public final class ReceivedDirectories implements DirectoryStore {
             DiskBudget budget,
             Reservations reservations,
             Activation.Listener listener,
-            Optional<Path> verifiedLayout) {
+            Optional<Path> verifiedOciLayout) {
         this.ownersAllowed = ownersAllowed && OwnerApplier.canPreserve();
         this.opener = opener;
         this.budget = budget;
         this.pruning = pruning;
         this.reservations = reservations;
         this.listener = listener;
-        this.verifiedLayout = verifiedLayout;
+        this.verifiedOciLayout = verifiedOciLayout;
     }
 
     /** Returns a copy of this store for one transfer, which calls the given listener before it activates a version. */
-    public ReceivedDirectories withActivationListener(Activation.Listener other) {
-        return new ReceivedDirectories(ownersAllowed, opener, pruning, budget, reservations, other, verifiedLayout);
+    public ReceivedDirectories withActivationListener(Activation.Listener activationListener) {
+        return new ReceivedDirectories(
+                ownersAllowed, opener, pruning, budget, reservations, activationListener, verifiedOciLayout);
     }
 
     /**
@@ -145,7 +146,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 : name;
     }
 
-    private VersionActivator activations(Path target, TransferHeader header) throws StoreException {
+    private VersionActivator activator(Path target, TransferHeader header) throws StoreException {
         Path name = unversionedPath(target, header);
         if (header.kind().isRequestedCopy() && name.equals(target)) {
             throw StoreException.nameRefused(header.fileName() + " does not name a version of a directory");
@@ -166,16 +167,16 @@ public final class ReceivedDirectories implements DirectoryStore {
                     + ": it was sent in the newer format " + format + "; upgrade Banyan on this node");
         }
         try {
-            VersionActivator activations = activations(target, header);
-            Versions versions = activations.versions();
+            VersionActivator activator = activator(target, header);
+            Versions versions = activator.versions();
             requireNameFits(versions.target());
             versions.requireNameUsable();
-            boolean isRepeat = activations.isRepeat(versions.history());
+            boolean isRepeat = activator.isRepeat(versions.history());
             if (header.kind().isRollback()) {
-                activations.requireRollbackTarget();
+                activator.requireRollbackTarget();
             } else if (isRelease(header)) {
                 if (isRepeat && isCurrentVersionDamaged(versions)) {
-                    throw activations.reportRepeatAndRefuse();
+                    throw activator.reportRepeatAndRefuse();
                 }
                 Optional<String> refusal = ownersRefusal(directory.withOwners() && !isRepeat);
                 if (refusal.isPresent()) {
@@ -211,24 +212,24 @@ public final class ReceivedDirectories implements DirectoryStore {
     @Override
     public Optional<SourceContent> openIncomingVersion(Path target, TransferHeader header) {
         try {
-            return isRelease(header) ? openStoredCopy(activations(target, header)) : Optional.empty();
+            return isRelease(header) ? openStoredCopy(activator(target, header)) : Optional.empty();
         } catch (IOException e) {
             LOG.info("cannot compare {} with the incoming {}: {}", target, header.fileName(), e.toString());
             return Optional.empty();
         }
     }
 
-    private Optional<SourceContent> openStoredCopy(VersionActivator activations) throws IOException {
+    private Optional<SourceContent> openStoredCopy(VersionActivator activator) throws IOException {
         DirectoryHeader directory =
-                TransferKind.Directory.of(activations.header()).directory();
-        Versions versions = activations.versions();
+                TransferKind.Directory.of(activator.header()).directory();
+        Versions versions = activator.versions();
         Optional<StoredVersion> known = versions.findAndReserve(new VersionId(directory.version(), ""));
         // A stored copy that was modified, as by added files, is reused only if the release is a repeat.
-        if (known.isEmpty() || !(activations.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
+        if (known.isEmpty() || !(activator.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
             return Optional.empty();
         }
         return Optional.of(known.get().open(opener, () -> {
-            activations.releaseStoredCopy(known.get());
+            activator.releaseStoredCopy(known.get());
             pruning.schedule(versions);
         }));
     }
@@ -263,43 +264,42 @@ public final class ReceivedDirectories implements DirectoryStore {
     @Override
     public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet storedChunks)
             throws IOException {
-        VersionActivator activations = activations(target, header);
+        VersionActivator activator = activator(target, header);
         if (header.kind().isRollback()) {
-            return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
+            return new RollbackCopy(activator, () -> pruning.schedule(activator.versions()));
         }
-        FileAdoption adoption = new FileAdoption(header, activations.versions(), budget.index(), verifiedLayout);
+        FileAdoption adoption = new FileAdoption(header, activator.versions(), budget.index(), verifiedOciLayout);
         IncomingDirectory.Committer committer = (holder, index, withOwners, content) -> {
             VersionMetadata metadata = VersionMetadata.of(header, content, index.entryCount(), withOwners);
             StoredVersion version =
-                    isRelease(header) ? activations.release(holder, metadata) : activations.store(holder, metadata);
-            pruning.schedule(activations.versions());
+                    isRelease(header) ? activator.release(holder, metadata) : activator.store(holder, metadata);
+            pruning.schedule(activator.versions());
             return DirectoryContent.ofValidated(
                             version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)
-                    .withLocator(
-                            version.files()::resolve, !activations.versions().holdsImages());
+                    .withLocator(version.files()::resolve, !activator.versions().holdsImages());
         };
         return new IncomingDirectory(header, tree, stream, storedChunks, ownersAllowed, committer, opener, adoption);
     }
 
     /** Applies a rollback at the node that sends it, which does not receive its own transfer. */
     public void rollBack(Path receiveDirectory, TransferHeader rollback) throws IOException {
-        VersionActivator activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
-        activations.rollBack();
-        pruning.schedule(activations.versions());
+        VersionActivator activator = activator(receiveDirectory.resolve(rollback.fileName()), rollback);
+        activator.rollBack();
+        pruning.schedule(activator.versions());
     }
 
     /** Whether this member must download the version of a rollback before it can apply the rollback. */
     public boolean needsSupply(Path receiveDirectory, TransferHeader rollback, String member) throws IOException {
-        VersionActivator activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
-        activations.versions().requireNameUsable();
-        VersionHistory history = activations.versions().history();
+        VersionActivator activator = activator(receiveDirectory.resolve(rollback.fileName()), rollback);
+        activator.versions().requireNameUsable();
+        VersionHistory history = activator.versions().history();
         boolean isOffered = TransferKind.Rollback.of(rollback)
                 .target()
                 .isOfferedTo(member, history.current().isPresent());
         return isOffered
                 && FileLinks.system().canLink(receiveDirectory)
                 && history.judge(rollback.stamp()) == VersionHistory.Verdict.APPLY
-                && activations.findRollbackTarget().isEmpty();
+                && activator.findRollbackTarget().isEmpty();
     }
 
     /** Opens a stored version as a {@link TransferKind.Supply}; empty if this member does not have it. The caller closes the content. */

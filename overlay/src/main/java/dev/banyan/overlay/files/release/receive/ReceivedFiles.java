@@ -33,7 +33,7 @@ public final class ReceivedFiles {
 
     private static final int NAME_LOCKS = 64;
 
-    private final Optional<OutcomeStore> outcomes;
+    private final Optional<OutcomeStore> outcomeStore;
     private final StoredClock clock;
     private final Executor disk;
     /** Held during disk work for a name; taken before the lock of this object. */
@@ -56,11 +56,11 @@ public final class ReceivedFiles {
     }
 
     ReceivedFiles(Optional<Path> directory, Executor disk, int outcomesMax) {
-        this.outcomes = directory.map(OutcomeStore::new);
+        this.outcomeStore = directory.map(OutcomeStore::new);
         this.clock = new StoredClock(directory, disk, InstantSource.system());
         this.disk = disk;
         this.order = new FileOrder(outcomesMax);
-        for (StoredOutcome storedOutcome : outcomes.map(OutcomeStore::load).orElse(List.of())) {
+        for (StoredOutcome storedOutcome : outcomeStore.map(OutcomeStore::load).orElse(List.of())) {
             order.record(storedOutcome.key(), storedOutcome.outcome());
             Optional.ofNullable(storedOutcome.hook()).ifPresent(run -> hooks.put(storedOutcome.key(), run));
             lastOutcomeNumber = storedOutcome.number();
@@ -101,12 +101,12 @@ public final class ReceivedFiles {
             evicted = order.evict();
             evicted.forEach(hooks::remove);
         }
-        outcomes.ifPresent(stored -> evicted.forEach(stored::delete));
+        outcomeStore.ifPresent(store -> evicted.forEach(store::delete));
     }
 
     private void write(FileOrder.Key key) {
         synchronized (lockOf(key)) {
-            outcomes.ifPresent(stored -> storedOutcome(key).ifPresent(stored::write));
+            outcomeStore.ifPresent(store -> storedOutcome(key).ifPresent(store::write));
         }
     }
 
@@ -158,9 +158,9 @@ public final class ReceivedFiles {
         }
 
         @Override
-        public void commit(boolean wasThere, Step step) throws IOException {
+        public void commit(boolean keepsExisting, Step step) throws IOException {
             synchronized (lockOf(key)) {
-                requireCommittable(wasThere);
+                requireCommittable(keepsExisting);
                 step.run();
                 Outcome finished = new Outcome("", fingerprint(key.target()));
                 synchronized (ReceivedFiles.this) {
@@ -176,7 +176,7 @@ public final class ReceivedFiles {
         private void requireCommittable(boolean mayMatchExistingFile) throws StoreException {
             Outcome outcome = outcome(key).orElse(null);
             if (outcome == null) {
-                if (outcomes.isPresent() && outcomes.get().has(key)) {
+                if (outcomeStore.isPresent() && outcomeStore.get().has(key)) {
                     throw StoreException.nameRefused(
                             key.target()
                                     + " is left as it is, because the stored outcome of this transfer is damaged; check the disk, and send the file again");
@@ -188,8 +188,10 @@ public final class ReceivedFiles {
                         + "); run the command again to deliver this file");
             }
             repeat = true;
-            String now = fingerprint(key.target());
-            if (!mayMatchExistingFile || now.isEmpty() || !now.equals(outcome.fingerprint())) {
+            String currentFingerprint = fingerprint(key.target());
+            if (!mayMatchExistingFile
+                    || currentFingerprint.isEmpty()
+                    || !currentFingerprint.equals(outcome.fingerprint())) {
                 throw StoreException.nameRefused(key.target() + " was received earlier and is left as it is");
             }
         }

@@ -30,7 +30,7 @@ final class RecursiveSync {
     private static final long BACKGROUND_SYNC_BYTES = 32 << 20;
 
     /** The minimum interval between background syncs, which also flush the files of other programs. */
-    private static final long BACKGROUND_SYNC_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long BACKGROUND_SYNC_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Path root;
     private final FileOpener opener;
@@ -40,7 +40,7 @@ final class RecursiveSync {
     private @Nullable Process syncProcess;
 
     /** The {@code sync} program is missing or has failed. The kernel reports a write error only once, so a retry proves nothing. */
-    private boolean failed;
+    private boolean syncProgramFailed;
 
     RecursiveSync(Path root, FileOpener opener) {
         this.root = root;
@@ -51,7 +51,7 @@ final class RecursiveSync {
     synchronized void onBytesWritten(int bytes) {
         unsyncedBytes += bytes;
         boolean due = unsyncedBytes >= BACKGROUND_SYNC_BYTES
-                && System.nanoTime() - lastSyncStartNanos >= BACKGROUND_SYNC_NANOS;
+                && System.nanoTime() - lastSyncStartNanos >= BACKGROUND_SYNC_INTERVAL_NANOS;
         if (due && (syncProcess == null || !syncProcess.isAlive())) {
             startProgram();
         }
@@ -77,22 +77,22 @@ final class RecursiveSync {
     private synchronized boolean syncFileSystem() {
         startProgram();
         awaitProgram();
-        return !failed;
+        return !syncProgramFailed;
     }
 
     private void startProgram() {
         awaitProgram();
-        if (failed) {
+        if (syncProgramFailed) {
             return;
         }
         unsyncedBytes = 0;
         lastSyncStartNanos = System.nanoTime();
         try {
             syncProcess = FileSystemSync.start(OperatingSystem.current(), root).orElse(null);
-            failed = syncProcess == null;
+            syncProgramFailed = syncProcess == null;
         } catch (IOException e) {
             LOG.debug("cannot run 'sync' for {}", root, e);
-            failed = true;
+            syncProgramFailed = true;
         }
     }
 
@@ -103,10 +103,10 @@ final class RecursiveSync {
         }
         syncProcess = null;
         try {
-            failed |= !sync.waitFor(SYNC_TIMEOUT_MINUTES, TimeUnit.MINUTES) || sync.exitValue() != 0;
+            syncProgramFailed |= !sync.waitFor(SYNC_TIMEOUT_MINUTES, TimeUnit.MINUTES) || sync.exitValue() != 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            failed = true;
+            syncProgramFailed = true;
         } finally {
             sync.destroyForcibly();
         }

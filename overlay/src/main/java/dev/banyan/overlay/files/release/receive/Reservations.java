@@ -32,12 +32,13 @@ public final class Reservations {
     /** The reason why a name must not be changed; empty if it may. */
     Optional<String> refusal(Path directory, String name) {
         Path normalized = directory.toAbsolutePath().normalize();
-        Stream<String> owners = name.endsWith(SharedStorage.SUFFIX)
+        Stream<String> candidates = name.endsWith(SharedStorage.SUFFIX)
                 ? Stream.of(name, name.substring(0, name.length() - SharedStorage.SUFFIX.length()))
                 : Stream.of(name);
-        return owners.filter(owner -> sources.stream().anyMatch(source -> source.isDeployed(normalized, owner)))
+        return candidates
+                .filter(candidate -> sources.stream().anyMatch(source -> source.isDeployed(normalized, candidate)))
                 .findFirst()
-                .map(owner -> "refused: " + owner
+                .map(candidate -> "refused: " + candidate
                         + " follows a deployment; use 'banyan deploy', or end it with 'banyan deployment remove'");
     }
 }

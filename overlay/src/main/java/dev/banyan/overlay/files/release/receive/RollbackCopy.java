@@ -7,9 +7,9 @@ import java.io.IOException;
 /**
  * The receiving end of a rollback, which is a transfer without bytes.
  *
- * @param after runs after the rollback has activated its version
+ * @param afterActivation runs after the rollback has activated its version
  */
-record RollbackCopy(VersionActivator activations, Runnable after) implements DirectoryCopy {
+record RollbackCopy(VersionActivator activator, Runnable afterActivation) implements DirectoryCopy {
     @Override
     public void write(long position, ByteBuf bytes) {
         throw new IllegalStateException("a rollback has no bytes");
@@ -26,10 +26,10 @@ record RollbackCopy(VersionActivator activations, Runnable after) implements Dir
     }
 
     @Override
-    public void commit(CommitCallback beforeName) throws IOException {
-        beforeName.beforeCommit(activations.versions().target());
-        activations.rollBack();
-        after.run();
+    public void commit(CommitCallback callback) throws IOException {
+        callback.beforeCommit(activator.versions().target());
+        activator.rollBack();
+        afterActivation.run();
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class StoredClock {
     private final long resumeMillis;
     private final AtomicLong highestMillis = new AtomicLong();
     private final WarningBackoff warnings = new WarningBackoff();
-    private volatile ClockMark stored;
+    private volatile ClockMark storedMark;
 
     /**
      * Reads the mark. Blocking.
@@ -46,10 +46,10 @@ public final class StoredClock {
         this.directory = directory;
         this.disk = disk;
         this.wallClock = wallClock;
-        this.stored = directory
-                .map(in -> read(in.resolve(FILE_NAME), wallClock.millis()))
+        this.storedMark = directory
+                .map(markDirectory -> read(markDirectory.resolve(FILE_NAME), wallClock.millis()))
                 .orElse(ClockMark.NONE);
-        this.resumeMillis = stored.resumeMillis(wallClock.millis());
+        this.resumeMillis = storedMark.resumeMillis(wallClock.millis());
     }
 
     private static ClockMark read(Path file, long wallMillis) {
@@ -93,25 +93,25 @@ public final class StoredClock {
             return false;
         }
         highestMillis.accumulateAndGet(millis, Math::max);
-        return !stored.covers(millis, now);
+        return !storedMark.covers(millis, now);
     }
 
     private synchronized void write(long millis) {
         long now = wallClock.millis();
-        if (stored.covers(millis, now)) {
+        if (storedMark.covers(millis, now)) {
             return;
         }
-        Path in = directory.orElseThrow();
+        Path markDirectory = directory.orElseThrow();
         ClockMark mark = ClockMark.of(Math.max(highestMillis.get(), resumeMillis), now);
         try {
-            AtomicFile.at(in).createDirectories();
-            JsonFile.write(in.resolve(FILE_NAME), new Content(FORMAT, mark.millis(), mark.wallMillis()));
-            stored = mark;
+            AtomicFile.at(markDirectory).createDirectories();
+            JsonFile.write(markDirectory.resolve(FILE_NAME), new Content(FORMAT, mark.millis(), mark.wallMillis()));
+            storedMark = mark;
         } catch (IOException e) {
             if (warnings.shouldLog(System.nanoTime())) {
                 LOG.warn(
                         "cannot record the clock reading in {}, so a send after a restart may lose to an earlier one: {}",
-                        in,
+                        markDirectory,
                         e.toString());
             }
         }

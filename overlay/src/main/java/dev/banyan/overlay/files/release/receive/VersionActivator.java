@@ -64,17 +64,17 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
     }
 
     /** Stores a copy that has just arrived, without making it current. */
-    StoredVersion store(Path holder, VersionMetadata metadata) throws IOException {
+    StoredVersion store(Path copyDirectory, VersionMetadata metadata) throws IOException {
         listener.storing(metadata.id());
         versions.computeMissingContentIds(metadata.version());
         synchronized (versions.lock()) {
             versions.requireNameUsable();
-            return versions.add(holder, metadata);
+            return versions.add(copyDirectory, metadata);
         }
     }
 
     /** Stores a copy that has just arrived, and makes it current. */
-    StoredVersion release(Path holder, VersionMetadata metadata) throws IOException {
+    StoredVersion release(Path copyDirectory, VersionMetadata metadata) throws IOException {
         versions.computeMissingContentIds(metadata.version());
         synchronized (versions.lock()) {
             versions.requireNameUsable();
@@ -84,8 +84,8 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
                 throw reportRepeatAndRefuse();
             }
             VersionHistory next = history.withRelease(metadata.asVersion(versions.nextNumber(), clock.millis()));
-            notifyListener(Versions.filesIn(holder), metadata.id(), Change.SWITCH, List.of(), Optional.empty());
-            StoredVersion version = versions.add(holder, withPredecessorFrom(metadata, next));
+            notifyListener(Versions.filesIn(copyDirectory), metadata.id(), Change.SWITCH, List.of(), Optional.empty());
+            StoredVersion version = versions.add(copyDirectory, withPredecessorFrom(metadata, next));
             versions.activate(version, next);
             return version;
         }
@@ -126,10 +126,10 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
     /** The stored copy of a rollback's version; empty if there is none. */
     Optional<StoredVersion> findRollbackTarget() throws IOException {
         VersionId id = rollbackVersionOf(header);
-        long alike = versions.history().versions().stream()
+        long sameManifestCount = versions.history().versions().stream()
                 .filter(version -> version.id().manifest().equals(id.manifest()))
                 .count();
-        if (id.isExact() || alike > 1) {
+        if (id.isExact() || sameManifestCount > 1) {
             versions.computeMissingContentIds(id.manifest());
         }
         if (versions.history().isAmbiguous(id)) {

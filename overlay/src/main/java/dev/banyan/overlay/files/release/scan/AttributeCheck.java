@@ -31,7 +31,7 @@ public final class AttributeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(AttributeCheck.class);
     private static final String FILE_HEADING = "# file: ";
     private static final String CAPABILITY = "security.capability";
-    private static final String ACL = "system.posix_acl_";
+    private static final String ACL_PREFIX = "system.posix_acl_";
 
     /** The attributes to report. Omits SELinux labels and the like: every file has one, and the recipient's policy assigns its own. */
     private static final String REPORTED_ATTRIBUTES =
@@ -42,7 +42,7 @@ public final class AttributeCheck {
     /** Supplies the raw paths of files and directories, relative to the programs' working directory. */
     @FunctionalInterface
     interface PathSource {
-        void forEach(PathSink path) throws IOException;
+        void forEach(PathSink sink) throws IOException;
     }
 
     @FunctionalInterface
@@ -54,7 +54,7 @@ public final class AttributeCheck {
     private final PathSource paths;
     private final ScanFindings capabilities = new ScanFindings();
     private final ScanFindings acls = new ScanFindings();
-    private final ScanFindings others = new ScanFindings();
+    private final ScanFindings otherAttributes = new ScanFindings();
 
     private String currentFile = "";
     private boolean currentHasAcl;
@@ -68,7 +68,7 @@ public final class AttributeCheck {
     public static List<String> warningsForFile(Path file) {
         try {
             Path real = file.toRealPath();
-            return warningsFor(real.resolveSibling("."), path -> path.accept(RawNames.of(real)));
+            return warningsFor(real.resolveSibling("."), sink -> sink.accept(RawNames.of(real)));
         } catch (IOException e) {
             LOG.debug("cannot read the attributes of {}", file, e);
             return List.of();
@@ -82,7 +82,7 @@ public final class AttributeCheck {
         }
         AttributeCheck check = new AttributeCheck(directory, paths);
         if (!check.run(check::parseGetfattrLine, "getfattr", "--match", REPORTED_ATTRIBUTES)) {
-            check.run(line -> check.capabilities.add(name(line.replaceFirst("( =)? \\S+$", ""))), "getcap");
+            check.run(line -> check.capabilities.add(displayPath(line.replaceFirst("( =)? \\S+$", ""))), "getcap");
             check.run(check::parseGetfaclLine, "getfacl", "--skip-base", "--numeric");
         }
         return Stream.of(
@@ -90,7 +90,7 @@ public final class AttributeCheck {
                         check.acls.warning(
                                 "ACLs are not sent, and their mask becomes the permissions of the owning group",
                                 "run setfacl in a hook"),
-                        check.others.warning("extended attributes are not sent", ""))
+                        check.otherAttributes.warning("extended attributes are not sent", ""))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -101,13 +101,13 @@ public final class AttributeCheck {
             currentHasAcl = false;
         } else if (line.equals(CAPABILITY)) {
             capabilities.add(currentFile);
-        } else if (line.startsWith(ACL)) {
+        } else if (line.startsWith(ACL_PREFIX)) {
             if (!currentHasAcl) {
                 acls.add(currentFile);
             }
             currentHasAcl = true;
         } else if (!line.isEmpty()) {
-            others.add(currentFile + " (" + RawNames.text(line) + ")");
+            otherAttributes.add(currentFile + " (" + RawNames.printable(line) + ")");
         }
     }
 
@@ -118,13 +118,13 @@ public final class AttributeCheck {
     }
 
     private static String fileInHeading(String line) {
-        return name(OCTAL_ESCAPE
+        return displayPath(OCTAL_ESCAPE
                 .matcher(line.substring(FILE_HEADING.length()))
                 .replaceAll(escape -> "\\" + (char) Integer.parseInt(escape.group(1), 8)));
     }
 
-    private static String name(String raw) {
-        return RawNames.text(raw.startsWith("./") ? raw.substring(2) : raw);
+    private static String displayPath(String raw) {
+        return RawNames.printable(raw.startsWith("./") ? raw.substring(2) : raw);
     }
 
     /** Runs a program on all paths through xargs, as names may be invalid text. Returns false if it cannot be run. */
@@ -142,7 +142,7 @@ public final class AttributeCheck {
                     .directory(directory.toFile())
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            CompletableFuture<Void> fed = CompletableFuture.runAsync(
+            CompletableFuture<Void> pathsWritten = CompletableFuture.runAsync(
                     () -> writePathsTo(process),
                     task -> LibraryThreads.daemon("banyan-attributes", task).start());
             try (BufferedReader lines = process.inputReader(StandardCharsets.ISO_8859_1)) {
@@ -151,7 +151,7 @@ public final class AttributeCheck {
                 }
             } finally {
                 process.destroyForcibly();
-                fed.join();
+                pathsWritten.join();
             }
             return true;
         } catch (IOException e) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryScan {
     private static final int SETUID_SETGID_BITS = 06000;
 
-    private static final int OPEN_TO_ALL = 0755;
+    private static final int DEFAULT_DIRECTORY_MODE = 0755;
     /** The maximum number of excluded paths that are remembered in order to find links to them. */
     private static final int EXCLUDED_MAX = 10_000;
 
@@ -42,8 +42,8 @@ public final class DirectoryScan {
     private final Set<String> partlyExcluded = new HashSet<>();
 
     private final Set<String> excluded = new HashSet<>();
-    private final ScanFindings devices = new ScanFindings();
-    private long specialCount;
+    private final ScanFindings specialFiles = new ScanFindings();
+    private long droppedSetIdCount;
     private long contentBytes;
 
     private static final class HardLinkedFile {
@@ -82,11 +82,15 @@ public final class DirectoryScan {
      * @param version SHA-256 of the manifest
      * @param contentBytes the total size of all files
      * @param excluded the first {@value #EXCLUDED_MAX} excluded paths, in {@link RawNames} form
-     * @param devices sockets, pipes and devices, which are not in the manifest
-     * @param specialCount files whose setuid or setgid bit is not in the manifest
+     * @param specialFiles sockets, pipes and devices, which are not in the manifest
+     * @param droppedSetIdCount files whose setuid or setgid bit is not in the manifest
      */
     public record Result(
-            String version, long contentBytes, Set<String> excluded, ScanFindings devices, long specialCount) {}
+            String version,
+            long contentBytes,
+            Set<String> excluded,
+            ScanFindings specialFiles,
+            long droppedSetIdCount) {}
 
     private DirectoryScan(Path root, boolean withOwners, SentModes modes, ManifestWriter manifest) {
         this.modes = modes;
@@ -115,7 +119,7 @@ public final class DirectoryScan {
             scan.addChildren(root, "", selection);
             String version = writer.finish();
             scan.requireUnchanged(manifest);
-            return new Result(version, scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
+            return new Result(version, scan.contentBytes, scan.excluded, scan.specialFiles, scan.droppedSetIdCount);
         } catch (AccessDeniedException e) {
             throw scan.unreadable(e.getFile(), e);
         } catch (NoSuchFileException e) {
@@ -130,9 +134,10 @@ public final class DirectoryScan {
         ManifestWriter writer = new ManifestWriter(manifest);
         DirectoryScan scan = new DirectoryScan(file, withOwners, modes, writer);
         FileStatus status = FileStatus.of(file);
-        writer.add(new ManifestEntry(ManifestEntry.Kind.DIRECTORY, "", OPEN_TO_ALL, status.modified(), 0, "", "", ""));
+        writer.add(new ManifestEntry(
+                ManifestEntry.Kind.DIRECTORY, "", DEFAULT_DIRECTORY_MODE, status.modified(), 0, "", "", ""));
         scan.addFile(file, RawNames.of(file), status);
-        return new Result(writer.finish(), scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
+        return new Result(writer.finish(), scan.contentBytes, scan.excluded, scan.specialFiles, scan.droppedSetIdCount);
     }
 
     private void addChildren(Path directory, String path, Selection outer) throws IOException {
@@ -148,22 +153,22 @@ public final class DirectoryScan {
         names.sort(null);
         for (String name : names) {
             Path file = directory.resolve(RawNames.toPath(name));
-            String below = path.isEmpty() ? name : path + "/" + name;
-            if (!rules.includes(below, false) && !rules.includes(below, true)) {
-                exclude(rules, path, below); // No stat, because an excluded file may vanish.
+            String childPath = path.isEmpty() ? name : path + "/" + name;
+            if (!rules.includes(childPath, false) && !rules.includes(childPath, true)) {
+                exclude(rules, path, childPath); // No stat, because an excluded file may vanish.
                 continue;
             }
             FileStatus status = FileStatus.of(file);
             boolean isDirectory = status.type() == FileStatus.Type.DIRECTORY;
-            if (rules.includes(below, isDirectory)) {
-                add(file, below, status);
+            if (rules.includes(childPath, isDirectory)) {
+                add(file, childPath, status);
                 if (isDirectory) {
-                    addChildren(file, below, rules);
+                    addChildren(file, childPath, rules);
                 } else if (status.type() == FileStatus.Type.FILE) {
-                    rules.checkIncludedFile(file, below, status.mode());
+                    rules.checkIncludedFile(file, childPath, status.mode());
                 }
             } else {
-                exclude(rules, path, below);
+                exclude(rules, path, childPath);
             }
         }
     }
@@ -181,7 +186,7 @@ public final class DirectoryScan {
             throw new StoreException(
                     Kind.IO,
                     "cannot send " + root + ": a path in it has " + path.length() + " bytes, the maximum is "
-                            + ManifestReader.PATH_BYTES_MAX + ": " + RawNames.text(path.substring(0, 80)) + "...");
+                            + ManifestReader.PATH_BYTES_MAX + ": " + RawNames.printable(path.substring(0, 80)) + "...");
         }
         switch (status.type()) {
             case DIRECTORY -> manifest.add(entry(ManifestEntry.Kind.DIRECTORY, file, path, status, ""));
@@ -190,7 +195,7 @@ public final class DirectoryScan {
                 manifest.add(entry(ManifestEntry.Kind.SYMBOLIC_LINK, file, path, status, target));
             }
             case FILE -> addFile(file, path, status);
-            case OTHER -> devices.add(RawNames.text(path));
+            case OTHER -> specialFiles.add(RawNames.printable(path));
         }
     }
 
@@ -215,7 +220,7 @@ public final class DirectoryScan {
         }
         HardLinkedFile known = hardLinkedFiles.get(identity);
         if (known == null) {
-            hardLinkedFiles.put(identity, new HardLinkedFile(path, identity.names() - 1));
+            hardLinkedFiles.put(identity, new HardLinkedFile(path, identity.linkCount() - 1));
             return null;
         }
         known.unseenLinks--;
@@ -234,7 +239,7 @@ public final class DirectoryScan {
             case SYMBOLIC_LINK -> FileModes.NONE;
         };
         boolean dropsBits = !withOwners && mode >= 0 && (mode & SETUID_SETGID_BITS) != 0;
-        specialCount += dropsBits ? 1 : 0;
+        droppedSetIdCount += dropsBits ? 1 : 0;
         FileStatus.Owner owner = withOwners ? FileStatus.Owner.of(file) : FileStatus.Owner.NONE;
         return new ManifestEntry(
                 kind,

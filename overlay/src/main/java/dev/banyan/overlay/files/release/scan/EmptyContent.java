@@ -16,7 +16,7 @@ public final class EmptyContent {
             Set.of(IgnoreRules.IGNORE_FILE_NAME, ".gitignore", ".gitkeep", ".keep", ".DS_Store");
 
     /** In hexadecimal, the output of gzip, zstd, bzip2 and xz for empty input. */
-    private static final Pattern COMPRESSED_NOTHING = Pattern.compile(
+    private static final Pattern COMPRESSED_EMPTY_INPUT = Pattern.compile(
             "1f8b0800.{12}0300(00){8}"
                     + "|28b52ffd2[04]00010000(99e9d851)?|425a683.177245385090(00){4}|fd377a585a00.{12}(00){4}1cdf4421.{20}595a");
 
@@ -28,7 +28,7 @@ public final class EmptyContent {
     public static boolean isEmptyFile(SourceContent content) throws IOException {
         return content.sizeBytes() == 0
                 || (content.sizeBytes() <= COMPRESSED_BYTES_MAX
-                        && COMPRESSED_NOTHING
+                        && COMPRESSED_EMPTY_INPUT
                                 .matcher(HexFormat.of().formatHex(content.readAll()))
                                 .matches());
     }

@@ -15,10 +15,10 @@ final class GitIndex {
     private static final int SIGNATURE = 0x44495243;
 
     /** The size of an entry's stat data and SHA-1, which precede its flags. */
-    private static final int FIXED_BYTES = 60;
+    private static final int FLAGS_OFFSET = 60;
 
     private static final int EXTENDED_FLAG = 0x4000;
-    private static final int LENGTH_MASK = 0xfff;
+    private static final int PATH_LENGTH_MASK = 0xfff;
     private static final int ALIGNMENT = 8;
 
     private GitIndex() {}
@@ -36,13 +36,13 @@ final class GitIndex {
             }
             for (int count = in.getInt(); count > 0; count--) {
                 int start = in.position();
-                int flags = in.position(start + FIXED_BYTES).getShort();
+                int flags = in.position(start + FLAGS_OFFSET).getShort();
                 in.position(in.position() + ((flags & EXTENDED_FLAG) == 0 ? 0 : Short.BYTES));
                 StringBuilder path = new StringBuilder();
                 for (byte next = in.get(); next != 0; next = in.get()) {
                     path.append((char) (next & 0xff));
                 }
-                if (Math.min(path.length(), LENGTH_MASK) != (flags & LENGTH_MASK)) {
+                if (Math.min(path.length(), PATH_LENGTH_MASK) != (flags & PATH_LENGTH_MASK)) {
                     return Set.of();
                 }
                 paths.add(path.toString());

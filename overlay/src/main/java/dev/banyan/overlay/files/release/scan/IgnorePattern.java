@@ -10,20 +10,20 @@ import java.util.regex.Pattern;
  * character stands for one byte.
  *
  * @param regex matches the path below the ignore file's directory if {@code isPath}, and otherwise its last component
- * @param isException whether the pattern starts with "!", so that it includes its matches instead of excluding them
+ * @param isNegated whether the pattern starts with "!", so that it includes its matches instead of excluding them
  * @param isAnyName whether the last component of the pattern is only a wildcard
  * @param suffix the literal end of every match, which rules out most paths faster than the regex
  */
 record IgnorePattern(
-        Pattern regex, boolean isPath, boolean onlyDirectories, boolean isException, boolean isAnyName, String suffix) {
+        Pattern regex, boolean isPath, boolean onlyDirectories, boolean isNegated, boolean isAnyName, String suffix) {
     /** Parses a line; empty if it has no pattern, or one that cannot match. */
     static Optional<IgnorePattern> of(String line) {
         String rest = stripTrailingSpaces(toNfc(line));
         if (rest.isEmpty()) {
             return Optional.empty();
         }
-        boolean isException = rest.startsWith("!");
-        rest = isException ? rest.substring(1) : rest;
+        boolean isNegated = rest.startsWith("!");
+        rest = isNegated ? rest.substring(1) : rest;
         boolean onlyDirectories = rest.endsWith("/");
         rest = onlyDirectories ? rest.substring(0, rest.length() - 1) : rest;
         boolean isPath = rest.indexOf('/') >= 0;
@@ -36,12 +36,7 @@ record IgnorePattern(
         return new GlobTranslator(rest)
                 .regex()
                 .map(regex -> new IgnorePattern(
-                        Pattern.compile(regex, Pattern.DOTALL),
-                        isPath,
-                        onlyDirectories,
-                        isException,
-                        isAnyName,
-                        suffix));
+                        Pattern.compile(regex, Pattern.DOTALL), isPath, onlyDirectories, isNegated, isAnyName, suffix));
     }
 
     /** Returns a raw name in Unicode NFC. macOS may store names decomposed, so that equal-looking names differ. */
@@ -61,11 +56,11 @@ record IgnorePattern(
     }
 
     private static boolean isEscaped(String line, int at) {
-        int slashes = 0;
-        while (slashes < at && line.charAt(at - 1 - slashes) == '\\') {
-            slashes++;
+        int backslashes = 0;
+        while (backslashes < at && line.charAt(at - 1 - backslashes) == '\\') {
+            backslashes++;
         }
-        return slashes % 2 == 1;
+        return backslashes % 2 == 1;
     }
 
     /** @param path relative to the ignore file's directory */
@@ -96,7 +91,7 @@ record IgnorePattern(
                         at++;
                     }
                     case '[' -> {
-                        if (!set()) {
+                        if (!translateBracketExpression()) {
                             return Optional.empty();
                         }
                     }
@@ -117,10 +112,10 @@ record IgnorePattern(
             while (at < glob.length() && glob.charAt(at) == '*') {
                 at++;
             }
-            boolean isWholeName = at - from > 1
+            boolean isGlobstar = at - from > 1
                     && (from == 0 || glob.charAt(from - 1) == '/')
                     && (at == glob.length() || glob.charAt(at) == '/');
-            if (!isWholeName) {
+            if (!isGlobstar) {
                 regex.append("[^/]*");
             } else if (at == glob.length()) {
                 regex.append(".*");
@@ -131,7 +126,7 @@ record IgnorePattern(
         }
 
         /** Translates a bracket expression. Returns false if it is malformed. */
-        private boolean set() {
+        private boolean translateBracketExpression() {
             StringBuilder set = new StringBuilder("[");
             at++;
             if (at < glob.length() && (glob.charAt(at) == '!' || glob.charAt(at) == '^')) {

@@ -26,26 +26,30 @@ final class IgnoreRules implements DirectoryScan.Selection {
 
     /** Shared by all rules of one scan. */
     private record Checks(
-            Path root, PatternCheck patterns, SecretCheck secrets, ScanFindings misnamed, ScanFindings metadata) {}
+            Path root,
+            PatternCheck patterns,
+            SecretCheck secrets,
+            ScanFindings misnamedIgnoreFiles,
+            ScanFindings skippedVersionControl) {}
 
     /** In reverse order, because the last matching pattern wins. */
     private final List<IgnorePattern> patterns;
 
     private final String directory;
-    private final @Nullable IgnoreRules outer;
+    private final @Nullable IgnoreRules parentRules;
     private final IgnoreRules optionRules;
     private final Checks checks;
 
     private IgnoreRules(
             List<IgnorePattern> patterns,
             String directory,
-            @Nullable IgnoreRules outer,
+            @Nullable IgnoreRules parentRules,
             @Nullable IgnoreRules optionRules,
             Checks checks) {
         this.patterns = new ArrayList<>(patterns);
         Collections.reverse(this.patterns);
         this.directory = directory;
-        this.outer = outer;
+        this.parentRules = parentRules;
         this.optionRules = optionRules == null ? this : optionRules;
         this.checks = checks;
     }
@@ -75,21 +79,24 @@ final class IgnoreRules implements DirectoryScan.Selection {
      * @throws StoreException if the scan has included files that the user probably meant to leave out
      */
     List<String> finish(Path given, Set<String> excluded) throws StoreException {
-        checks.misnamed()
+        checks.misnamedIgnoreFiles()
                 .failIfAny(
                         given,
                         "these are not read as ignore files",
                         "rename them to " + IGNORE_FILE_NAME + ", or name them with --exclude");
         checks.patterns().finish(given.toAbsolutePath().normalize(), excluded);
         checks.secrets().finish();
-        return checks.metadata().warning("version control metadata is not sent", "--include sends it").stream()
+        return checks
+                .skippedVersionControl()
+                .warning("version control metadata is not sent", "--include sends it")
+                .stream()
                 .toList();
     }
 
     @Override
     public DirectoryScan.Selection forDirectory(Path entered, String path) throws IOException {
         if (StateDirectoryCheck.isStateDirectory(entered)) {
-            String shown = RawNames.text(path);
+            String shown = RawNames.printable(path);
             throw path.isEmpty()
                     ? StateDirectoryCheck.refusal(entered, "it is", "")
                     : StateDirectoryCheck.refusal(checks.root(), shown + " is", ", or add --exclude '/" + shown + "'");
@@ -99,15 +106,15 @@ final class IgnoreRules implements DirectoryScan.Selection {
             return this;
         }
         List<IgnorePattern> found = new ArrayList<>();
-        int number = 0;
+        int lineNumber = 0;
         for (String line : IgnoreFile.lines(file)) {
-            number++;
+            lineNumber++;
             if (line.startsWith("#")) {
                 continue; // A comment. Handled here, because "#" has no special meaning in options.
             }
-            String location =
-                    RawNames.text(path.isEmpty() ? IGNORE_FILE_NAME : path + "/" + IGNORE_FILE_NAME) + ":" + number;
-            checks.patterns().line(location, path, line);
+            String location = RawNames.printable(path.isEmpty() ? IGNORE_FILE_NAME : path + "/" + IGNORE_FILE_NAME)
+                    + ":" + lineNumber;
+            checks.patterns().checkLine(location, path, line);
             IgnorePattern.of(line).ifPresent(found::add);
         }
         return new IgnoreRules(found, path, this, optionRules, checks);
@@ -122,7 +129,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
     public void onExcluded(String path) {
         if (VERSION_CONTROL.contains(nameOf(path))
                 && explicitDecision(path, true).isEmpty()) {
-            checks.metadata().add(RawNames.text(path));
+            checks.skippedVersionControl().add(RawNames.printable(path));
         }
     }
 
@@ -131,7 +138,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
         if (explicitDecision(path, false).isEmpty()) {
             checks.secrets().check(file, path, mode);
             if (isMisnamed(nameOf(path))) {
-                checks.misnamed().add(RawNames.text(path));
+                checks.misnamedIgnoreFiles().add(RawNames.printable(path));
             }
         }
     }
@@ -154,22 +161,22 @@ final class IgnoreRules implements DirectoryScan.Selection {
      * ignore file's {@code !*}, which is too broad to override the defaults for secrets and version control metadata.
      */
     private Optional<Boolean> explicitDecision(String path, boolean isDirectory) {
-        Optional<IgnorePattern> line = optionRules.match(path, isDirectory);
-        for (IgnoreRules rules = this; line.isEmpty() && rules != null; rules = rules.outer) {
-            line = rules.match(path, isDirectory);
-            if (line.filter(found -> found.isException() && found.isAnyName()).isPresent()) {
+        Optional<IgnorePattern> pattern = optionRules.match(path, isDirectory);
+        for (IgnoreRules rules = this; pattern.isEmpty() && rules != null; rules = rules.parentRules) {
+            pattern = rules.match(path, isDirectory);
+            if (pattern.filter(found -> found.isNegated() && found.isAnyName()).isPresent()) {
                 return Optional.empty();
             }
         }
-        return line.map(IgnorePattern::isException);
+        return pattern.map(IgnorePattern::isNegated);
     }
 
     private Optional<IgnorePattern> match(String path, boolean isDirectory) {
-        String below = directory.isEmpty() ? path : path.substring(directory.length() + 1);
-        String composed = patterns.isEmpty() ? below : IgnorePattern.toNfc(below);
-        boolean hasTwoForms = !composed.equals(below);
+        String relativePath = directory.isEmpty() ? path : path.substring(directory.length() + 1);
+        String nfcPath = patterns.isEmpty() ? relativePath : IgnorePattern.toNfc(relativePath);
+        boolean hasTwoForms = !nfcPath.equals(relativePath);
         for (IgnorePattern pattern : patterns) {
-            if (pattern.matches(below, isDirectory) || (hasTwoForms && pattern.matches(composed, isDirectory))) {
+            if (pattern.matches(relativePath, isDirectory) || (hasTwoForms && pattern.matches(nfcPath, isDirectory))) {
                 return Optional.of(pattern);
             }
         }

@@ -47,9 +47,9 @@ final class LinkCheck {
     }
 
     void check(ManifestEntry link) throws IOException {
-        String shown = link.displayPath() + " -> " + RawNames.text(link.target());
+        String shown = link.displayPath() + " -> " + RawNames.printable(link.target());
         if (!link.target().startsWith("/")) {
-            classifyRelativeLink(link).ifPresent(kind -> kind.add(shown));
+            classifyRelativeLink(link).ifPresent(findings -> findings.add(shown));
             return;
         }
         Path target = RawNames.toPath(link.target()).normalize();
@@ -63,24 +63,24 @@ final class LinkCheck {
      * does, because ".." after another link leads to the parent of that link's target.
      */
     private Optional<ScanFindings> classifyRelativeLink(ManifestEntry link) throws IOException {
-        String at = link.parent();
-        Deque<String> rest = new ArrayDeque<>(List.of(link.target().split("/")));
+        String resolvedPath = link.parent();
+        Deque<String> remainingNames = new ArrayDeque<>(List.of(link.target().split("/")));
         int hops = 0;
-        while (!rest.isEmpty() && hops < HOPS_MAX) {
-            String name = rest.removeFirst();
+        while (!remainingNames.isEmpty() && hops < HOPS_MAX) {
+            String name = remainingNames.removeFirst();
             if (name.equals("..")) {
-                if (at.isEmpty()) {
+                if (resolvedPath.isEmpty()) {
                     return Optional.of(leavingRoot);
                 }
-                at = ManifestEntry.parentOf(at);
+                resolvedPath = ManifestEntry.parentOf(resolvedPath);
             } else if (!name.isEmpty() && !name.equals(".")) {
-                String next = at.isEmpty() ? name : at + "/" + name;
+                String next = resolvedPath.isEmpty() ? name : resolvedPath + "/" + name;
                 if (excluded.contains(next)) {
                     return Optional.of(toExcluded);
                 }
                 Path file = root.resolve(RawNames.toPath(next));
                 if (!Files.isSymbolicLink(file)) {
-                    at = next;
+                    resolvedPath = next;
                     continue;
                 }
                 String target = RawNames.ofTarget(Files.readSymbolicLink(file));
@@ -89,7 +89,7 @@ final class LinkCheck {
                 }
                 String[] names = target.split("/", 0);
                 for (int index = names.length - 1; index >= 0; index--) {
-                    rest.addFirst(names[index]);
+                    remainingNames.addFirst(names[index]);
                 }
                 hops++;
             }

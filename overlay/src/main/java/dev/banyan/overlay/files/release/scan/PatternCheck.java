@@ -40,22 +40,22 @@ final class PatternCheck {
             new Mistake("(?<!\\\\)\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
 
     /** A pattern that contains a directory. {@code path} is a {@link RawNames} path within the sent directory. */
-    private record Anchored(String location, String path, boolean isException, boolean isOption) {}
+    private record Anchored(String location, String path, boolean isNegated, boolean isOption) {}
 
     private final ScanFindings suspicious = new ScanFindings();
     private final List<Anchored> anchored = new ArrayList<>();
 
     /** Checks the value of {@code --exclude} or {@code --include}. */
-    void checkOption(String name, String glob, boolean isException) {
+    void checkOption(String name, String glob, boolean isNegated) {
         String location = name + " '" + glob + "'";
         if (!reportIfMistaken(location, glob) && glob.replace("\\,", "").contains(",")) {
             report(location, "a comma is part of the pattern; repeat the option");
         }
-        rememberIfAnchored(location, "", RawNames.ofText(glob), isException, true);
+        rememberIfAnchored(location, "", RawNames.ofText(glob), isNegated, true);
     }
 
     /** Checks a raw line of the ignore file in {@code directory}. */
-    void line(String location, String directory, String line) {
+    void checkLine(String location, String directory, String line) {
         if (!line.isBlank() && !reportIfMistaken(location, RawNames.decoded(line)) && line.startsWith("!")) {
             rememberIfAnchored(location, directory, line.substring(1), true, false);
         }
@@ -78,11 +78,11 @@ final class PatternCheck {
     }
 
     private void rememberIfAnchored(
-            String location, String directory, String glob, boolean isException, boolean isOption) {
+            String location, String directory, String glob, boolean isNegated, boolean isOption) {
         String path = glob.replaceAll("^/|/$", "");
         if (path.contains("/") && anchored.size() < ANCHORED_MAX) {
             anchored.add(
-                    new Anchored(location, directory.isEmpty() ? path : directory + "/" + path, isException, isOption));
+                    new Anchored(location, directory.isEmpty() ? path : directory + "/" + path, isNegated, isOption));
         }
     }
 
@@ -96,7 +96,7 @@ final class PatternCheck {
         for (Anchored pattern : anchored) {
             if (pattern.isOption() && repeatsSentDirectory(pattern.path(), directory)) {
                 report(pattern.location(), "patterns are relative to the directory that is sent");
-            } else if (pattern.isException() && hasExcludedAncestor(pattern.path(), excluded)) {
+            } else if (pattern.isNegated() && hasExcludedAncestor(pattern.path(), excluded)) {
                 report(pattern.location(), "no effect inside an excluded directory; exclude DIR/* instead of DIR");
             }
         }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * one scan, on one thread.
  */
 public final class SecretCheck {
-    private static final Pattern CREDENTIALS = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"
+    private static final Pattern CREDENTIAL_NAME = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"
             + "|\\.(envrc|netrc|npmrc|pypirc|pgpass|git-credentials)|id_(rsa|dsa|ecdsa|ed25519)");
     /** Key stores, which are usually public or protected by a password. */
     private static final Pattern KEY_STORE = Pattern.compile(".*\\.(key|p12|pfx|jks|keystore)");
@@ -50,17 +50,17 @@ public final class SecretCheck {
     private static final int OTHERS_SEARCH = 01;
 
     private final Path root;
-    private final Path checkout;
+    private final Path workingTree;
     /** The patterns of each of Git's ignore files, last line first. */
     private final Map<Path, List<IgnorePattern>> gitPatterns = new HashMap<>();
 
     private final ScanFindings found = new ScanFindings();
-    private @Nullable Set<String> tracked;
+    private @Nullable Set<String> trackedPaths;
 
     /** @param root real path of the directory that is sent */
     SecretCheck(Path root) {
         this.root = root;
-        this.checkout = LinkCheck.workingTreeOf(root);
+        this.workingTree = LinkCheck.workingTreeOf(root);
     }
 
     /** Whether the content is a short file with a private key in PEM, or with one of Banyan's tokens or backups. Blocking. */
@@ -77,7 +77,7 @@ public final class SecretCheck {
         String name = path.substring(path.lastIndexOf('/') + 1);
         boolean isPrivate = mode == FileModes.NONE || (mode & OTHERS_READ) == 0;
         boolean isCredential =
-                CREDENTIALS.matcher(name).matches() && !SAMPLE.matcher(name).matches();
+                CREDENTIAL_NAME.matcher(name).matches() && !SAMPLE.matcher(name).matches();
         boolean isKeyName = KEY_NAME.matcher(name).matches();
         boolean isTypical =
                 isCredential || isKeyName || BANYAN_SECRET_NAME.matcher(name).matches();
@@ -94,17 +94,17 @@ public final class SecretCheck {
                 ? PRIVATE_KEY_HEADER.matcher(head).find()
                 : PRIVATE_KEY_HEADER.matcher(head).lookingAt();
         if (BANYAN_SECRET.matcher(head).find()) {
-            found.add(RawNames.text(path) + " (a Banyan token or backup)");
+            found.add(RawNames.printable(path) + " (a Banyan token or backup)");
         } else if ((isCredential || isKey) && !DEPENDENCY.matcher(path).find()) {
             if (isIgnoredByGit(file)) {
-                found.add(RawNames.text(path) + " (ignored by Git)");
+                found.add(RawNames.printable(path) + " (ignored by Git)");
             } else if (isKey && isPrivate) {
-                found.add(RawNames.text(path) + " (a private key)");
+                found.add(RawNames.printable(path) + " (a private key)");
             } else if (!isPrivate
                     && (isKey || !KEY_STORE.matcher(name).matches())
                     && isProtectedOnlyAboveRoot(file)
                     && !isTracked(file)) {
-                found.add(RawNames.text(path) + " (private here, but all users of the members could read it)");
+                found.add(RawNames.printable(path) + " (private here, but all users of the members could read it)");
             }
         }
     }
@@ -119,9 +119,9 @@ public final class SecretCheck {
 
     /** Whether only a directory above the root hides the file from other users. The modes of those directories are not sent. */
     private boolean isProtectedOnlyAboveRoot(Path file) throws IOException {
-        for (Path above = file.getParent(); above != null; above = above.getParent()) {
-            if ((FileModes.of(above) & OTHERS_SEARCH) == 0) {
-                return !above.startsWith(root);
+        for (Path ancestor = file.getParent(); ancestor != null; ancestor = ancestor.getParent()) {
+            if ((FileModes.of(ancestor) & OTHERS_SEARCH) == 0) {
+                return !ancestor.startsWith(root);
             }
         }
         return false;
@@ -129,12 +129,12 @@ public final class SecretCheck {
 
     /** Whether Git tracks the file, in which case it is shared on purpose. */
     private boolean isTracked(Path file) throws IOException {
-        if (tracked == null) {
-            tracked = GitIndex.paths(checkout.resolve(".git/index"));
+        if (trackedPaths == null) {
+            trackedPaths = GitIndex.paths(workingTree.resolve(".git/index"));
         }
         StringJoiner path = new StringJoiner("/");
-        checkout.relativize(file).forEach(part -> path.add(RawNames.of(part)));
-        return tracked.contains(path.toString());
+        workingTree.relativize(file).forEach(part -> path.add(RawNames.of(part)));
+        return trackedPaths.contains(path.toString());
     }
 
     /** Whether Git ignores the file or a parent below the root. The root itself does not count, because Git ignores most build directories. */
@@ -149,20 +149,20 @@ public final class SecretCheck {
 
     private boolean matchesGitPattern(Path file, boolean isDirectory) throws IOException {
         String path = RawNames.of(file);
-        for (Path above = file.getParent(); above != null; above = above.getParent()) {
-            List<IgnorePattern> patterns = new ArrayList<>(patterns(above.resolve(".gitignore")));
-            if (above.equals(checkout)) {
-                patterns.addAll(patterns(above.resolve(".git/info/exclude")));
+        for (Path ancestor = file.getParent(); ancestor != null; ancestor = ancestor.getParent()) {
+            List<IgnorePattern> patterns = new ArrayList<>(patterns(ancestor.resolve(".gitignore")));
+            if (ancestor.equals(workingTree)) {
+                patterns.addAll(patterns(ancestor.resolve(".git/info/exclude")));
             }
             for (IgnorePattern pattern : patterns) {
                 if (pattern.matches(path, isDirectory)) {
-                    return !pattern.isException();
+                    return !pattern.isNegated();
                 }
             }
-            if (above.equals(checkout)) {
+            if (ancestor.equals(workingTree)) {
                 break;
             }
-            path = RawNames.of(above) + "/" + path;
+            path = RawNames.of(ancestor) + "/" + path;
         }
         return false;
     }

@@ -16,12 +16,13 @@ final class SendWarnings {
      * Returns one warning for each kind of difference.
      *
      * @param root real path of the directory
-     * @param given its path as the user wrote it
+     * @param givenPath its path as the user wrote it
      * @param manifest the manifest that the scan wrote
      */
-    static List<String> of(Path root, Path given, FileChannel manifest, DirectoryScan.Result found) throws IOException {
-        Path absolute = given.toAbsolutePath().normalize();
-        LinkCheck links = new LinkCheck(root, absolute, found.excluded());
+    static List<String> of(Path root, Path givenPath, FileChannel manifest, DirectoryScan.Result scan)
+            throws IOException {
+        Path absolute = givenPath.toAbsolutePath().normalize();
+        LinkCheck links = new LinkCheck(root, absolute, scan.excluded());
         ManifestReader entries = ManifestReader.of(manifest);
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
@@ -30,12 +31,12 @@ final class SendWarnings {
             }
         }
         List<String> warnings = new ArrayList<>();
-        found.devices()
+        scan.specialFiles()
                 .warning("not sent, since they are sockets, pipes or devices", "")
                 .ifPresent(warnings::add);
-        if (found.specialCount() > 0) {
-            warnings.add("not sent: the setuid and setgid bits of " + found.specialCount()
-                    + (found.specialCount() == 1 ? " file" : " files") + "; --owner sends them");
+        if (scan.droppedSetIdCount() > 0) {
+            warnings.add("not sent: the setuid and setgid bits of " + scan.droppedSetIdCount()
+                    + (scan.droppedSetIdCount() == 1 ? " file" : " files") + "; --owner sends them");
         }
         warnings.addAll(links.warnings());
         warnings.addAll(AttributeCheck.warningsFor(root, sink -> {

@@ -59,19 +59,19 @@ public record SentDirectory(
             StateDirectoryCheck.requireOutside(root);
             IgnoreRules rules = IgnoreRules.of(root, exclude, include);
             SentModes modes = new SentModes(executable);
-            DirectoryScan.Result found = DirectoryScan.of(root, rules, withOwners, modes, manifest);
+            DirectoryScan.Result scan = DirectoryScan.of(root, rules, withOwners, modes, manifest);
             List<String> notes = concatenate(
-                    concatenate(rules.finish(directory, found.excluded()), modes.finish(directory)),
-                    SendWarnings.of(root, directory, manifest, found));
-            return fromScan(root, manifest, found, withOwners, keepVersions, notes);
+                    concatenate(rules.finish(directory, scan.excluded()), modes.finish(directory)),
+                    SendWarnings.of(root, directory, manifest, scan));
+            return fromScan(root, manifest, scan, withOwners, keepVersions, notes);
         } catch (IOException | IllegalArgumentException e) {
             StoreException failure = e instanceof IOException io
                     ? StoreException.of("read", directory, io)
                     : new StoreException(StoreException.Kind.IO, "cannot send " + directory + ": " + e.getMessage(), e);
             try {
                 manifest.close();
-            } catch (IOException again) {
-                failure.addSuppressed(again);
+            } catch (IOException closeFailure) {
+                failure.addSuppressed(closeFailure);
             }
             throw failure;
         }
@@ -91,9 +91,9 @@ public record SentDirectory(
             StateDirectoryCheck.requireOutside(file);
             Path real = file.toRealPath();
             SentModes modes = new SentModes(executable);
-            DirectoryScan.Result found = DirectoryScan.ofFile(real, withOwners, modes, manifest);
+            DirectoryScan.Result scan = DirectoryScan.ofFile(real, withOwners, modes, manifest);
             List<String> notes = concatenate(modes.finish(file), AttributeCheck.warningsForFile(real));
-            return fromScan(Objects.requireNonNull(real.getParent()), manifest, found, withOwners, keepVersions, notes);
+            return fromScan(Objects.requireNonNull(real.getParent()), manifest, scan, withOwners, keepVersions, notes);
         } catch (IOException | IllegalArgumentException e) {
             manifest.close();
             throw e;
@@ -120,14 +120,14 @@ public record SentDirectory(
     private static SentDirectory fromScan(
             Path root,
             FileChannel manifest,
-            DirectoryScan.Result found,
+            DirectoryScan.Result scan,
             boolean withOwners,
             int keepVersions,
             List<String> notes)
             throws StoreException {
         DirectoryContent content =
-                DirectoryContent.of(root, manifest, found.contentBytes(), FileOpener.SYSTEM, () -> {});
-        DirectoryHeader header = DirectoryHeader.of(found.version(), content.manifestBytes(), keepVersions, withOwners);
+                DirectoryContent.of(root, manifest, scan.contentBytes(), FileOpener.SYSTEM, () -> {});
+        DirectoryHeader header = DirectoryHeader.of(scan.version(), content.manifestBytes(), keepVersions, withOwners);
         return new SentDirectory(content, header, notes, Optional.empty());
     }
 

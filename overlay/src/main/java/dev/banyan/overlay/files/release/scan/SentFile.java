@@ -17,13 +17,13 @@ public record SentFile(SourceFile content, List<String> notes) {
     /**
      * Opens a file. A symbolic link is followed.
      *
-     * @param executable patterns that mark the file as executable; each must match the file's name
+     * @param executablePatterns patterns that mark the file as executable; each must match the file's name
      */
-    public static SentFile open(Path file, List<String> executable) throws StoreException {
+    public static SentFile open(Path file, List<String> executablePatterns) throws StoreException {
         SourceFile content = SourceFile.open(file, FileOpener.SYSTEM);
         try {
             StateDirectoryCheck.requireOutside(file);
-            SentModes modes = new SentModes(executable);
+            SentModes modes = new SentModes(executablePatterns);
             int mode = modes.ofFile(file, RawNames.of(file), content.metadata().mode());
             // Other files keep their own mode. If this system has no POSIX modes, each recipient's umask decides.
             if (SentModes.isExecutable(mode)) {

@@ -34,51 +34,51 @@ final class SentModes {
     private static final String ELF_MAGIC = "\177ELF";
 
     private final Map<String, IgnorePattern> patterns = new LinkedHashMap<>();
-    private final Set<String> unmatched;
-    private final ScanFindings windowsScripts = new ScanFindings();
+    private final Set<String> unmatchedGlobs;
+    private final ScanFindings crlfScripts = new ScanFindings();
 
     /** @param globs the files, or whole directories, to mark as executable, in {@code .gitignore} syntax */
     SentModes(List<String> globs) {
-        unmatched = new LinkedHashSet<>(globs);
+        unmatchedGlobs = new LinkedHashSet<>(globs);
         for (String glob : globs) {
             IgnorePattern.of(RawNames.ofText(glob))
-                    .filter(pattern -> !pattern.isException())
+                    .filter(pattern -> !pattern.isNegated())
                     .ifPresent(pattern -> patterns.put(glob, pattern));
         }
     }
 
-    int ofDirectory(int ownMode) {
-        return ownMode == FileModes.NONE ? DEFAULT_DIRECTORY_MODE : ownMode;
+    int ofDirectory(int localMode) {
+        return localMode == FileModes.NONE ? DEFAULT_DIRECTORY_MODE : localMode;
     }
 
     /** Also records scripts with CRLF line ends. {@code path} is a raw name, relative to the sent directory. */
-    int ofFile(Path file, String path, int ownMode) throws IOException {
+    int ofFile(Path file, String path, int localMode) throws IOException {
         boolean isMarkedExecutable = isMarkedExecutable(path);
-        if (!isMarkedExecutable && ownMode != FileModes.NONE) {
-            return ownMode;
+        if (!isMarkedExecutable && localMode != FileModes.NONE) {
+            return localMode;
         }
         String head;
         try (InputStream in = Files.newInputStream(file)) {
             head = new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
         }
         if (head.startsWith(SHEBANG) && head.startsWith("\r\n", head.indexOf('\n') - 1)) {
-            windowsScripts.add(RawNames.text(path));
+            crlfScripts.add(RawNames.printable(path));
         }
-        int mode = ownMode == FileModes.NONE ? DEFAULT_FILE_MODE : ownMode;
+        int mode = localMode == FileModes.NONE ? DEFAULT_FILE_MODE : localMode;
         return isMarkedExecutable || head.startsWith(SHEBANG) || head.startsWith(ELF_MAGIC)
                 ? mode | OWNER_EXECUTES | (mode & ALL_READ) >> 2
                 : mode;
     }
 
     /** A hard link gets the mode of {@code firstPath}, the path under which the scan first found the file. */
-    int ofHardLink(Path file, String path, String firstPath, int ownMode) throws IOException {
-        if (isMarkedExecutable(path) && !isMarkedExecutable(firstPath) && (ownMode & OWNER_EXECUTES) == 0) {
+    int ofHardLink(Path file, String path, String firstPath, int localMode) throws IOException {
+        if (isMarkedExecutable(path) && !isMarkedExecutable(firstPath) && (localMode & OWNER_EXECUTES) == 0) {
             throw new StoreException(
                     StoreException.Kind.IO,
-                    "--executable matches " + RawNames.text(path) + ", a hard link to " + RawNames.text(firstPath)
-                            + "; name that file too");
+                    "--executable matches " + RawNames.printable(path) + ", a hard link to "
+                            + RawNames.printable(firstPath) + "; name that file too");
         }
-        return ofFile(file, firstPath, ownMode);
+        return ofFile(file, firstPath, localMode);
     }
 
     static boolean isExecutable(int mode) {
@@ -90,7 +90,7 @@ final class SentModes {
         boolean isMarkedExecutable = false;
         for (Map.Entry<String, IgnorePattern> pattern : patterns.entrySet()) {
             if (matches(pattern.getValue(), path)) {
-                unmatched.remove(pattern.getKey());
+                unmatchedGlobs.remove(pattern.getKey());
                 isMarkedExecutable = true;
             }
         }
@@ -107,19 +107,17 @@ final class SentModes {
     }
 
     /** Ends the scan, and returns its warnings. Fails if a pattern has matched no file. */
-    List<String> finish(Path sent) throws StoreException {
-        if (!unmatched.isEmpty()) {
-            String glob = unmatched.iterator().next();
+    List<String> finish(Path sentDirectory) throws StoreException {
+        if (!unmatchedGlobs.isEmpty()) {
+            String glob = unmatchedGlobs.iterator().next();
             throw new StoreException(
                     StoreException.Kind.IO,
-                    "cannot send " + sent + ": --executable '" + glob + "' matches no file that is sent; "
+                    "cannot send " + sentDirectory + ": --executable '" + glob + "' matches no file that is sent; "
                             + (glob.contains("\\")
                                     ? "separate directories with '/'"
                                     : "patterns are case-sensitive and relative to the directory"));
         }
-        return windowsScripts
-                .warning("scripts with CRLF line ends do not start on Linux", "convert them to LF")
-                .stream()
+        return crlfScripts.warning("scripts with CRLF line ends do not start on Linux", "convert them to LF").stream()
                 .toList();
     }
 }

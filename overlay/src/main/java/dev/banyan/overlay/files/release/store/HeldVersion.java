@@ -41,12 +41,12 @@ public record HeldVersion(
     /**
      * The versions in a receive directory, by name, each in the order of arrival.
      *
-     * @param only the name to report; empty for all
+     * @param onlyName the name to report; empty for all
      */
-    public static List<HeldVersion> listIn(Path receiveDirectory, Optional<String> only) throws IOException {
+    public static List<HeldVersion> listIn(Path receiveDirectory, Optional<String> onlyName) throws IOException {
         List<HeldVersion> held = new ArrayList<>();
         for (String name : VersionLayout.names(receiveDirectory)) {
-            if (only.isPresent() && !only.get().equals(name)) {
+            if (onlyName.isPresent() && !onlyName.get().equals(name)) {
                 continue;
             }
             Versions versions = new Versions(receiveDirectory.resolve(name), FileOpener.SYSTEM);

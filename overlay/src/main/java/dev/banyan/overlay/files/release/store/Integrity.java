@@ -28,7 +28,7 @@ public final class Integrity {
 
     private final StoredVersion version;
     private final FileOpener opener;
-    private final ContentId id = new ContentId();
+    private final ContentId computedId = new ContentId();
     /** False if only metadata can be compared: the version has no content digest, or a file's mode denies reading. */
     private boolean comparesDigest;
     /** The first file with a new modification time; the likely cause of a different digest. */
@@ -50,14 +50,14 @@ public final class Integrity {
     }
 
     /** The files and links at or below a relative path that appear to be as they were sent. No contents are read. */
-    static Set<Path> unmodifiedPaths(StoredVersion version, Path below, FileOpener opener) throws IOException {
+    static Set<Path> unmodifiedPaths(StoredVersion version, Path subtree, FileOpener opener) throws IOException {
         Set<Path> paths = new HashSet<>();
         try (FileChannel manifest = version.openManifest(opener)) {
-            for (ManifestReader entries = entries(version, manifest); entries.hasNext(); ) {
+            for (ManifestReader entries = readEntries(version, manifest); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
                 Path relative = RawNames.toPath(entry.path());
                 Path path = version.files().resolve(relative);
-                if (relative.startsWith(below) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                if (relative.startsWith(subtree) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
                     FileStatus status = FileStatus.of(path);
                     if (status.type() == FileStatus.Type.LINK
                             || (status.sizeBytes() == entry.sizeBytes()
@@ -70,7 +70,7 @@ public final class Integrity {
         return paths;
     }
 
-    static ManifestReader entries(StoredVersion version, FileChannel manifest) throws IOException {
+    static ManifestReader readEntries(StoredVersion version, FileChannel manifest) throws IOException {
         return ManifestIndex.of(
                         ManifestReader.Bytes.of(manifest),
                         manifest.size(),
@@ -95,8 +95,8 @@ public final class Integrity {
     }
 
     private Optional<String> check(FileChannel manifest) throws IOException {
-        id.add(ManifestReader.Bytes.of(manifest), 0, manifest.size());
-        ManifestReader entries = entries(version, manifest);
+        computedId.add(ManifestReader.Bytes.of(manifest), 0, manifest.size());
+        ManifestReader entries = readEntries(version, manifest);
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
             try {
@@ -113,7 +113,7 @@ public final class Integrity {
         if (!comparesDigest) {
             return suspect;
         }
-        return id.finish().equals(version.metadata().content())
+        return computedId.finish().equals(version.metadata().content())
                 ? Optional.empty()
                 : suspect.or(() -> Optional.of("the contents differ from the version ID"));
     }
@@ -142,7 +142,7 @@ public final class Integrity {
         }
         if (comparesDigest && entry.sizeBytes() > 0) {
             try (FileChannel file = opener.openNoFollow(path)) {
-                id.add(ManifestReader.Bytes.of(file), 0, entry.sizeBytes());
+                computedId.add(ManifestReader.Bytes.of(file), 0, entry.sizeBytes());
             }
         }
         return true;

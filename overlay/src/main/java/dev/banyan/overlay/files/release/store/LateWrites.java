@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
  * all versions share, but before it restarted. They are set aside rather than merged, because the new version may have
  * the shared file open. Blocking.
  *
- * @param holder the directory of the version
+ * @param versionDirectory the directory of the version
  */
-record LateWrites(Path holder, SharedStorage storage) {
+record LateWrites(Path versionDirectory, SharedStorage storage) {
     private static final Logger LOG = LoggerFactory.getLogger(LateWrites.class);
-    private static final String FILE = "copied";
+    private static final String COPY_TIMES_FILE = "copied";
     private static final int FORMAT = 1;
 
     /** The coarsest resolution of file times. */
@@ -35,36 +35,36 @@ record LateWrites(Path holder, SharedStorage storage) {
     /** Records the time at which a path is about to be copied to the shared storage. */
     void recordCopyStart(Path relative) {
         try {
-            Map<String, Long> since = new TreeMap<>(read(holder));
+            Map<String, Long> since = new TreeMap<>(read(versionDirectory));
             if (since.putIfAbsent(relative.toString(), System.currentTimeMillis() - RESOLUTION_MILLIS) == null) {
-                JsonFile.write(holder.resolve(FILE), new Copies(FORMAT, since));
+                JsonFile.write(versionDirectory.resolve(COPY_TIMES_FILE), new Copies(FORMAT, since));
             }
         } catch (IOException e) {
             // Only warn, because a rollback must work on a full disk.
-            LOG.warn("later writes to {} in {} will not be saved: {}", relative, holder, e.toString());
+            LOG.warn("later writes to {} in {} will not be saved: {}", relative, versionDirectory, e.toString());
         }
     }
 
     /** The paths of a version that have been copied to the shared storage. */
-    static List<Path> copiedPaths(Path holder) throws IOException {
-        return read(holder).keySet().stream().map(Path::of).toList();
+    static List<Path> copiedPaths(Path versionDirectory) throws IOException {
+        return read(versionDirectory).keySet().stream().map(Path::of).toList();
     }
 
-    private static Map<String, Long> read(Path holder) throws IOException {
-        Path file = holder.resolve(FILE);
+    private static Map<String, Long> read(Path versionDirectory) throws IOException {
+        Path file = versionDirectory.resolve(COPY_TIMES_FILE);
         return Files.exists(file) ? JsonFile.read(file, Copies.class, FORMAT).sinceMillis() : Map.of();
     }
 
     /** Copies the late writes to the shared storage under other names, and returns whether the version can be deleted. Idempotent. */
     boolean save() {
         try {
-            for (Map.Entry<String, Long> copy : read(holder).entrySet()) {
+            for (Map.Entry<String, Long> copy : read(versionDirectory).entrySet()) {
                 Path relative = Path.of(copy.getKey());
-                for (Path files : new SharedPaths(holder).roots()) {
-                    if (SharedStorage.existsWithoutLinks(files, relative)) {
-                        save(files, relative, copy.getValue());
+                for (Path root : new SharedPaths(versionDirectory).roots()) {
+                    if (SharedStorage.existsWithoutLinks(root, relative)) {
+                        save(root, relative, copy.getValue());
                     } else {
-                        requireSearchable(files, relative);
+                        requireSearchable(root, relative);
                     }
                 }
             }
@@ -72,7 +72,7 @@ record LateWrites(Path holder, SharedStorage storage) {
         } catch (IOException e) {
             LOG.warn(
                     "keeping {}, which may contain data that {} lacks: {}; check it, and delete it manually",
-                    holder,
+                    versionDirectory,
                     storage.root(),
                     e.toString());
             return false;
@@ -80,8 +80,8 @@ record LateWrites(Path holder, SharedStorage storage) {
     }
 
     /** Fails if the node may not search a parent of the path, because the path may then exist although it cannot be seen. */
-    private static void requireSearchable(Path files, Path relative) throws AccessDeniedException {
-        Path parent = files;
+    private static void requireSearchable(Path root, Path relative) throws AccessDeniedException {
+        Path parent = root;
         for (Path name : relative) {
             if (Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS) && !Files.isExecutable(parent)) {
                 throw new AccessDeniedException(parent.toString());
@@ -90,25 +90,25 @@ record LateWrites(Path holder, SharedStorage storage) {
         }
     }
 
-    private void save(Path files, Path relative, long sinceMillis) throws IOException {
-        Path own = files.resolve(relative);
+    private void save(Path root, Path relative, long sinceMillis) throws IOException {
+        Path inVersion = root.resolve(relative);
         Path shared = storage.root().resolve(relative);
         // The status change time, unlike the modification time, also reveals a file that was moved here.
-        boolean isChanged = FileStatus.changeTime(own).toEpochMilli() >= sinceMillis;
-        if (Files.isDirectory(own, LinkOption.NOFOLLOW_LINKS)) {
+        boolean isChanged = FileStatus.changeTime(inVersion).toEpochMilli() >= sinceMillis;
+        if (Files.isDirectory(inVersion, LinkOption.NOFOLLOW_LINKS)) {
             // A changed directory may have been moved here, which keeps its files' times, so check all of them.
-            try (DirectoryStream<Path> children = Files.newDirectoryStream(own)) {
+            try (DirectoryStream<Path> children = Files.newDirectoryStream(inVersion)) {
                 for (Path child : children) {
-                    save(files, relative.resolve(child.getFileName()), isChanged ? Long.MIN_VALUE : sinceMillis);
+                    save(root, relative.resolve(child.getFileName()), isChanged ? Long.MIN_VALUE : sinceMillis);
                 }
             }
         } else if (isChanged
-                && (Files.isSymbolicLink(own) || Files.isRegularFile(own))
-                && !SharedStorage.hasSameContent(own, shared)) {
-            Path saved = storage.setAside(own, relative);
+                && (Files.isSymbolicLink(inVersion) || Files.isRegularFile(inVersion))
+                && !SharedStorage.hasSameContent(inVersion, shared)) {
+            Path saved = storage.setAside(inVersion, relative);
             LOG.warn(
                     "{} may have been written while it became shared, and differs from {}; it has been saved as {}",
-                    own,
+                    inVersion,
                     shared,
                     saved);
         }

@@ -39,23 +39,23 @@ public final class ReceivedArea implements StorageArea {
     }
 
     private List<Versions> versionsOfAllNames() {
-        List<Versions> names = new ArrayList<>();
+        List<Versions> allVersions = new ArrayList<>();
         for (Path directory : directories.get()) {
             try {
                 VersionLayout.names(directory)
-                        .forEach(name -> names.add(new Versions(directory.resolve(name), FileOpener.SYSTEM)));
+                        .forEach(name -> allVersions.add(new Versions(directory.resolve(name), FileOpener.SYSTEM)));
             } catch (IOException e) {
                 LOG.debug("cannot list {}", directory, e);
             }
         }
-        return names;
+        return allVersions;
     }
 
     @Override
     public List<StoredItem> items() {
         List<StoredItem> items = new ArrayList<>();
-        Lazy<OpenFiles> open = new Lazy<>(Versions::openFiles);
-        versionsOfAllNames().forEach(versions -> items.addAll(itemsOf(versions, open)));
+        Lazy<OpenFiles> openFiles = new Lazy<>(Versions::scanOpenFiles);
+        versionsOfAllNames().forEach(versions -> items.addAll(itemsOf(versions, openFiles)));
         for (Path directory : directories.get()) {
             List<Path> entries = ContentIndex.list(directory, Integer.MAX_VALUE);
             List<StoredItem> partial = PartialCopyCleaner.items(entries);
@@ -67,22 +67,23 @@ public final class ReceivedArea implements StorageArea {
                 if (!temporary.contains(entry) && Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
                     items.add(StoredItem.protectedItem(StorageKind.FILE, name, List.of(entry)));
                 } else if (name.endsWith(SharedStorage.SUFFIX) && !name.equals(SharedStorage.SUFFIX)) {
-                    String deployed = name.substring(0, name.length() - SharedStorage.SUFFIX.length());
-                    items.addAll(new SharedStorage(directory.resolve(deployed), FileOpener.SYSTEM).items(deployed));
+                    String deploymentName = name.substring(0, name.length() - SharedStorage.SUFFIX.length());
+                    items.addAll(new SharedStorage(directory.resolve(deploymentName), FileOpener.SYSTEM)
+                            .items(deploymentName));
                 }
             }
         }
         return items;
     }
 
-    private List<StoredItem> itemsOf(Versions versions, Supplier<OpenFiles> open) {
+    private List<StoredItem> itemsOf(Versions versions, Supplier<OpenFiles> openFiles) {
         StorageKind kind = versions.holdsImages() ? StorageKind.IMAGE : StorageKind.VERSION;
         String name = StoredImages.readableName(String.valueOf(versions.target().getFileName()));
         Map<Path, StoredItem> items = new LinkedHashMap<>();
         try {
             versions.directories()
                     .forEach(path -> items.put(path, StoredItem.protectedItem(kind, name, List.of(path))));
-            for (StoredVersion version : versions.evictable(pruning.clock().instant(), pruning.pins(), open)) {
+            for (StoredVersion version : versions.evictable(pruning.clock().instant(), pruning.pins(), openFiles)) {
                 items.put(
                         version.directory(),
                         new StoredItem(
@@ -90,7 +91,7 @@ public final class ReceivedArea implements StorageArea {
                                 name,
                                 List.of(version.directory()),
                                 version.lastUse(),
-                                Optional.of(() -> versions.evict(version, pruning, open))));
+                                Optional.of(() -> versions.evict(version, pruning, openFiles))));
             }
         } catch (IOException e) {
             LOG.debug("no version of {} can be evicted", versions.target(), e);
@@ -107,7 +108,7 @@ public final class ReceivedArea implements StorageArea {
     public List<Path> withLength(Set<Long> lengths) {
         // Skip hidden files. They may be partial copies, and opening and closing one releases this process's lock.
         Stream<Path> files = directories.get().stream()
-                .flatMap(directory -> ContentIndex.list(directory, ContentIndex.LISTED_MAX).stream())
+                .flatMap(directory -> ContentIndex.list(directory, ContentIndex.DIRECTORY_ENTRIES_MAX).stream())
                 .filter(file -> !String.valueOf(file.getFileName()).startsWith(".")
                         && lengths.contains(file.toFile().length()));
         return Stream.concat(index.withLength(lengths).stream(), files).toList();

@@ -16,7 +16,7 @@ final class ReservedVersions {
     /** The reservations, by version directory. They expire after {@link VersionHistory#PRUNING_GRACE}. */
     private static final Map<Path, Entry> ENTRIES = new ConcurrentHashMap<>();
 
-    private record Entry(long sinceNanos, boolean hasArrived) {
+    private record Entry(long sinceNanos, boolean isJustStored) {
         boolean hasExpired() {
             return System.nanoTime() - sinceNanos > VersionHistory.PRUNING_GRACE.toNanos();
         }
@@ -25,16 +25,16 @@ final class ReservedVersions {
     private ReservedVersions() {}
 
     static void add(StoredVersion version) {
-        put(version, hasArrived(version));
+        put(version, isJustStored(version));
     }
 
-    static void addArrived(StoredVersion version) {
+    static void addJustStored(StoredVersion version) {
         put(version, true);
     }
 
-    private static void put(StoredVersion version, boolean hasArrived) {
+    private static void put(StoredVersion version, boolean isJustStored) {
         ENTRIES.values().removeIf(Entry::hasExpired);
-        ENTRIES.put(version.directory(), new Entry(System.nanoTime(), hasArrived));
+        ENTRIES.put(version.directory(), new Entry(System.nanoTime(), isJustStored));
     }
 
     /** Call once the history or a pin protects the version. */
@@ -46,8 +46,8 @@ final class ReservedVersions {
         return entry(version).isPresent();
     }
 
-    static boolean hasArrived(StoredVersion version) {
-        return entry(version).filter(Entry::hasArrived).isPresent();
+    static boolean isJustStored(StoredVersion version) {
+        return entry(version).filter(Entry::isJustStored).isPresent();
     }
 
     private static Optional<Entry> entry(StoredVersion version) {

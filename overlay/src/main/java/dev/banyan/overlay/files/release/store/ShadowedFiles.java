@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Finds a version's new or changed files that links to shared storage hide from the application. Blocking. */
 public final class ShadowedFiles {
-    private static final int NAMED_MAX = 3;
+    private static final int LISTED_FILES_MAX = 3;
 
     private ShadowedFiles() {}
 
@@ -27,28 +27,29 @@ public final class ShadowedFiles {
     public static Optional<String> describe(StoredVersion version, Optional<StoredVersion> replaced)
             throws IOException {
         SharedPaths paths = new SharedPaths(version.directory());
-        List<String> hidden = new ArrayList<>();
+        List<String> shadowed = new ArrayList<>();
         for (String shared : paths.linkedPaths()) {
-            Path shipped = paths.sentLocation(Path.of(shared));
-            if (shipped.startsWith(version.files())) {
+            Path sentLocation = paths.sentLocation(Path.of(shared));
+            if (sentLocation.startsWith(version.files())) {
                 continue;
             }
-            try (Stream<Path> files = Files.find(shipped, Integer.MAX_VALUE, (_, facts) -> facts.isRegularFile())) {
+            try (Stream<Path> files =
+                    Files.find(sentLocation, Integer.MAX_VALUE, (_, attributes) -> attributes.isRegularFile())) {
                 for (Iterator<Path> each = files.iterator(); each.hasNext(); ) {
                     Path file = each.next();
-                    Path relative = Path.of(shared).resolve(shipped.relativize(file));
+                    Path relative = Path.of(shared).resolve(sentLocation.relativize(file));
                     if (!isIdenticalIn(file, relative, replaced)
                             && !hasSameContent(file, version.files().resolve(relative))) {
-                        hidden.add(relative.toString());
+                        shadowed.add(relative.toString());
                     }
                 }
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }
         }
-        return Optional.of(hidden.stream().sorted().toList())
+        return Optional.of(shadowed.stream().sorted().toList())
                 .filter(names -> !names.isEmpty())
-                .map(names -> NameList.abbreviated(names, NAMED_MAX));
+                .map(names -> NameList.abbreviated(names, LISTED_FILES_MAX));
     }
 
     private static boolean isIdenticalIn(Path file, Path relative, Optional<StoredVersion> version) {

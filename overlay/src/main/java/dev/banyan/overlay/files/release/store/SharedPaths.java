@@ -36,38 +36,38 @@ import org.slf4j.LoggerFactory;
  * here NAME.versions/2/shared         the list of linked paths
  * </pre>
  *
- * @param holder the directory of the version
+ * @param versionDirectory the directory of the version
  */
-public record SharedPaths(Path holder) {
+public record SharedPaths(Path versionDirectory) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedPaths.class);
     private static final String SHIPPED = "shipped";
-    private static final String LIST = "shared";
-    private static final String DISPLACED = "displaced-";
+    private static final String LIST_FILE = "shared";
+    private static final String DISPLACED_PREFIX = "displaced-";
 
     /** The location of the file that was sent for a manifest path: in {@code shipped} if a link has replaced it, else in {@code files}. */
     Path sentLocation(Path relative) {
-        Path shipped = holder.resolve(SHIPPED);
+        Path shipped = versionDirectory.resolve(SHIPPED);
         boolean isMoved = shipped.toFile().exists()
                 && !relative.toString().isEmpty()
                 && Files.exists(shipped.resolve(relative), LinkOption.NOFOLLOW_LINKS);
-        return (isMoved ? shipped : Versions.filesIn(holder)).resolve(relative);
+        return (isMoved ? shipped : Versions.filesIn(versionDirectory)).resolve(relative);
     }
 
     /** The directories that contain the version's own files, whether their paths are linked or not. */
     List<Path> roots() {
-        return List.of(Versions.filesIn(holder), holder.resolve(SHIPPED));
+        return List.of(Versions.filesIn(versionDirectory), versionDirectory.resolve(SHIPPED));
     }
 
     /** The files and directories that an application put in place of a link, and that relinking moved aside. */
     List<Path> displacedFiles() {
-        return ContentIndex.list(holder, Integer.MAX_VALUE).stream()
-                .filter(path -> String.valueOf(path.getFileName()).startsWith(DISPLACED))
+        return ContentIndex.list(versionDirectory, Integer.MAX_VALUE).stream()
+                .filter(path -> String.valueOf(path.getFileName()).startsWith(DISPLACED_PREFIX))
                 .toList();
     }
 
     public List<String> linkedPaths() throws IOException {
-        Path list = holder.resolve(LIST);
+        Path list = versionDirectory.resolve(LIST_FILE);
         try {
             return Files.exists(list) ? List.of(JsonFile.read(list, String[].class)) : List.of();
         } catch (IOException e) {
@@ -80,11 +80,12 @@ public record SharedPaths(Path holder) {
     }
 
     private List<String> findLinks() throws IOException {
-        Path versions = Objects.requireNonNull(holder.getParent());
+        Path versions = Objects.requireNonNull(versionDirectory.getParent());
         Path storage = versions.resolveSibling(StoredName.nameFromVersionsDirectory(versions) + SharedStorage.SUFFIX);
-        Path files = Versions.filesIn(holder);
+        Path files = Versions.filesIn(versionDirectory);
         List<String> paths = new ArrayList<>();
-        try (Stream<Path> links = Files.find(files, Integer.MAX_VALUE, (_, facts) -> facts.isSymbolicLink())) {
+        try (Stream<Path> links =
+                Files.find(files, Integer.MAX_VALUE, (_, attributes) -> attributes.isSymbolicLink())) {
             for (Path link : links.sorted().toList()) {
                 Path relative = files.relativize(link);
                 if (isOwnLink(link, relative, storage)) {
@@ -102,8 +103,9 @@ public record SharedPaths(Path holder) {
         List<String> linked = linkedPaths();
         return paths.stream().allMatch(path -> linked.stream().anyMatch(Path.of(path)::startsWith))
                 && linked.stream().allMatch(path -> {
-                    Path link = Versions.filesIn(holder).resolve(path);
-                    return Files.isSymbolicLink(link) && (Files.exists(link) || !SharedStorage.isDirectory(path));
+                    Path link = Versions.filesIn(versionDirectory).resolve(path);
+                    return Files.isSymbolicLink(link)
+                            && (Files.exists(link) || !SharedStorage.looksLikeDirectory(path));
                 });
     }
 
@@ -166,31 +168,31 @@ public record SharedPaths(Path holder) {
         }
         // Check before writing the list: a listed path with an invalid parent could not be unlinked, so all later calls
         // for this version would fail.
-        requireDirectoryParents(Versions.filesIn(holder), paths);
+        requireDirectoryParents(Versions.filesIn(versionDirectory), paths);
         if (!before.equals(paths)) {
-            JsonFile.write(holder.resolve(LIST), paths);
+            JsonFile.write(versionDirectory.resolve(LIST_FILE), paths);
         }
         for (String path : paths) {
             Path relative = Path.of(path);
-            Path inVersion = createParents(Versions.filesIn(holder), relative);
+            Path inVersion = createParents(Versions.filesIn(versionDirectory), relative);
             if (isProvisional && running.isPresent() && shared.hasUnsharedData(relative, running.get())) {
                 unlink(relative, storage);
                 replaceWithLink(inVersion, relative, running.get().files());
                 continue;
             }
-            shared.prepare(path, running, Versions.filesIn(holder));
+            shared.prepare(path, running, Versions.filesIn(versionDirectory));
             if (!linksTo(inVersion, storage.resolve(relative))) {
                 replaceWithLink(inVersion, relative, storage);
             }
         }
     }
 
-    private static Path linkText(Path link, Path shared) {
+    private static Path relativeTarget(Path link, Path shared) {
         return Objects.requireNonNull(link.getParent()).relativize(shared);
     }
 
     private static boolean linksTo(Path link, Path shared) throws IOException {
-        return Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(linkText(link, shared));
+        return Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(relativeTarget(link, shared));
     }
 
     /** Whether a link leads to the same path in the shared storage or in another version. */
@@ -199,34 +201,34 @@ public record SharedPaths(Path holder) {
             return false;
         }
         Path target = link.resolveSibling(Files.readSymbolicLink(link)).normalize();
-        Path own = holder.normalize();
+        Path thisVersion = versionDirectory.normalize();
         return linksTo(link, storage.resolve(relative))
                 || (target.endsWith(relative)
-                        && target.startsWith(Objects.requireNonNull(own.getParent()))
-                        && !target.startsWith(own));
+                        && target.startsWith(Objects.requireNonNull(thisVersion.getParent()))
+                        && !target.startsWith(thisVersion));
     }
 
-    private void replaceWithLink(Path inVersion, Path relative, Path storage) throws IOException {
+    private void replaceWithLink(Path inVersion, Path relative, Path targetRoot) throws IOException {
         withWritableParent(inVersion, () -> {
-            if (isOwnLink(inVersion, relative, storage)) {
+            if (isOwnLink(inVersion, relative, targetRoot)) {
                 AtomicFile.at(inVersion).delete();
             }
             if (Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
-                Path shipped = createParents(holder, Path.of(SHIPPED).resolve(relative));
+                Path shipped = createParents(versionDirectory, Path.of(SHIPPED).resolve(relative));
                 // If the original is already saved, an application has replaced the link; keep its file as well.
                 Path saved = Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
-                        ? holder.resolve(DISPLACED + UUID.randomUUID())
+                        ? versionDirectory.resolve(DISPLACED_PREFIX + UUID.randomUUID())
                         : shipped;
                 AtomicFile.at(saved).moveFrom(inVersion);
             }
-            FileLinks.createSymbolic(inVersion, linkText(inVersion, storage.resolve(relative)));
+            FileLinks.createSymbolic(inVersion, relativeTarget(inVersion, targetRoot.resolve(relative)));
             AtomicFile.at(inVersion).syncParent();
         });
     }
 
     private void unlink(Path relative, Path storage) throws IOException {
-        Path inVersion = createParents(Versions.filesIn(holder), relative);
-        Path shipped = holder.resolve(SHIPPED).resolve(relative);
+        Path inVersion = createParents(Versions.filesIn(versionDirectory), relative);
+        Path shipped = versionDirectory.resolve(SHIPPED).resolve(relative);
         withWritableParent(inVersion, () -> {
             if (isOwnLink(inVersion, relative, storage)) {
                 AtomicFile.at(inVersion).delete();
@@ -238,7 +240,11 @@ public record SharedPaths(Path holder) {
         });
         for (Path parent = relative.getParent();
                 parent != null
-                        && holder.resolve(SHIPPED).resolve(parent).toFile().delete(); ) {
+                        && versionDirectory
+                                .resolve(SHIPPED)
+                                .resolve(parent)
+                                .toFile()
+                                .delete(); ) {
             parent = parent.getParent();
         }
     }

@@ -38,12 +38,12 @@ public final class SharedStorage {
     public static final String SUFFIX = ".shared";
 
     /** Holds the older of two conflicting files at a shared path, and the files saved by {@link LateWrites}. */
-    private static final String REPLACED = ".replaced";
+    private static final String REPLACED_DIRECTORY = ".replaced";
 
     /** Holds the {@link UnsharedFiles} of pruned versions, in a directory for each. */
-    private static final String UNSHARED = ".unshared";
+    private static final String UNSHARED_DIRECTORY = ".unshared";
 
-    private static final String PARTIAL = ".banyan-partial";
+    private static final String PARTIAL_COPY_NAME = ".banyan-partial";
     private static final Logger LOG = LoggerFactory.getLogger(SharedStorage.class);
 
     private final Path root;
@@ -63,13 +63,13 @@ public final class SharedStorage {
      * because its sender might not be authorized to deploy.
      */
     public void requireShareable(String path, Optional<StoredVersion> running) throws IOException {
-        Path files = running.map(StoredVersion::files).orElse(null);
-        if (files != null
+        Path versionRoot = running.map(StoredVersion::files).orElse(null);
+        if (versionRoot != null
                 && !Files.exists(root.resolve(path), LinkOption.NOFOLLOW_LINKS)
-                && Files.exists(files.resolve(path))
-                && !existsWithoutLinks(files, Path.of(path))) {
+                && Files.exists(versionRoot.resolve(path))
+                && !existsWithoutLinks(versionRoot, Path.of(path))) {
             throw StoreException.nameRefused("cannot share " + path + ": the running version links it to "
-                    + files.resolve(path).toRealPath() + "; create " + root.resolve(path)
+                    + versionRoot.resolve(path).toRealPath() + "; create " + root.resolve(path)
                     + " as a link to that, or as a copy");
         }
         if (StoredName.isReceivedDirectory(root)) {
@@ -83,9 +83,9 @@ public final class SharedStorage {
      *
      * @param path relative; it ends with a slash if it is known to be a directory
      * @param running the current version, which holds the application's data unless it already shares the path
-     * @param files the root of the version to be activated
+     * @param versionRoot the root of the version to be activated
      */
-    void prepare(String path, Optional<StoredVersion> running, Path files) throws IOException {
+    void prepare(String path, Optional<StoredVersion> running, Path versionRoot) throws IOException {
         requireShareable(path, running);
         Path relative = Path.of(path);
         Path shared = root.resolve(relative);
@@ -106,9 +106,9 @@ public final class SharedStorage {
                 VersionLayout.createOpenToAll(parent);
             }
         }
-        if (inUse != null || existsWithoutLinks(files, relative)) {
-            copyAtomically((inUse == null ? files : inUse.files()).resolve(relative), shared);
-        } else if (isDirectory(path)) {
+        if (inUse != null || existsWithoutLinks(versionRoot, relative)) {
+            copyAtomically((inUse == null ? versionRoot : inUse.files()).resolve(relative), shared);
+        } else if (looksLikeDirectory(path)) {
             VersionLayout.createOpenToAll(shared);
         }
     }
@@ -121,31 +121,31 @@ public final class SharedStorage {
     }
 
     /** Whether a shared path is created as a directory if no version contains it. */
-    static boolean isDirectory(String path) {
+    static boolean looksLikeDirectory(String path) {
         return path.endsWith("/")
                 || !String.valueOf(Path.of(path).getFileName()).contains(".");
     }
 
     /** Whether a path exists and involves no link, which could lead out of the version. */
-    static boolean existsWithoutLinks(Path files, Path relative) {
+    static boolean existsWithoutLinks(Path versionRoot, Path relative) {
         for (int count = 1; count <= relative.getNameCount(); count++) {
-            if (Files.isSymbolicLink(files.resolve(relative.subpath(0, count)))) {
+            if (Files.isSymbolicLink(versionRoot.resolve(relative.subpath(0, count)))) {
                 return false;
             }
         }
-        return Files.exists(files.resolve(relative));
+        return Files.exists(versionRoot.resolve(relative));
     }
 
     /** The version's unmodified files, which a merge skips. Empty if it shares a path below {@code relative}. */
     private Set<Path> skippedByMerge(StoredVersion version, Path relative) throws IOException {
-        boolean isWidened = new SharedPaths(version.directory())
+        boolean sharesSubpath = new SharedPaths(version.directory())
                 .linkedPaths().stream().anyMatch(path -> Path.of(path).startsWith(relative));
-        return isWidened ? Set.of() : Integrity.unmodifiedPaths(version, relative, opener);
+        return sharesSubpath ? Set.of() : Integrity.unmodifiedPaths(version, relative, opener);
     }
 
     /** Copies to the storage the files that the application wrote while the path was not shared, as after a rollback. Follows no link. */
-    private void merge(Path files, Path relative, Path to, Set<Path> ignored) throws IOException {
-        Path from = files.resolve(relative);
+    private void merge(Path versionRoot, Path relative, Path to, Set<Path> ignored) throws IOException {
+        Path from = versionRoot.resolve(relative);
         boolean isDirectory = Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS);
         if (isDirectory && !Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
             Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
@@ -153,7 +153,7 @@ public final class SharedStorage {
         if (isDirectory && Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
             try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
                 for (Path child : children) {
-                    merge(files, relative.resolve(child.getFileName()), to.resolve(child.getFileName()), ignored);
+                    merge(versionRoot, relative.resolve(child.getFileName()), to.resolve(child.getFileName()), ignored);
                 }
             }
         } else if (!ignored.contains(relative)) {
@@ -179,66 +179,68 @@ public final class SharedStorage {
         LOG.warn("{} and {} differ; the older one has been saved as {}", from, to, saved);
     }
 
-    /** Saves a superseded file of a shared path under {@link #REPLACED}, and returns the copy. Idempotent. */
-    Path setAside(Path unused, Path relative) throws IOException {
+    /** Saves a superseded file of a shared path under {@link #REPLACED_DIRECTORY}, and returns the copy. Idempotent. */
+    Path setAside(Path superseded, Path relative) throws IOException {
         long modifiedMillis =
-                Files.getLastModifiedTime(unused, LinkOption.NOFOLLOW_LINKS).toMillis();
-        Path saved = root.resolve(REPLACED).resolve(relative).resolve(Long.toString(modifiedMillis));
+                Files.getLastModifiedTime(superseded, LinkOption.NOFOLLOW_LINKS).toMillis();
+        Path saved = root.resolve(REPLACED_DIRECTORY).resolve(relative).resolve(Long.toString(modifiedMillis));
         // Different files can have the same modification time if the application preserves it when copying.
         for (int copy = 1;
                 Files.exists(saved, LinkOption.NOFOLLOW_LINKS)
-                        && !Files.isDirectory(unused, LinkOption.NOFOLLOW_LINKS)
-                        && !hasSameContent(unused, saved);
+                        && !Files.isDirectory(superseded, LinkOption.NOFOLLOW_LINKS)
+                        && !hasSameContent(superseded, saved);
                 copy++) {
             saved = saved.resolveSibling(modifiedMillis + "-" + copy);
         }
         if (!Files.exists(saved, LinkOption.NOFOLLOW_LINKS)) {
-            AtomicFile.at(root.resolve(REPLACED), opener).createDirectories();
+            AtomicFile.at(root.resolve(REPLACED_DIRECTORY), opener).createDirectories();
             // Private, because the directories that protected the file are not copied.
-            Permissions.set(root.resolve(REPLACED), Permissions.PRIVATE_DIRECTORY);
+            Permissions.set(root.resolve(REPLACED_DIRECTORY), Permissions.PRIVATE_DIRECTORY);
             AtomicFile.at(Objects.requireNonNull(saved.getParent()), opener).createDirectories();
-            copyAtomically(unused, saved);
+            copyAtomically(superseded, saved);
         }
         return saved;
     }
 
     /** Moves the remaining files of a pruned version into the shared storage, and returns their new directory. */
-    Path keepUnshared(Path files) throws IOException {
-        Path all = root.resolve(UNSHARED);
-        if (mayBeReceivedDirectory() || Files.isSymbolicLink(all)) {
-            throw new IOException(all + " is a link, or part of a directory that was sent");
+    Path keepUnshared(Path versionRoot) throws IOException {
+        Path unsharedRoot = root.resolve(UNSHARED_DIRECTORY);
+        if (mayBeReceivedDirectory() || Files.isSymbolicLink(unsharedRoot)) {
+            throw new IOException(unsharedRoot + " is a link, or part of a directory that was sent");
         }
         if (!Files.isDirectory(root)) {
             VersionLayout.createOpenToAll(root);
         }
-        AtomicFile.at(all, opener).withPermissions("rwx------").createDirectories();
+        AtomicFile.at(unsharedRoot, opener).withPermissions("rwx------").createDirectories();
         String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
-        Path kept = all.resolve(time);
+        Path kept = unsharedRoot.resolve(time);
         for (int copy = 2; Files.exists(kept, LinkOption.NOFOLLOW_LINKS); copy++) {
-            kept = all.resolve(time + "-" + copy);
+            kept = unsharedRoot.resolve(time + "-" + copy);
         }
         try {
-            AtomicFile.at(kept, opener).moveFrom(files);
+            AtomicFile.at(kept, opener).moveFrom(versionRoot);
         } catch (AtomicMoveNotSupportedException e) {
-            copyAtomically(files, kept);
+            copyAtomically(versionRoot, kept);
         }
         return kept;
     }
 
     /** The shared data, and the files that {@link #keepUnshared} has saved. */
     List<StoredItem> items(String name) {
-        Path all = root.resolve(UNSHARED);
+        Path unsharedRoot = root.resolve(UNSHARED_DIRECTORY);
         if (!Files.isDirectory(root) || mayBeReceivedDirectory()) {
             return List.of();
         }
         List<StoredItem> items = new ArrayList<>();
         List<Path> shared = ContentIndex.list(root, Integer.MAX_VALUE).stream()
-                .filter(path -> !path.equals(all))
+                .filter(path -> !path.equals(unsharedRoot))
                 .toList();
         if (!shared.isEmpty()) {
             items.add(StoredItem.protectedItem(StorageKind.SHARED, name, shared));
         }
-        for (Path kept : Files.isSymbolicLink(all) ? List.<Path>of() : ContentIndex.list(all, Integer.MAX_VALUE)) {
+        for (Path kept : Files.isSymbolicLink(unsharedRoot)
+                ? List.<Path>of()
+                : ContentIndex.list(unsharedRoot, Integer.MAX_VALUE)) {
             items.add(new StoredItem(StorageKind.UNSHARED, name, List.of(kept), Instant.EPOCH, Optional.of(() -> {
                 RecursiveDelete.delete(kept);
                 return true;
@@ -268,7 +270,7 @@ public final class SharedStorage {
 
     /** Copies a file or tree, which appears complete and durable or not at all. */
     private void copyAtomically(Path from, Path to) throws IOException {
-        Path partial = to.resolveSibling(PARTIAL);
+        Path partial = to.resolveSibling(PARTIAL_COPY_NAME);
         RecursiveDelete.delete(partial);
         if (copy(from, partial)) {
             AtomicFile.at(to, opener).moveFrom(partial);

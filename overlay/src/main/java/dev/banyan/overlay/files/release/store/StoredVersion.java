@@ -53,8 +53,8 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
     }
 
     /** Opens the version as the stream in which it arrived. The caller closes the stream. */
-    public DirectoryContent open(FileOpener opener, CommitGuard.Step onIdentical) throws IOException {
-        return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, onIdentical)
+    public DirectoryContent open(FileOpener opener, CommitGuard.Step onResentUnchanged) throws IOException {
+        return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, onResentUnchanged)
                 .withLocator(new SharedPaths(directory)::sentLocation, true);
     }
 
@@ -69,21 +69,21 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
 
     /** The directory or file that the symbolic link to the current version points to, if this one is current. */
     public Path linkTarget() throws IOException {
-        Path file = directory.resolve(SINGLE_FILE_MARKER);
+        Path marker = directory.resolve(SINGLE_FILE_MARKER);
         try {
-            return Files.exists(file) ? files().resolve(JsonFile.read(file, String.class)) : files();
+            return Files.exists(marker) ? files().resolve(JsonFile.read(marker, String.class)) : files();
         } catch (IOException e) {
             if (!JsonFile.isDamage(e)) {
                 throw e;
             }
-            LOG.warn("{} is damaged, so the manifest supplies the name: {}", file, e.getMessage());
-            return onlyFile();
+            LOG.warn("{} is damaged, so the manifest supplies the name: {}", marker, e.getMessage());
+            return singleFileFromManifest();
         }
     }
 
-    private Path onlyFile() throws IOException {
+    private Path singleFileFromManifest() throws IOException {
         try (FileChannel manifest = openManifest(FileOpener.SYSTEM)) {
-            ManifestReader entries = Integrity.entries(this, manifest);
+            ManifestReader entries = Integrity.readEntries(this, manifest);
             // The first entry is the directory itself.
             entries.next();
             return files().resolve(RawNames.toPath(entries.next().path()));

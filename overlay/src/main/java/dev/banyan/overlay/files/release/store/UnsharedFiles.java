@@ -34,87 +34,88 @@ import org.slf4j.LoggerFactory;
  */
 public final class UnsharedFiles {
     private static final Logger LOG = LoggerFactory.getLogger(UnsharedFiles.class);
-    private static final int NAMED_MAX = 3;
+    private static final int EXAMPLES_MAX = 3;
 
     /** A manifest directory whose entries are being read. {@code isExamined} is false if it is no longer on disk as it was sent. */
     private record OpenDirectory(String rawPath, Path relative, boolean isExamined, Set<Path> sentNames) {}
 
-    private final Path holder;
-    private final Path files;
-    private final List<String> discarded;
+    private final Path versionDirectory;
+    private final Path filesRoot;
+    private final List<String> discardedNames;
     private final FileOpener opener;
     private final List<String> examples = new ArrayList<>();
-    private final Set<Path> linked = new HashSet<>();
-    private final Set<Path> copied = new HashSet<>();
-    private long count;
+    private final Set<Path> sharedLinks = new HashSet<>();
+    private final Set<Path> copiedToSharedStorage = new HashSet<>();
+    private long unsharedCount;
 
     /** Whether some sent file still has its original length, but a different modification time. */
     private boolean foundChangedTime;
 
     private boolean ignoresTimes;
     /** Whether a traversal deletes everything but the unshared files. */
-    private boolean deletesSentAndDiscarded;
+    private boolean isPruning;
 
-    private UnsharedFiles(Path holder, List<String> discarded, FileOpener opener) {
-        this.holder = holder;
-        this.files = Versions.filesIn(holder);
-        this.discarded = discarded;
+    private UnsharedFiles(Path versionDirectory, List<String> discardedNames, FileOpener opener) {
+        this.versionDirectory = versionDirectory;
+        this.filesRoot = Versions.filesIn(versionDirectory);
+        this.discardedNames = discardedNames;
         this.opener = opener;
     }
 
     /**
      * Names the files for an operator; empty if there are none.
      *
-     * @param discarded the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
+     * @param discardedNames the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
      */
-    public static Optional<String> describe(StoredVersion version, List<String> discarded, FileOpener opener)
+    public static Optional<String> describe(StoredVersion version, List<String> discardedNames, FileOpener opener)
             throws IOException {
-        UnsharedFiles found = new UnsharedFiles(version.directory(), discarded, opener);
+        UnsharedFiles found = new UnsharedFiles(version.directory(), discardedNames, opener);
         found.find();
-        return found.count == 0 ? Optional.empty() : Optional.of(found.names());
+        return found.unsharedCount == 0 ? Optional.empty() : Optional.of(found.names());
     }
 
     /** Moves the unshared files out of a version that is about to be deleted. Can be repeated after a crash. */
-    static void setAside(Path holder, SharedStorage storage, List<String> discarded, FileOpener opener)
+    static void setAside(Path versionDirectory, SharedStorage storage, List<String> discardedNames, FileOpener opener)
             throws IOException {
-        UnsharedFiles found = new UnsharedFiles(holder, discarded, opener);
-        if (!Files.isDirectory(found.files, LinkOption.NOFOLLOW_LINKS)) {
+        UnsharedFiles found = new UnsharedFiles(versionDirectory, discardedNames, opener);
+        if (!Files.isDirectory(found.filesRoot, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        for (Path displaced : new SharedPaths(holder).displacedFiles()) {
-            makeAccessible(found.files);
-            AtomicFile.at(found.files.resolve(displaced.getFileName()), opener).moveFrom(displaced);
+        for (Path displaced : new SharedPaths(versionDirectory).displacedFiles()) {
+            makeAccessible(found.filesRoot);
+            AtomicFile.at(found.filesRoot.resolve(displaced.getFileName()), opener)
+                    .moveFrom(displaced);
         }
         String names;
         try {
             found.find();
-            if (found.count == 0) {
+            if (found.unsharedCount == 0) {
                 return;
             }
             names = found.names();
-            found.deletesSentAndDiscarded = true;
+            found.isPruning = true;
             found.traverse();
         } catch (IOException e) {
             names = "files that cannot be compared with those that were sent (" + e + ")";
-            makeAccessible(found.files);
+            makeAccessible(found.filesRoot);
         }
-        if (Files.exists(found.files)) {
+        if (Files.exists(found.filesRoot)) {
             LOG.warn(
                     "an application has written into {}: {}; they are now in {}",
-                    holder,
+                    versionDirectory,
                     names,
-                    storage.keepUnshared(found.files));
+                    storage.keepUnshared(found.filesRoot));
         }
     }
 
     private String names() {
         return String.join(", ", examples)
-                + (count > examples.size() ? " and " + (count - examples.size()) + " more" : "");
+                + (unsharedCount > examples.size() ? " and " + (unsharedCount - examples.size()) + " more" : "");
     }
 
     private void find() throws IOException {
-        new SharedPaths(holder).linkedPaths().forEach(path -> linked.add(Path.of(path)));
-        copied.addAll(LateWrites.copiedPaths(holder));
+        new SharedPaths(versionDirectory).linkedPaths().forEach(path -> sharedLinks.add(Path.of(path)));
+        copiedToSharedStorage.addAll(LateWrites.copiedPaths(versionDirectory));
         traverse();
         // Hooks often change only modification times. If the content is intact, count again and ignore the times.
         if (foundChangedTime && isIntact()) {
@@ -125,17 +126,18 @@ public final class UnsharedFiles {
 
     private boolean isIntact() {
         try {
-            return Integrity.findDamage(Versions.read(holder), opener).isEmpty();
+            return Integrity.findDamage(Versions.read(versionDirectory), opener).isEmpty();
         } catch (IOException e) {
             return false;
         }
     }
 
     private void traverse() throws IOException {
-        count = 0;
+        unsharedCount = 0;
         examples.clear();
         Deque<OpenDirectory> open = new ArrayDeque<>();
-        try (FileChannel manifest = opener.open(Versions.manifestIn(holder), Set.of(StandardOpenOption.READ))) {
+        try (FileChannel manifest =
+                opener.open(Versions.manifestIn(versionDirectory), Set.of(StandardOpenOption.READ))) {
             ManifestReader entries = ManifestReader.of(manifest);
             open.push(enter(entries.next().path(), Path.of("")));
             while (entries.hasNext()) {
@@ -174,8 +176,8 @@ public final class UnsharedFiles {
     }
 
     private OpenDirectory enter(String rawPath, Path relative) {
-        if (deletesSentAndDiscarded) {
-            makeAccessible(files.resolve(relative));
+        if (isPruning) {
+            makeAccessible(filesRoot.resolve(relative));
         }
         return new OpenDirectory(rawPath, relative, true, new HashSet<>());
     }
@@ -189,8 +191,8 @@ public final class UnsharedFiles {
     }
 
     private boolean isAsSent(ManifestEntry entry, Path relative) throws IOException {
-        Path path = files.resolve(relative);
-        if (copied.contains(relative) || !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+        Path path = filesRoot.resolve(relative);
+        if (copiedToSharedStorage.contains(relative) || !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             return false;
         }
         FileStatus status = FileStatus.of(path);
@@ -220,25 +222,25 @@ public final class UnsharedFiles {
     }
 
     private void examineEntries(Path relative, Set<Path> sentNames) {
-        Path directory = files.resolve(relative);
+        Path directory = filesRoot.resolve(relative);
         try (Stream<Path> entries = Files.list(directory)) {
             entries.filter(path -> !sentNames.contains(path.getFileName()))
                     .forEach(path -> examine(relative.resolve(path.getFileName())));
         } catch (IOException | UncheckedIOException e) {
             countUnshared(relative);
         }
-        if (deletesSentAndDiscarded && !directory.toFile().delete()) {
+        if (isPruning && !directory.toFile().delete()) {
             LOG.debug("{} has files to keep", directory);
         }
     }
 
     /** Examines a path that is not as it was sent. */
     private void examine(Path relative) {
-        Path path = files.resolve(relative);
+        Path path = filesRoot.resolve(relative);
         boolean isLink = Files.isSymbolicLink(path);
-        if (copied.contains(relative)
-                || (isLink && linked.contains(relative))
-                || discarded.contains(String.valueOf(relative.getFileName()))) {
+        if (copiedToSharedStorage.contains(relative)
+                || (isLink && sharedLinks.contains(relative))
+                || discardedNames.contains(String.valueOf(relative.getFileName()))) {
             deleteIfPruning(relative);
         } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             examineEntries(relative, Set.of());
@@ -250,18 +252,18 @@ public final class UnsharedFiles {
     }
 
     private void countUnshared(Path relative) {
-        if (count++ < NAMED_MAX) {
+        if (unsharedCount++ < EXAMPLES_MAX) {
             examples.add(relative.toString());
         }
     }
 
     private void deleteIfPruning(Path relative) {
         try {
-            if (deletesSentAndDiscarded) {
-                RecursiveDelete.delete(files.resolve(relative));
+            if (isPruning) {
+                RecursiveDelete.delete(filesRoot.resolve(relative));
             }
         } catch (IOException e) {
-            LOG.debug("{} is set aside too", files.resolve(relative), e);
+            LOG.debug("{} is set aside too", filesRoot.resolve(relative), e);
         }
     }
 }

@@ -66,7 +66,7 @@ final class VersionIndex {
                 for (StoredVersion version : versions.all()) {
                     Key key = new Key(version.directory(), version.metadata().version());
                     List<IndexedFile> known = byVersion.get(key);
-                    next.put(key, known != null ? known : read(versions, version));
+                    next.put(key, known != null ? known : indexFiles(versions, version));
                 }
             } catch (IOException e) {
                 LOG.debug("cannot list the versions of {}", versions.target(), e);
@@ -83,10 +83,10 @@ final class VersionIndex {
         builtNanos = System.nanoTime();
     }
 
-    private static List<IndexedFile> read(Versions versions, StoredVersion version) {
+    private static List<IndexedFile> indexFiles(Versions versions, StoredVersion version) {
         List<IndexedFile> files = new ArrayList<>();
         try (FileChannel manifest = version.openManifest(versions.opener())) {
-            ManifestReader entries = Integrity.entries(version, manifest);
+            ManifestReader entries = Integrity.readEntries(version, manifest);
             while (entries.hasNext() && files.size() < FILES_PER_VERSION_MAX) {
                 ManifestEntry entry = entries.next();
                 // A file found by digest may be hard-linked. That is safe only for image blobs, because an application

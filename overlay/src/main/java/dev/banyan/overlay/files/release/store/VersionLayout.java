@@ -87,7 +87,7 @@ public final class VersionLayout {
                 .toList();
     }
 
-    private Path newVersionsDirectory() throws IOException {
+    private Path directoryForNewVersions() throws IOException {
         boolean isFree = !Files.exists(visible, LinkOption.NOFOLLOW_LINKS)
                 || (isDirectory(visible)
                         && list(visible, named(ANY_BUT_TEMPORARY_STATE_FILE)).isEmpty());
@@ -116,9 +116,9 @@ public final class VersionLayout {
 
     /** Fails if a file that Banyan does not manage occupies the name, or if versions would be written through a link. */
     void requireNameUsable() throws IOException {
-        if (Files.isSymbolicLink(newVersionsDirectory())) {
+        if (Files.isSymbolicLink(directoryForNewVersions())) {
             throw StoreException.nameRefused("cannot receive the directory " + target + ": its version directory "
-                    + newVersionsDirectory() + " is a symbolic link; remove the link");
+                    + directoryForNewVersions() + " is a symbolic link; remove the link");
         }
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !StoredName.isReceivedDirectory(target)) {
             String what = isDirectory(target) ? "a directory" : Files.isSymbolicLink(target) ? "a link" : "a file";
@@ -129,14 +129,14 @@ public final class VersionLayout {
 
     /** Creates the directory for new versions if necessary, and returns it. */
     public Path createVersionsDirectory() throws IOException {
-        Path home = newVersionsDirectory();
-        if (!isDirectory(home)) {
-            createOpenToAll(home);
+        Path directory = directoryForNewVersions();
+        if (!isDirectory(directory)) {
+            createOpenToAll(directory);
         }
-        if (!hasStateFile(home)) {
-            JsonFile.write(home.resolve(STATE), readState());
+        if (!hasStateFile(directory)) {
+            JsonFile.write(directory.resolve(STATE), readState());
         }
-        return home;
+        return directory;
     }
 
     /** Creates a directory durably, with the permissions of {@link #openToAll}. Missing parents get the default permissions. */
@@ -169,20 +169,20 @@ public final class VersionLayout {
 
     /** The path of the name's {@code DeploymentFile}. The file need not exist. */
     public Path deploymentFile() throws IOException {
-        return newVersionsDirectory().resolve(DEPLOYMENT);
+        return directoryForNewVersions().resolve(DEPLOYMENT);
     }
 
     /** The entries of the versions directories whose file names match the pattern. */
-    List<Path> entries(Pattern form) throws IOException {
+    List<Path> entries(Pattern pattern) throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path directory : directories()) {
-            found.addAll(list(directory, named(form)));
+            found.addAll(list(directory, named(pattern)));
         }
         return found;
     }
 
-    private static DirectoryStream.Filter<Path> named(Pattern form) {
-        return path -> form.matcher(String.valueOf(path.getFileName())).matches();
+    private static DirectoryStream.Filter<Path> named(Pattern pattern) {
+        return path -> pattern.matcher(String.valueOf(path.getFileName())).matches();
     }
 
     private static List<Path> list(Path directory, DirectoryStream.Filter<Path> filter) throws IOException {

@@ -108,7 +108,7 @@ public record VersionMetadata(
     }
 
     /** The metadata after a deployment has activated the version. */
-    public VersionMetadata asDeployed(int keep, long millis) {
+    public VersionMetadata asDeployed(int newKeepVersions, long newSentMillis) {
         return new VersionMetadata(
                 format,
                 version,
@@ -116,12 +116,12 @@ public record VersionMetadata(
                 source,
                 contentBytes,
                 entries,
-                keep,
+                newKeepVersions,
                 withOwners,
                 before,
                 content,
                 beforeContent,
-                millis,
+                newSentMillis,
                 false);
     }
 }

@@ -53,15 +53,15 @@ public final class Versions {
     static final AtomicLong ADDED_COUNT = new AtomicLong();
 
     /** The unreadable versions that have been logged, to avoid a warning each time the versions are listed. */
-    private static final Set<Path> REPORTED = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> LOGGED_UNREADABLE = ConcurrentHashMap.newKeySet();
 
-    private static final int REPORTED_MAX = 1024;
+    private static final int LOGGED_UNREADABLE_MAX = 1024;
 
-    private static final String MANIFEST = "table";
+    private static final String MANIFEST_FILE = "table";
     private static final String METADATA_FILE = "about";
-    private static final String REMOVED = ".removed";
+    private static final String REMOVED_SUFFIX = ".removed";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
-    private static final Pattern REMOVED_NUMBER = Pattern.compile(NUMBER.pattern() + Pattern.quote(REMOVED));
+    private static final Pattern REMOVED_NUMBER = Pattern.compile(NUMBER.pattern() + Pattern.quote(REMOVED_SUFFIX));
     private static final Pattern ANY_NUMBER = Pattern.compile(NUMBER.pattern() + "|" + REMOVED_NUMBER.pattern());
 
     private final Path target;
@@ -80,7 +80,7 @@ public final class Versions {
     }
 
     public static Path manifestIn(Path holder) {
-        return holder.resolve(MANIFEST);
+        return holder.resolve(MANIFEST_FILE);
     }
 
     public VersionLayout layout() {
@@ -111,7 +111,7 @@ public final class Versions {
                 versions.add(read(path));
             } catch (IOException e) {
                 // Another thread may have pruned it since the listing.
-                if (Files.exists(path) && isFirstReport(path)) {
+                if (Files.exists(path) && markLogged(path)) {
                     LOG.warn(
                             "ignoring a version of {}: cannot read {}: {}",
                             target,
@@ -135,11 +135,11 @@ public final class Versions {
         return layout.entries(ANY_NUMBER);
     }
 
-    private static boolean isFirstReport(Path version) {
-        if (REPORTED.size() >= REPORTED_MAX) {
-            REPORTED.clear();
+    private static boolean markLogged(Path version) {
+        if (LOGGED_UNREADABLE.size() >= LOGGED_UNREADABLE_MAX) {
+            LOGGED_UNREADABLE.clear();
         }
-        return REPORTED.add(version);
+        return LOGGED_UNREADABLE.add(version);
     }
 
     /** The directories of the versions that {@link #all} omits because their metadata is damaged. */
@@ -158,7 +158,7 @@ public final class Versions {
     }
 
     private static int numberOf(Path version) {
-        return Integer.parseInt(String.valueOf(version.getFileName()).replace(REMOVED, ""));
+        return Integer.parseInt(String.valueOf(version.getFileName()).replace(REMOVED_SUFFIX, ""));
     }
 
     public Optional<StoredVersion> current() throws IOException {
@@ -199,10 +199,10 @@ public final class Versions {
 
     /** Returns the version with this number, or throws {@link StoreException} if it has been pruned. */
     public StoredVersion get(int number) throws IOException {
-        return numbered(all(), number);
+        return requireByNumber(all(), number);
     }
 
-    private StoredVersion numbered(List<StoredVersion> all, int number) throws StoreException {
+    private StoredVersion requireByNumber(List<StoredVersion> all, int number) throws StoreException {
         return all.stream()
                 .filter(version -> version.number() == number)
                 .findFirst()
@@ -223,7 +223,7 @@ public final class Versions {
             if (found.isEmpty()) {
                 return Optional.empty();
             }
-            StoredVersion version = numbered(all, found.get().number());
+            StoredVersion version = requireByNumber(all, found.get().number());
             ReservedVersions.add(version);
             setLastUse(version, Instant.now());
             return Optional.of(version);
@@ -270,13 +270,13 @@ public final class Versions {
         VersionLayout.openToAll(holder);
         // Also syncs the holder, including its mode and its other entries.
         JsonFile.write(holder.resolve(METADATA_FILE), metadata, opener);
-        Path home = layout.createVersionsDirectory();
+        Path versionsDirectory = layout.createVersionsDirectory();
         for (int number = nextNumber(); ; number++) {
-            Path directory = home.resolve(Integer.toString(number));
+            Path directory = versionsDirectory.resolve(Integer.toString(number));
             try {
                 AtomicFile.at(directory, opener).moveFrom(holder);
                 StoredVersion added = new StoredVersion(number, directory, metadata, Instant.now());
-                ReservedVersions.addArrived(added);
+                ReservedVersions.addJustStored(added);
                 ADDED_COUNT.incrementAndGet();
                 return added;
             } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
@@ -345,11 +345,11 @@ public final class Versions {
      * Deletes the {@link VersionHistory#prunableCopies} versions, those with damaged metadata, and the remains of an interrupted
      * deletion.
      *
-     * @param discarded the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
+     * @param discardedNames the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
      * @return false if a version was left because a process uses it
      */
-    public boolean prune(Instant now, Pins pins, List<String> discarded) throws IOException {
-        Lazy<OpenFiles> open = new Lazy<>(Versions::openFiles);
+    public boolean prune(Instant now, Pins pins, List<String> discardedNames) throws IOException {
+        Lazy<OpenFiles> openFiles = new Lazy<>(Versions::scanOpenFiles);
         boolean isDone = true;
         synchronized (lock()) {
             List<StoredVersion> all = all();
@@ -357,7 +357,7 @@ public final class Versions {
             if (!isCurrentUnreadable(all)) {
                 for (StoredVersion version :
                         unprotected(all, historyOf(all).prunableCopies(now.toEpochMilli()), pins)) {
-                    if (open.get().isInUse(version.files())) {
+                    if (openFiles.get().isInUse(version.files())) {
                         isDone = false;
                         continue;
                     }
@@ -368,14 +368,14 @@ public final class Versions {
                 markDamagedForDeletion(now.minus(VersionHistory.PRUNING_GRACE));
             }
         }
-        deleteMarked(discarded);
+        deleteMarked(discardedNames);
         synchronized (lock()) {
             layout.deleteEmpty(layout.entries(ANY_NUMBER).isEmpty());
         }
         return isDone;
     }
 
-    static OpenFiles openFiles() {
+    static OpenFiles scanOpenFiles() {
         return OpenFiles.scanFor("/" + StoredName.FILES);
     }
 
@@ -414,7 +414,7 @@ public final class Versions {
     }
 
     /** The {@link VersionHistory#surplusCopies} versions that can be deleted before their {@link VersionHistory#PRUNING_GRACE} is over. */
-    List<StoredVersion> evictable(Instant now, Pins pins, Supplier<OpenFiles> open) throws IOException {
+    List<StoredVersion> evictable(Instant now, Pins pins, Supplier<OpenFiles> openFiles) throws IOException {
         List<StoredVersion> all = all();
         if (isCurrentUnreadable(all)) {
             return List.of();
@@ -426,25 +426,25 @@ public final class Versions {
                 || history.goodNumbers().indexOf(history.currentNumber()) == 0;
         return unprotected(all, history.surplusCopies(), pins).stream()
                 .filter(version ->
-                        !ReservedVersions.contains(version) && !open.get().isInUse(version.files()))
+                        !ReservedVersions.contains(version) && !openFiles.get().isInUse(version.files()))
                 .filter(version -> areOldVersionsUnused
-                        || open.get().isComplete()
+                        || openFiles.get().isComplete()
                         || version.lastUse().plus(VersionHistory.PRUNING_GRACE).isBefore(now))
                 .toList();
     }
 
     /** Deletes a version if it is still {@link #evictable}, and returns whether it was deleted. */
-    boolean evict(StoredVersion version, Pruning pruning, Supplier<OpenFiles> open) throws IOException {
+    boolean evict(StoredVersion version, Pruning pruning, Supplier<OpenFiles> openFiles) throws IOException {
         synchronized (lock()) {
-            if (!evictable(pruning.clock().instant(), pruning.pins(), open).contains(version)) {
+            if (!evictable(pruning.clock().instant(), pruning.pins(), openFiles).contains(version)) {
                 return false;
             }
             LOG.info("evicting version {} of {}", version.asVersion().id().shortText(), target);
             markForDeletion(version.directory());
         }
         deleteMarked(pruning.discarded());
-        Path retired = version.directory().resolveSibling(version.number() + REMOVED);
-        if (Files.exists(version.directory()) || Files.exists(retired)) {
+        Path marked = version.directory().resolveSibling(version.number() + REMOVED_SUFFIX);
+        if (Files.exists(version.directory()) || Files.exists(marked)) {
             throw new IOException("files remain; the node's log has the cause");
         }
         return true;
@@ -458,18 +458,18 @@ public final class Versions {
     /** The candidates that are not pinned, and have not just arrived. Also ends the reservations of pinned versions. */
     private List<StoredVersion> unprotected(List<StoredVersion> all, List<VersionCopy> candidates, Pins pins)
             throws IOException {
-        List<StoredVersion> unclaimed = new ArrayList<>();
+        List<StoredVersion> unprotected = new ArrayList<>();
         for (VersionCopy candidate : candidates) {
-            unclaimed.add(numbered(all, candidate.number()));
+            unprotected.add(requireByNumber(all, candidate.number()));
         }
         for (VersionId id : pins.pinnedVersions(layout)) {
             bestOf(all, id).ifPresent(pinned -> {
                 ReservedVersions.remove(pinned);
-                unclaimed.removeIf(version -> version.number() == pinned.number());
+                unprotected.removeIf(version -> version.number() == pinned.number());
             });
         }
-        unclaimed.removeIf(ReservedVersions::hasArrived);
-        return unclaimed;
+        unprotected.removeIf(ReservedVersions::isJustStored);
+        return unprotected;
     }
 
     /** Chooses among the stored copies of a version, preferring one that is not known to be modified, then the current, then the newest. */
@@ -490,7 +490,7 @@ public final class Versions {
     }
 
     /** Deletes the name and all its versions. */
-    public void deleteAll(List<String> discarded) throws IOException {
+    public void deleteAll(List<String> discardedNames) throws IOException {
         synchronized (lock()) {
             if (StoredName.isReceivedDirectory(target)) {
                 AtomicFile.at(target, opener).delete();
@@ -500,7 +500,7 @@ public final class Versions {
             }
             markDamagedForDeletion(Instant.MAX);
         }
-        prune(Instant.EPOCH, Pins.NONE, discarded);
+        prune(Instant.EPOCH, Pins.NONE, discardedNames);
     }
 
     /** Marks a version for deletion, unless it has {@link LateWrites} that cannot be saved. */
@@ -509,16 +509,16 @@ public final class Versions {
             return;
         }
         // The rename is durable before any file is deleted, so that a partly deleted version never regains its number.
-        AtomicFile.at(version.resolveSibling(numberOf(version) + REMOVED), opener)
+        AtomicFile.at(version.resolveSibling(numberOf(version) + REMOVED_SUFFIX), opener)
                 .moveFrom(version);
     }
 
-    private void deleteMarked(List<String> discarded) throws IOException {
+    private void deleteMarked(List<String> discardedNames) throws IOException {
         synchronized (DELETION_LOCKS.get(Math.floorMod(target.hashCode(), DELETION_LOCKS.size()))) {
             for (Path path : layout.entries(REMOVED_NUMBER)) {
                 try {
                     if (!holdsImages()) {
-                        UnsharedFiles.setAside(path, new SharedStorage(target, opener), discarded, opener);
+                        UnsharedFiles.setAside(path, new SharedStorage(target, opener), discardedNames, opener);
                     }
                     // Delete the files first: after a crash, the manifest is needed to tell the application's files
                     // from the sent ones.

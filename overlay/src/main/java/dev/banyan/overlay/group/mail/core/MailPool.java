@@ -52,9 +52,9 @@ public final class MailPool<M> {
     static final int WAITING_PEERS_MAX = 128;
 
     /** A message that has waited this long for a dial to start is obsolete. */
-    private static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long DIAL_WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long DIAL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A link that has received this many messages is in regular use, and is evicted after those that served a single exchange. */
     private static final int REGULAR_USE_MESSAGES = 8;
@@ -72,21 +72,22 @@ public final class MailPool<M> {
         final ArrayDeque<M> queued = new ArrayDeque<>(2);
 
         /** Empty for an inbound link. */
-        final String address;
+        final String dialAddress;
 
         /** Null while a dial to whichever node listens at an address is unanswered. */
         @Nullable
         NodeId peer;
 
         boolean open;
-        int received;
+        int receivedCount;
         /** Until the link is open, the time at which its dial was queued or started. */
         long lastUsedNanos;
+
         long lastReceivedNanos;
 
-        Slot(long nowNanos, Route route, String address, @Nullable NodeId peer) {
+        Slot(long nowNanos, Route route, String dialAddress, @Nullable NodeId peer) {
             this.route = route;
-            this.address = address;
+            this.dialAddress = dialAddress;
             this.peer = peer;
             this.lastUsedNanos = nowNanos;
         }
@@ -106,7 +107,7 @@ public final class MailPool<M> {
 
     private int lastNumber;
     private long nextIdleCheckNanos = TreeProtocol.NEVER;
-    private long retryNanos = TreeProtocol.NEVER;
+    private long nextDialRetryNanos = TreeProtocol.NEVER;
 
     /** @param limit maximum number of links, including those being dialled; at least 1 */
     public MailPool(int limit, RandomGenerator random, Actions<M> actions) {
@@ -164,30 +165,30 @@ public final class MailPool<M> {
     private void startDials(long nowNanos) {
         while (!waitingToDial.isEmpty()) {
             Slot next = waitingToDial.element();
-            if (nowNanos - next.lastUsedNanos > WAIT_MAX_NANOS) {
+            if (nowNanos - next.lastUsedNanos > DIAL_WAIT_MAX_NANOS) {
                 forget(waitingToDial.remove());
             } else if (recentDials(nowNanos) < DIALS_MAX && makeRoom(nowNanos, limit, IN_USE_NANOS)) {
                 waitingToDial.remove();
                 next.lastUsedNanos = nowNanos;
                 slots.put(next.number, next);
-                actions.dial(next.number, next.address, Optional.ofNullable(next.peer));
+                actions.dial(next.number, next.dialAddress, Optional.ofNullable(next.peer));
             } else {
                 break;
             }
         }
-        retryNanos = waitingToDial.isEmpty() ? TreeProtocol.NEVER : nowNanos + RETRY_NANOS;
+        nextDialRetryNanos = waitingToDial.isEmpty() ? TreeProtocol.NEVER : nowNanos + DIAL_RETRY_NANOS;
     }
 
     private long recentDials(long nowNanos) {
         return slots.values().stream()
                 .filter(slot ->
-                        !slot.open && !slot.address.isEmpty() && nowNanos - slot.lastUsedNanos < SLOW_DIAL_NANOS)
+                        !slot.open && !slot.dialAddress.isEmpty() && nowNanos - slot.lastUsedNanos < SLOW_DIAL_NANOS)
                 .count();
     }
 
-    /** Evicts unused links until the pool has fewer than {@code size} links. Returns false if too few can be evicted. */
-    private boolean makeRoom(long nowNanos, int size, long regularInUseNanos) {
-        while (slots.size() >= size) {
+    /** Evicts unused links until the pool has fewer than {@code linksMax} links. Returns false if too few can be evicted. */
+    private boolean makeRoom(long nowNanos, int linksMax, long regularInUseNanos) {
+        while (slots.size() >= linksMax) {
             Slot victim = null;
             for (Slot slot : slots.values()) {
                 boolean unused =
@@ -205,7 +206,7 @@ public final class MailPool<M> {
     }
 
     private boolean isInRegularUse(Slot slot) {
-        return slot.received >= REGULAR_USE_MESSAGES;
+        return slot.receivedCount >= REGULAR_USE_MESSAGES;
     }
 
     private boolean isLessUseful(Slot one, Slot other) {
@@ -249,12 +250,12 @@ public final class MailPool<M> {
         nextIdleCheckNanos = Math.min(nextIdleCheckNanos, nowNanos + IDLE_NANOS);
         backoff.reset(Route.to(peer));
         writeQueued(slot, slot);
-        preferAsRoute(slot, Route.to(peer));
+        adoptForSending(slot, Route.to(peer));
         startDials(nowNanos);
     }
 
     /** Sends to the peer over this link, including queued messages, unless another open link is used for that. */
-    private void preferAsRoute(Slot slot, Route route) {
+    private void adoptForSending(Slot slot, Route route) {
         Slot current = routes.get(route);
         if (current == null || !current.open) {
             routes.put(route, slot);
@@ -274,17 +275,17 @@ public final class MailPool<M> {
     public void received(long nowNanos, int link) {
         Slot slot = slots.get(link);
         if (slot != null && slot.peer != null) {
-            slot.received = Math.min(REGULAR_USE_MESSAGES, slot.received + 1);
+            slot.receivedCount = Math.min(REGULAR_USE_MESSAGES, slot.receivedCount + 1);
             slot.lastUsedNanos = nowNanos;
             slot.lastReceivedNanos = nowNanos;
             // Send over this link if the previous one has closed, or if the peer dialled both links and may have
             // abandoned the other.
             Route route = Route.to(slot.peer);
             Slot current = routes.get(route);
-            if (current != null && current.open && current.address.isEmpty() && slot.address.isEmpty()) {
+            if (current != null && current.open && current.dialAddress.isEmpty() && slot.dialAddress.isEmpty()) {
                 routes.remove(route);
             }
-            preferAsRoute(slot, route);
+            adoptForSending(slot, route);
         }
     }
 
@@ -294,7 +295,7 @@ public final class MailPool<M> {
         if (slot == null) {
             return;
         }
-        if (!slot.open && !slot.address.isEmpty() && slot.peer != null) {
+        if (!slot.open && !slot.dialAddress.isEmpty() && slot.peer != null) {
             backoff.dialFailed(nowNanos, slot.route, slot.peer.incarnation());
         }
         forget(slot);
@@ -316,7 +317,7 @@ public final class MailPool<M> {
 
     /** Returns the time at which the next {@link #tick} is due, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
-        return Math.min(nextIdleCheckNanos, retryNanos);
+        return Math.min(nextIdleCheckNanos, nextDialRetryNanos);
     }
 
     /** Closes idle links, and starts the dials that can start now. */

@@ -46,7 +46,7 @@ final class ClusterSearch {
     private final SortedMap<String, NodeId> roots;
     private final Effects<MembershipEffect> effects;
     private final ProbeSchedule probes;
-    private final FoundingCheck founding;
+    private final FoundingCheck foundingCheck;
 
     /** By address: why the node there cannot admit this one. */
     private final TreeMap<String, String> obstacles = new TreeMap<>();
@@ -61,9 +61,9 @@ final class ClusterSearch {
     private List<String> candidates = List.of();
 
     private Set<String> candidateSet = new LinkedHashSet<>();
-    private @Nullable String target;
+    private @Nullable String targetAddress;
     private boolean wasMember;
-    private boolean cutOff;
+    private boolean cutOffFromMajority;
     private boolean founded;
     private boolean targetTimedOut;
     private boolean foundingPostponed;
@@ -74,7 +74,7 @@ final class ClusterSearch {
     private long warningIntervalNanos;
     private @Nullable Long memberRespondedNanos;
     private @Nullable Long joinRequestedNanos;
-    private @Nullable String quarantined;
+    private @Nullable String quarantinedAddress;
     private long quarantinedNanos;
 
     /**
@@ -94,7 +94,7 @@ final class ClusterSearch {
         this.joinAddresses = joinAddresses;
         this.roots = roots;
         this.effects = effects;
-        this.founding = new FoundingCheck(settings.foundAfter(), joinAddresses.expectsCluster(), effects);
+        this.foundingCheck = new FoundingCheck(settings.foundAfter(), joinAddresses.expectsCluster(), effects);
         this.probes = new ProbeSchedule(
                 settings.probeInterval(), 31 * self.incarnation() + self.name().hashCode(), effects);
     }
@@ -105,12 +105,12 @@ final class ClusterSearch {
         targetTimedOut = false;
         memberRespondedNanos = null;
         joinRequestedNanos = null;
-        quarantined = null;
+        quarantinedAddress = null;
         clusterless.clear();
         deferringSince.clear();
         obstacles.clear();
         foundingPostponed = false;
-        founding.reset();
+        foundingCheck.reset();
         searchStartNanos = nowNanos;
         turnsBeganNanos = nowNanos;
         warnedNanos = nowNanos;
@@ -132,8 +132,8 @@ final class ClusterSearch {
 
     /** Ends the search, because the node has become a member. */
     void end() {
-        target = null;
-        cutOff = false;
+        targetAddress = null;
+        cutOffFromMajority = false;
         wasMember = true;
     }
 
@@ -143,8 +143,8 @@ final class ClusterSearch {
     }
 
     /** Shortens the wait before founding, because this node has already failed to reach the majority for a while. */
-    void cutOff() {
-        cutOff = true;
+    void markCutOff() {
+        cutOffFromMajority = true;
     }
 
     /** Delays a former member's founding turn. A starting node needs no delay, as it checks its seeds' ports first. */
@@ -156,11 +156,11 @@ final class ClusterSearch {
 
     /** Directs the next search to the cluster of the node at this address; null for any cluster. */
     void setTarget(@Nullable String address) {
-        target = address;
+        targetAddress = address;
     }
 
     boolean hasTargetIn(Set<String> addresses) {
-        return target != null && addresses.contains(target);
+        return targetAddress != null && addresses.contains(targetAddress);
     }
 
     /**
@@ -203,7 +203,7 @@ final class ClusterSearch {
 
     /** Until the target address times out, joins only there, because members of the former cluster respond too. */
     private void joinAt(long nowNanos, String address) {
-        boolean wanted = target == null || targetTimedOut || address.equals(target);
+        boolean wanted = targetAddress == null || targetTimedOut || address.equals(targetAddress);
         boolean due = joinRequestedNanos == null || nowNanos - joinRequestedNanos >= JOIN_TIMEOUT.toNanos();
         if (!founded && wanted && due && candidateSet.contains(address)) {
             joinRequestedNanos = nowNanos;
@@ -214,22 +214,22 @@ final class ClusterSearch {
     /** Records whether a port is open, and may then found a cluster; see {@link MembershipCore#portChecked}. */
     void portChecked(long nowNanos, String address, PortState state) {
         probes.portChecked(nowNanos, address, state == PortState.OPEN);
-        if (founding.portChecked(nowNanos, address, state)) {
+        if (foundingCheck.portChecked(nowNanos, address, state)) {
             foundIfDue(nowNanos);
         }
     }
 
     /** Records the first candidate that Pekko has quarantined; see {@link MembershipCore#quarantined}. */
     void quarantined(long nowNanos, String address) {
-        if (quarantined == null && candidateSet.contains(address)) {
-            quarantined = address;
+        if (quarantinedAddress == null && candidateSet.contains(address)) {
+            quarantinedAddress = address;
             quarantinedNanos = nowNanos;
         }
     }
 
     /** Returns the quarantined address that keeps this node out of its cluster, once other addresses have had time to admit it. */
     Optional<String> blockingQuarantinedAddress(long nowNanos) {
-        return Optional.ofNullable(quarantined)
+        return Optional.ofNullable(quarantinedAddress)
                 .filter(_ ->
                         nowNanos - quarantinedNanos >= settings.probeInterval().toNanos())
                 .filter(_ -> !founded && !hasRecentMemberResponse(nowNanos));
@@ -258,7 +258,9 @@ final class ClusterSearch {
             refreshCandidates();
         }
         long waited = nowNanos - searchStartNanos;
-        if (target != null && !targetTimedOut && waited >= settings.foundAfter().toNanos()) {
+        if (targetAddress != null
+                && !targetTimedOut
+                && waited >= settings.foundAfter().toNanos()) {
             targetTimedOut = true;
         } else {
             foundIfDue(nowNanos);
@@ -285,7 +287,8 @@ final class ClusterSearch {
             return;
         }
         // If this node was a member, it has kept its address and responses reach it, so no ports need to be checked.
-        FoundingCheck.Verdict verdict = founding.decide(nowNanos, wasMember ? List.of() : silentSeeds());
+        FoundingCheck.Verdict verdict =
+                foundingCheck.decide(nowNanos, wasMember ? List.of() : seedsPossiblyInCluster());
         if (verdict == FoundingCheck.Verdict.HOLD) {
             foundingPostponed = true;
         } else if (verdict == FoundingCheck.Verdict.CLEAR && foundingPostponed) {
@@ -301,14 +304,14 @@ final class ClusterSearch {
      * Returns the seeds that have not ruled out being in a cluster. Those that can never admit this node are included only if they are
      * the majority, which suggests that this node is the misconfigured one.
      */
-    private List<String> silentSeeds() {
-        boolean outvoted = 2 * obstacles.size() > Math.min(candidates.size(), DIAGNOSES_MAX) + 1;
+    private List<String> seedsPossiblyInCluster() {
+        boolean mostCannotAdmit = 2 * obstacles.size() > Math.min(candidates.size(), DIAGNOSES_MAX) + 1;
         return candidates.stream()
                 .limit(Math.min(
                         PORT_CHECKS_MAX,
                         Math.max(DIAGNOSES_MAX, joinAddresses.seeds().size())))
                 .filter(address -> !clusterless.contains(address) && !incompatible.containsKey(address))
-                .filter(address -> outvoted || !obstacles.containsKey(address))
+                .filter(address -> mostCannotAdmit || !obstacles.containsKey(address))
                 .toList();
     }
 
@@ -328,8 +331,8 @@ final class ClusterSearch {
 
     private void refreshCandidates() {
         Set<String> all = new LinkedHashSet<>();
-        if (target != null) {
-            all.add(target);
+        if (targetAddress != null) {
+            all.add(targetAddress);
         }
         all.addAll(wasMember ? joinAddresses.forRejoin(roots.values()) : joinAddresses.forStart());
         all.remove(self.address());
@@ -350,13 +353,13 @@ final class ClusterSearch {
         }
         long staggered = staggerNanos(self, settings.foundAfter());
         if (!wasMember) {
-            int turn = joinAddresses.turn().orElse(0);
+            int turn = joinAddresses.foundingTurn().orElse(0);
             return turn == 0
                     ? Long.MAX_VALUE
                     : turn <= TURNS_MAX ? turn * turnNanos : TURNS_MAX * turnNanos + staggered;
         }
         // A node that was cut off has already waited while it could not reach the majority.
-        long rootWaitNanos = cutOff ? turnNanos : foundAfterNanos;
+        long rootWaitNanos = cutOffFromMajority ? turnNanos : foundAfterNanos;
         if (roots.isEmpty() || roots.values().iterator().next().isEdge()) {
             // An edge node founds no cluster, so there is no root to wait for. A node whose target has vanished waits
             // longer, to try all other candidates.
@@ -385,15 +388,15 @@ final class ClusterSearch {
                 + abbreviated(candidates) + " has admitted it; still trying"
                 + describeObstacles().map(known -> ". " + known).orElse("")
                 + (isUnreachableFrom(candidates) ? ", but " + loopbackAdvice() : "")
-                + describeSilentOpenSeeds(nowNanos)
+                + describeSeedsWithOpenPorts(nowNanos)
                 + ". Check that banyan.seed-nodes lists a running node, as the exact host:port that it"
                 + " advertises, and that both nodes have certificates from the same CA or both have none"
                 + " (banyan.security)";
     }
 
-    private String describeSilentOpenSeeds(long nowNanos) {
-        List<String> open = silentSeeds().stream()
-                .filter(seed -> founding.isOpen(seed) && !obstacles.containsKey(seed))
+    private String describeSeedsWithOpenPorts(long nowNanos) {
+        List<String> open = seedsPossiblyInCluster().stream()
+                .filter(seed -> foundingCheck.isOpen(seed) && !obstacles.containsKey(seed))
                 .toList();
         return open.isEmpty() || hasRecentMemberResponse(nowNanos)
                 ? ""

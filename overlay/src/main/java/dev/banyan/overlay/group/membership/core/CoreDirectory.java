@@ -22,11 +22,11 @@ public final class CoreDirectory {
     private static final int HUBS = 8;
 
     private final CoreCluster.Core self;
-    private final boolean foundsAlone;
+    private final boolean formsClusterAlone;
     private final TreeMap<String, CoreGreeting> greetings = new TreeMap<>();
 
     private long epoch;
-    private boolean member;
+    private boolean isClusterMember;
     /** Sorted by address. */
     private List<ClusterPeer> peers = List.of();
 
@@ -41,7 +41,7 @@ public final class CoreDirectory {
      * @param hasSeeds whether the node has seeds other than itself
      */
     public CoreDirectory(CoreCluster.Core self, long epoch, int formerPeers, boolean hasSeeds) {
-        this.foundsAlone = formerPeers == 0 && !hasSeeds;
+        this.formsClusterAlone = formerPeers == 0 && !hasSeeds;
         this.self = self;
         this.epoch = epoch;
     }
@@ -92,7 +92,7 @@ public final class CoreDirectory {
 
     /** A new ActorSystem has started, and is in no cluster yet. */
     public void systemStarted() {
-        member = false;
+        isClusterMember = false;
         peers = List.of();
         outdated = List.of();
         greetings.clear();
@@ -100,7 +100,7 @@ public final class CoreDirectory {
 
     /** The cluster has changed; see {@link MembershipCore#clusterChanged}. */
     public void clusterChanged(boolean isMember, List<ClusterPeer> others) {
-        member = isMember;
+        isClusterMember = isMember;
         peers = others.stream()
                 .sorted(Comparator.comparing(ClusterPeer::address))
                 .toList();
@@ -131,10 +131,10 @@ public final class CoreDirectory {
 
     /** Returns a few members to probe, because their link address or their epoch is not known to be current. */
     public List<String> membersToProbe() {
-        List<String> behind = unsynchronisedPeers();
+        List<String> unsynchronised = unsynchronisedPeers();
         List<String> probed = new ArrayList<>();
-        for (int i = 0; i < Math.min(HUBS, behind.size()); i++) {
-            probed.add(behind.get(Math.floorMod(probeCursor++, behind.size())));
+        for (int i = 0; i < Math.min(HUBS, unsynchronised.size()); i++) {
+            probed.add(unsynchronised.get(Math.floorMod(probeCursor++, unsynchronised.size())));
         }
         return probed;
     }
@@ -146,7 +146,7 @@ public final class CoreDirectory {
 
     private List<String> unsynchronisedPeers() {
         List<String> reachable = peers.stream()
-                .filter(peer -> member && peer.active() && peer.reachable() && !peer.outdated())
+                .filter(peer -> isClusterMember && peer.active() && peer.reachable() && !peer.outdated())
                 .map(ClusterPeer::address)
                 .toList();
         boolean isHub = reachable.size() < HUBS || self.controlAddress().compareTo(reachable.get(HUBS - 1)) < 0;
@@ -165,17 +165,17 @@ public final class CoreDirectory {
 
     /** See {@link CoreCluster#edgeRefusalReason}. */
     public Optional<String> edgeRefusalReason() {
-        return hasEdges() || member || foundsAlone
+        return hasEdges() || isClusterMember || formsClusterAlone
                 ? Optional.empty()
                 : Optional.of("the core node has not joined its cluster yet");
     }
 
     /** See {@link CoreCluster#admitEdge}. */
     public Optional<String> admitEdge() {
-        Optional<String> obstacle = edgeRefusalReason();
-        if (obstacle.isEmpty() && !hasEdges()) {
+        Optional<String> refusal = edgeRefusalReason();
+        if (refusal.isEmpty() && !hasEdges()) {
             epoch++;
         }
-        return obstacle;
+        return refusal;
     }
 }

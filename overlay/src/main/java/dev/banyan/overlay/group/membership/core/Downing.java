@@ -31,11 +31,11 @@ final class Downing {
 
     private final long downAfterNanos;
     /** By member: since when it has been continuously unreachable. */
-    private final Map<String, Long> lostSince = new TreeMap<>();
+    private final Map<String, Long> unreachableSinceByMember = new TreeMap<>();
     /** By member: when it was last known to have seen the latest gossip. */
     private final Map<String, Long> seenGossipAt = new TreeMap<>();
 
-    private long unreachableSince = Long.MAX_VALUE;
+    private long anyUnreachableSince = Long.MAX_VALUE;
     private long removalPendingSince = Long.MAX_VALUE;
 
     /** The members to down, and whether this node downs itself because it is in the smaller partition. */
@@ -51,55 +51,55 @@ final class Downing {
 
     /** Resets all timers. Called when all members reach each other again. */
     void allReachable() {
-        lostSince.clear();
+        unreachableSinceByMember.clear();
         seenGossipAt.clear();
-        unreachableSince = Long.MAX_VALUE;
+        anyUnreachableSince = Long.MAX_VALUE;
         removalPendingSince = Long.MAX_VALUE;
     }
 
     /** Must be called at least once a second while any member is unreachable. */
-    Verdict decide(long nowNanos, ReachabilitySnapshot picture) {
-        List<Observation> broken = picture.unreachable().stream()
-                .filter(o -> isMember(picture, o.observer()) && isMember(picture, o.subject()))
+    Verdict decide(long nowNanos, ReachabilitySnapshot snapshot) {
+        List<Observation> brokenPaths = snapshot.unreachable().stream()
+                .filter(o -> isMember(snapshot, o.observer()) && isMember(snapshot, o.subject()))
                 .toList();
-        updateTimestamps(nowNanos, picture, broken);
-        Set<String> gone = new TreeSet<>();
+        updateTimestamps(nowNanos, snapshot, brokenPaths);
+        Set<String> presumedDead = new TreeSet<>();
         Set<String> doubtful = new TreeSet<>();
-        lostSince.forEach((member, since) -> {
+        unreachableSinceByMember.forEach((member, since) -> {
             if (nowNanos - since < downAfterNanos) {
                 doubtful.add(member);
-            } else if (!member.equals(picture.self()) && !hasSeenRecentGossip(nowNanos, member)) {
-                gone.add(member);
+            } else if (!member.equals(snapshot.self()) && !hasSeenRecentGossip(nowNanos, member)) {
+                presumedDead.add(member);
             }
         });
-        if (!gone.isEmpty()) {
-            doubtful.remove(picture.self());
-            return resolvePartition(nowNanos, picture, gone, doubtful);
+        if (!presumedDead.isEmpty()) {
+            doubtful.remove(snapshot.self());
+            return resolvePartition(nowNanos, snapshot, presumedDead, doubtful);
         }
-        boolean blocked =
+        boolean isRemovalBlocked =
                 removalPendingSince != Long.MAX_VALUE && nowNanos - removalPendingSince >= REMOVAL_TIMEOUT.toNanos();
-        return blocked && doubtful.isEmpty() && picture.leads() ? downOneEnd(broken) : Verdict.NOTHING;
+        return isRemovalBlocked && doubtful.isEmpty() && snapshot.leads() ? downOneEnd(brokenPaths) : Verdict.NOTHING;
     }
 
-    private static boolean isMember(ReachabilitySnapshot picture, String address) {
-        DowningStatus standing = picture.members().get(address);
-        return standing != null && standing != DowningStatus.DOWN;
+    private static boolean isMember(ReachabilitySnapshot snapshot, String address) {
+        DowningStatus status = snapshot.members().get(address);
+        return status != null && status != DowningStatus.DOWN;
     }
 
-    private void updateTimestamps(long nowNanos, ReachabilitySnapshot picture, List<Observation> broken) {
+    private void updateTimestamps(long nowNanos, ReachabilitySnapshot snapshot, List<Observation> brokenPaths) {
         Set<String> subjects = new TreeSet<>();
-        broken.forEach(o -> subjects.add(o.subject()));
-        lostSince.keySet().retainAll(subjects);
-        subjects.forEach(subject -> lostSince.putIfAbsent(subject, nowNanos));
+        brokenPaths.forEach(o -> subjects.add(o.subject()));
+        unreachableSinceByMember.keySet().retainAll(subjects);
+        subjects.forEach(subject -> unreachableSinceByMember.putIfAbsent(subject, nowNanos));
 
-        seenGossipAt.keySet().retainAll(picture.members().keySet());
-        picture.seenBy().forEach(member -> seenGossipAt.put(member, nowNanos));
-        seenGossipAt.remove(picture.self());
-        unreachableSince = Math.min(unreachableSince, nowNanos);
+        seenGossipAt.keySet().retainAll(snapshot.members().keySet());
+        snapshot.seenBy().forEach(member -> seenGossipAt.put(member, nowNanos));
+        seenGossipAt.remove(snapshot.self());
+        anyUnreachableSince = Math.min(anyUnreachableSince, nowNanos);
 
-        boolean waiting = picture.members().values().stream()
-                .anyMatch(standing -> standing == DowningStatus.LEAVING || standing == DowningStatus.DOWN);
-        removalPendingSince = waiting ? Math.min(removalPendingSince, nowNanos) : Long.MAX_VALUE;
+        boolean isRemovalPending = snapshot.members().values().stream()
+                .anyMatch(status -> status == DowningStatus.LEAVING || status == DowningStatus.DOWN);
+        removalPendingSince = isRemovalPending ? Math.min(removalPendingSince, nowNanos) : Long.MAX_VALUE;
     }
 
     /** Each loss of a member changes the gossip. A live member soon sees the new version, and a dead one never does. */
@@ -110,31 +110,32 @@ final class Downing {
 
     /** @param doubtful the members unreachable for less than {@code down-after}; they may be in the other partition, or just flaky */
     private Verdict resolvePartition(
-            long nowNanos, ReachabilitySnapshot picture, Set<String> gone, Set<String> doubtful) {
-        Set<String> ownSide = activeMembers(picture);
-        int all = ownSide.size();
-        if (all > 2 && isIsolated(nowNanos)) {
+            long nowNanos, ReachabilitySnapshot snapshot, Set<String> presumedDead, Set<String> doubtful) {
+        Set<String> ownSide = activeMembers(snapshot);
+        int activeCount = ownSide.size();
+        if (activeCount > 2 && isIsolated(nowNanos)) {
             return Verdict.DOWN_SELF;
         }
-        Set<String> otherSide = activeMembers(picture);
-        otherSide.retainAll(gone);
-        ownSide.removeAll(gone);
-        Set<String> certain = new TreeSet<>(ownSide);
-        certain.removeAll(doubtful);
-        boolean waits = certain.size() < ownSide.size() && 2 * certain.size() <= all;
-        if (waits && nowNanos - earliestLossNanos(gone) < 2 * downAfterNanos) {
+        Set<String> otherSide = activeMembers(snapshot);
+        otherSide.retainAll(presumedDead);
+        ownSide.removeAll(presumedDead);
+        Set<String> certainlyOwnSide = new TreeSet<>(ownSide);
+        certainlyOwnSide.removeAll(doubtful);
+        boolean isMajorityInDoubt =
+                certainlyOwnSide.size() < ownSide.size() && 2 * certainlyOwnSide.size() <= activeCount;
+        if (isMajorityInDoubt && nowNanos - earliestUnreachableNanos(presumedDead) < 2 * downAfterNanos) {
             return Verdict.NOTHING;
         }
         if (!ownSideSurvives(ownSide, otherSide)) {
             return Verdict.DOWN_SELF;
         }
-        return picture.leads() ? new Verdict(gone, false) : Verdict.NOTHING;
+        return snapshot.leads() ? new Verdict(presumedDead, false) : Verdict.NOTHING;
     }
 
-    private static Set<String> activeMembers(ReachabilitySnapshot picture) {
+    private static Set<String> activeMembers(ReachabilitySnapshot snapshot) {
         Set<String> active = new TreeSet<>();
-        picture.members().forEach((member, standing) -> {
-            if (standing == DowningStatus.ACTIVE) {
+        snapshot.members().forEach((member, status) -> {
+            if (status == DowningStatus.ACTIVE) {
                 active.add(member);
             }
         });
@@ -144,12 +145,15 @@ final class Downing {
     /** Detects isolation early, from gossip. A node monitors few members, so is slow to mark all unreachable. */
     private boolean isIsolated(long nowNanos) {
         long seenNanos =
-                seenGossipAt.values().stream().mapToLong(Long::longValue).max().orElse(unreachableSince);
+                seenGossipAt.values().stream().mapToLong(Long::longValue).max().orElse(anyUnreachableSince);
         return nowNanos - seenNanos >= downAfterNanos;
     }
 
-    private long earliestLossNanos(Set<String> gone) {
-        return gone.stream().mapToLong(lostSince::get).min().orElse(Long.MAX_VALUE);
+    private long earliestUnreachableNanos(Set<String> presumedDead) {
+        return presumedDead.stream()
+                .mapToLong(unreachableSinceByMember::get)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     private static boolean ownSideSurvives(Set<String> ownSide, Set<String> otherSide) {
@@ -160,13 +164,13 @@ final class Downing {
     }
 
     /** Downs the member with the most broken paths. The highest address breaks a tie, so that all nodes agree. */
-    private static Verdict downOneEnd(List<Observation> broken) {
-        Map<String, Integer> ends = new TreeMap<>();
-        for (Observation path : broken) {
-            ends.merge(path.observer(), 1, Integer::sum);
-            ends.merge(path.subject(), 1, Integer::sum);
+    private static Verdict downOneEnd(List<Observation> brokenPaths) {
+        Map<String, Integer> brokenPathCounts = new TreeMap<>();
+        for (Observation path : brokenPaths) {
+            brokenPathCounts.merge(path.observer(), 1, Integer::sum);
+            brokenPathCounts.merge(path.subject(), 1, Integer::sum);
         }
-        return ends.entrySet().stream()
+        return brokenPathCounts.entrySet().stream()
                 .max(Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
                 .map(most -> new Verdict(new TreeSet<>(List.of(most.getKey())), false))
                 .orElse(Verdict.NOTHING);

@@ -36,10 +36,10 @@ final class FoundingCheck {
     private final long foundAfterNanos;
     private final boolean expectsCluster;
     private final Effects<MembershipEffect> effects;
-    private final Set<String> checking = new TreeSet<>();
-    private final TreeMap<String, PortState> states = new TreeMap<>();
+    private final Set<String> pendingChecks = new TreeSet<>();
+    private final TreeMap<String, PortState> portStates = new TreeMap<>();
 
-    private @Nullable Long sinceNanos;
+    private @Nullable Long waitStartNanos;
     private long checkedNanos;
 
     /** @param expectsCluster false for a first seed that remembers no members, in which case an unresolved seed name does not postpone founding */
@@ -50,43 +50,44 @@ final class FoundingCheck {
     }
 
     void reset() {
-        checking.clear();
-        states.clear();
-        sinceNanos = null;
+        pendingChecks.clear();
+        portStates.clear();
+        waitStartNanos = null;
     }
 
     /** Decides whether the node may found a cluster although these seeds are silent, and emits the connection attempts that are due. */
-    Verdict decide(long nowNanos, List<String> silent) {
-        long since = sinceNanos == null ? nowNanos : sinceNanos;
-        sinceNanos = since;
-        if (silent.isEmpty() || (nowNanos - since) / OPEN_TIMEOUT_FACTOR >= foundAfterNanos) {
+    Verdict decide(long nowNanos, List<String> silentSeeds) {
+        long waitStart = waitStartNanos == null ? nowNanos : waitStartNanos;
+        waitStartNanos = waitStart;
+        if (silentSeeds.isEmpty() || (nowNanos - waitStart) / OPEN_TIMEOUT_FACTOR >= foundAfterNanos) {
             return Verdict.CLEAR;
         }
-        boolean current = states.keySet().containsAll(silent) && nowNanos - checkedNanos < RESULT_VALID_NANOS;
-        if (checking.isEmpty() && !current) {
-            checking.addAll(silent);
-            effects.add(new MembershipEffect.CheckPorts(silent));
+        boolean hasFreshResults =
+                portStates.keySet().containsAll(silentSeeds) && nowNanos - checkedNanos < RESULT_VALID_NANOS;
+        if (pendingChecks.isEmpty() && !hasFreshResults) {
+            pendingChecks.addAll(silentSeeds);
+            effects.add(new MembershipEffect.CheckPorts(silentSeeds));
         }
-        if (!checking.isEmpty()) {
+        if (!pendingChecks.isEmpty()) {
             return Verdict.PENDING;
         }
-        boolean awaitsDns = expectsCluster && nowNanos - since < foundAfterNanos;
-        boolean hold = silent.stream()
-                .anyMatch(seed -> isOpen(seed) || (awaitsDns && states.get(seed) == PortState.UNCERTAIN));
+        boolean awaitsDns = expectsCluster && nowNanos - waitStart < foundAfterNanos;
+        boolean hold = silentSeeds.stream()
+                .anyMatch(seed -> isOpen(seed) || (awaitsDns && portStates.get(seed) == PortState.UNCERTAIN));
         return hold ? Verdict.HOLD : Verdict.CLEAR;
     }
 
     /** Records the result of a connection attempt. Returns whether it was the last one in flight. */
     boolean portChecked(long nowNanos, String address, PortState state) {
-        if (!checking.remove(address)) {
+        if (!pendingChecks.remove(address)) {
             return false;
         }
-        states.put(address, state);
+        portStates.put(address, state);
         checkedNanos = nowNanos;
-        return checking.isEmpty();
+        return pendingChecks.isEmpty();
     }
 
     boolean isOpen(String address) {
-        return states.get(address) == PortState.OPEN;
+        return portStates.get(address) == PortState.OPEN;
     }
 }

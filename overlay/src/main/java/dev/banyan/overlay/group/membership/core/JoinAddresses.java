@@ -17,7 +17,7 @@ final class JoinAddresses {
     private final List<String> seeds;
     private final List<String> formerMembers;
     private final int rememberedMax;
-    private final OptionalInt turn;
+    private final OptionalInt foundingTurn;
     /** By name, the addresses of known members that have not left gracefully; the most recently seen last. */
     private final Map<String, String> remembered = new LinkedHashMap<>();
 
@@ -26,7 +26,7 @@ final class JoinAddresses {
         this.self = self;
         this.seeds = List.copyOf(seeds);
         this.formerMembers = likeliestFirst(formerMembers);
-        this.turn = computeTurn();
+        this.foundingTurn = computeFoundingTurn();
         this.rememberedMax = rememberedMax;
     }
 
@@ -77,7 +77,7 @@ final class JoinAddresses {
         return seeds.isEmpty() || seeds.getFirst().equals(self.address());
     }
 
-    /** Whether the address is a seed whose {@link #turn} precedes this node's. */
+    /** Whether the address is a seed whose {@link #foundingTurn} precedes this node's. */
     boolean isEarlierSeed(String address) {
         int index = seeds.indexOf(address);
         return index >= 0 && !seeds.subList(0, index).contains(self.address());
@@ -102,11 +102,11 @@ final class JoinAddresses {
      * This node's position in the order of founding: first the seeds as configured, then the former members by address, so
      * that all nodes agree. Empty for a new node that is not a seed, which never founds the cluster.
      */
-    OptionalInt turn() {
-        return turn;
+    OptionalInt foundingTurn() {
+        return foundingTurn;
     }
 
-    private OptionalInt computeTurn() {
+    private OptionalInt computeFoundingTurn() {
         Set<String> order = new LinkedHashSet<>(seeds);
         if (!formerMembers.isEmpty()) {
             Set<String> members = new TreeSet<>(formerMembers);

@@ -19,10 +19,10 @@ public final class MemberSearch {
     static final int ROUNDS_MAX = 10;
 
     /** More than the number of members that all answers to one search can name. */
-    static final int INTRODUCED_MAX = 1024;
+    static final int NAMED_IN_ANSWERS_MAX = 1024;
 
     private final NodeId self;
-    private final TreeSet<NodeId> introduced = new TreeSet<>();
+    private final TreeSet<NodeId> namedInAnswers = new TreeSet<>();
     private List<NodeId> listed = List.of();
     private boolean listingArrived;
     private int round = 1;
@@ -36,7 +36,7 @@ public final class MemberSearch {
     /** Returns whether this cluster member may be asked in the current round; if so, counts the question. */
     public boolean tryReserveQuestion(String address) {
         if (listingArrived
-                || !introduced.isEmpty()
+                || !namedInAnswers.isEmpty()
                 || questionCount >= QUESTIONS_PER_ROUND
                 || address.equals(self.address())) {
             return false;
@@ -57,7 +57,7 @@ public final class MemberSearch {
         round++;
         List<String> known = members().stream().map(NodeId::address).toList();
         List<String> candidates = cluster.stream()
-                .takeWhile(address -> introduced.isEmpty() || !known.contains(address))
+                .takeWhile(address -> namedInAnswers.isEmpty() || !known.contains(address))
                 .filter(address -> !address.equals(self.address()))
                 .toList();
         int from = nextIndex < candidates.size() ? nextIndex : 0;
@@ -74,29 +74,29 @@ public final class MemberSearch {
     /** Adds the members that another node has named. */
     public void answerReceived(List<NodeId> members) {
         for (NodeId member : members) {
-            if (!listingArrived && !member.equals(self) && introduced.size() < INTRODUCED_MAX) {
-                introduced.add(member);
+            if (!listingArrived && !member.equals(self) && namedInAnswers.size() < NAMED_IN_ANSWERS_MAX) {
+                namedInAnswers.add(member);
             }
         }
     }
 
     /** Forgets an unreachable or removed node. If it was the only other member, no listing will come to do so. */
     public void memberLost(String address) {
-        introduced.removeIf(member -> member.address().equals(address));
+        namedInAnswers.removeIf(member -> member.address().equals(address));
     }
 
     /** Applies the receptionist's listing. Once a listing has named another node, listings supersede all answers. */
-    public void listed(List<NodeId> members) {
+    public void listingReceived(List<NodeId> members) {
         listed = members.stream().filter(member -> !member.equals(self)).toList();
         if (!listed.isEmpty()) {
             listingArrived = true;
-            introduced.clear();
+            namedInAnswers.clear();
         }
     }
 
     /** Returns the known members of the group, including this node, in no particular order. */
     public List<NodeId> members() {
-        List<NodeId> members = new ArrayList<>(listingArrived ? listed : introduced);
+        List<NodeId> members = new ArrayList<>(listingArrived ? listed : namedInAnswers);
         members.add(self);
         return members;
     }

@@ -39,7 +39,7 @@ public final class MembershipCore {
     private static final int PROBED_AT_ONCE = ProbeSchedule.PROBED_AT_ONCE;
 
     /** The maximum number of rounds in which other members are asked for their groups. */
-    private static final int GROUP_QUESTIONS_MAX = 5;
+    private static final int GROUP_QUERY_ROUNDS_MAX = 5;
 
     /** How many times longer a node waits while short of CPU time. Bounded, so that it still downs dead members. */
     private static final int STARVED_SLOWDOWN = 8;
@@ -67,20 +67,21 @@ public final class MembershipCore {
     private Set<String> peerAddresses = new TreeSet<>();
     /** Why this node is about to leave its cluster and rebuild; null if it is staying. */
     private @Nullable String moveReason;
+
     private boolean started;
-    private boolean member;
+    private boolean inCluster;
     private boolean rebuilding;
-    private boolean rebuilt;
+    private boolean hasEverRebuilt;
     private boolean leaving;
     private boolean downedSelf;
     private int probeCursor;
     private int seedCursor;
-    private int groupQuestions;
+    private int groupQueryRounds;
     private long rebuildStartNanos;
     private long probedNanos;
-    private long moveNanos;
+    private long downSelfAtNanos;
     private long nameConflictSinceNanos = Long.MAX_VALUE;
-    private long accountedNanos;
+    private long lastAdvanceNanos;
     /** The time that has not counted towards downing, because this node was starved. */
     private long discountedNanos;
 
@@ -101,18 +102,18 @@ public final class MembershipCore {
 
     /** A new ActorSystem has started, which is in no cluster. */
     public List<MembershipEffect> started(long nowNanos) {
-        member = false;
+        inCluster = false;
         rebuilding = false;
         downedSelf = false;
         moveReason = null;
         downing.allReachable();
         setPeers(List.of());
         downedPeers.clear();
-        groupQuestions = 0;
+        groupQueryRounds = 0;
         silentSince.clear();
         nameConflictSinceNanos = Long.MAX_VALUE;
         started = true;
-        accountedNanos = nowNanos;
+        lastAdvanceNanos = nowNanos;
         search.begin(nowNanos);
         return effects.take();
     }
@@ -124,13 +125,13 @@ public final class MembershipCore {
      * @param others all other members
      */
     public List<MembershipEffect> clusterChanged(long nowNanos, boolean isMember, List<ClusterPeer> others) {
-        refuseOutdated(others);
+        reportOutdatedMembers(others);
         setPeers(others);
         peers.forEach(joinAddresses::remember);
-        if (isMember && !member) {
-            member = true;
+        if (isMember && !inCluster) {
+            inCluster = true;
             probedNanos = nowNanos;
-            if (rebuilt) {
+            if (hasEverRebuilt) {
                 effects.add(new MembershipEffect.Restored(peers.size() + 1, nowNanos - rebuildStartNanos));
             }
             search.end();
@@ -142,7 +143,7 @@ public final class MembershipCore {
      * If a member runs a release that is too old, stops this node if it is starting, and otherwise warns. Downing that
      * member would be useless, because other nodes would admit it again.
      */
-    private void refuseOutdated(List<ClusterPeer> others) {
+    private void reportOutdatedMembers(List<ClusterPeer> others) {
         List<String> known = describeOutdated(peers);
         List<String> added = describeOutdated(others).stream()
                 .filter(peer -> !known.contains(peer))
@@ -153,7 +154,7 @@ public final class MembershipCore {
         String text = "a member that is too old, " + NameList.abbreviated(added, NAMES_SHOWN_MAX) + ": "
                 + WireVersions.UPGRADE_ADVICE;
         effects.add(
-                member || rebuilt
+                inCluster || hasEverRebuilt
                         ? new MembershipEffect.Warn("node " + self.name() + " ignores " + text)
                         : new MembershipEffect.StopNode("its cluster has " + text));
     }
@@ -187,11 +188,11 @@ public final class MembershipCore {
      */
     public void advanceTime(long nowNanos, boolean starved) {
         if (starved) {
-            long discount = (nowNanos - accountedNanos) / STARVED_SLOWDOWN * (STARVED_SLOWDOWN - 1);
+            long discount = (nowNanos - lastAdvanceNanos) / STARVED_SLOWDOWN * (STARVED_SLOWDOWN - 1);
             discountedNanos += discount;
             search.postponeRefounding(discount);
         }
-        accountedNanos = nowNanos;
+        lastAdvanceNanos = nowNanos;
     }
 
     public void allReachable() {
@@ -199,17 +200,17 @@ public final class MembershipCore {
     }
 
     /** Some member is unreachable. Must be called at least once a second while that lasts. */
-    public List<MembershipEffect> someUnreachable(long nowNanos, ReachabilitySnapshot picture) {
+    public List<MembershipEffect> someUnreachable(long nowNanos, ReachabilitySnapshot reachability) {
         if (isStayingMember()) {
-            Downing.Verdict verdict = downing.decide(nowNanos - discountedNanos, picture);
+            Downing.Verdict verdict = downing.decide(nowNanos - discountedNanos, reachability);
             if (!verdict.down().isEmpty()) {
                 effects.add(new MembershipEffect.Down(List.copyOf(verdict.down())));
             }
             if (verdict.downSelf()) {
-                search.cutOff();
+                search.markCutOff();
                 moveReason = "it could not reach the majority of its cluster for "
                         + settings.downAfter().toSeconds() + " s";
-                moveNanos = nowNanos;
+                downSelfAtNanos = nowNanos;
             }
         }
         return effects.take();
@@ -218,8 +219,8 @@ public final class MembershipCore {
     /** This node is no longer in the cluster. */
     public List<MembershipEffect> selfRemoved(long nowNanos) {
         if (!leaving) {
-            String own = moveReason;
-            rebuild(nowNanos, own != null ? own : "the cluster considered this node dead and downed it");
+            String ownReason = moveReason;
+            rebuild(nowNanos, ownReason != null ? ownReason : "the cluster considered this node dead and downed it");
         }
         return effects.take();
     }
@@ -227,8 +228,8 @@ public final class MembershipCore {
     private void rebuild(long nowNanos, String cause) {
         if (!rebuilding) {
             rebuilding = true;
-            rebuilt = true;
-            member = false;
+            hasEverRebuilt = true;
+            inCluster = false;
             rebuildStartNanos = nowNanos;
             effects.add(new MembershipEffect.Rebuild(cause));
         }
@@ -259,7 +260,7 @@ public final class MembershipCore {
 
     /** Receives the result of {@link MembershipEffect.Diagnose}: the reason why that node cannot admit this one, if it is certain. */
     public List<MembershipEffect> diagnosed(String address, Optional<String> obstacle) {
-        if (!member || obstacle.isEmpty()) {
+        if (!inCluster || obstacle.isEmpty()) {
             search.diagnosed(address, obstacle);
         }
         return effects.take();
@@ -279,24 +280,25 @@ public final class MembershipCore {
 
     /** Another node has responded to a probe. {@code other} is its cluster, with no members if it is in none. */
     public List<MembershipEffect> probeAnswered(long nowNanos, String address, ClusterSize other) {
-        return onGreeting(nowNanos, address, other, true);
+        return onProbeOrResponse(nowNanos, address, other, true);
     }
 
     /** Another node has sent a probe. The parameters are those of {@link #probeAnswered}. */
     public List<MembershipEffect> probedBy(long nowNanos, String address, ClusterSize other) {
-        return onGreeting(nowNanos, address, other, false);
+        return onProbeOrResponse(nowNanos, address, other, false);
     }
 
-    private List<MembershipEffect> onGreeting(long nowNanos, String address, ClusterSize other, boolean isResponse) {
+    private List<MembershipEffect> onProbeOrResponse(
+            long nowNanos, String address, ClusterSize other, boolean isResponse) {
         downedPeers.remove(address);
         search.probeExchanged(nowNanos, address, other.members() > 0, isSearching(), isResponse);
-        boolean stranger = !peerAddresses.contains(address) && !address.equals(self.address());
-        if (isStayingMember() && stranger && other.isLargerThan(size())) {
+        boolean isOutsideCluster = !peerAddresses.contains(address) && !address.equals(self.address());
+        if (isStayingMember() && isOutsideCluster && other.isLargerThan(size())) {
             search.setTarget(address);
             moveReason = "another partition of the cluster is larger: " + other.members() + " members at " + address
                     + ", " + size().members() + " in this one";
             // Staggered, so that the members of a large partition do not all leave it at once.
-            moveNanos = nowNanos + ClusterSearch.staggerNanos(self, settings.probeInterval());
+            downSelfAtNanos = nowNanos + ClusterSearch.staggerNanos(self, settings.probeInterval());
         }
         return effects.take();
     }
@@ -318,7 +320,7 @@ public final class MembershipCore {
             if (nowNanos - since >= intervals * settings.probeInterval().toNanos()) {
                 search.setTarget(address);
                 moveReason = address + " is reachable again after both partitions of the cluster had downed each other";
-                moveNanos = nowNanos;
+                downSelfAtNanos = nowNanos;
             }
         }
         return effects.take();
@@ -345,7 +347,7 @@ public final class MembershipCore {
      * is 0 while this node is outside a cluster, or about to leave it.
      */
     public ClusterSize size() {
-        if (leaving || rebuilding || moveReason != null || (!member && !search.hasFounded())) {
+        if (leaving || rebuilding || moveReason != null || (!inCluster && !search.hasFounded())) {
             return new ClusterSize(0, self.address());
         }
         int members = 1;
@@ -360,11 +362,11 @@ public final class MembershipCore {
     }
 
     private boolean isStayingMember() {
-        return member && !leaving && moveReason == null;
+        return inCluster && !leaving && moveReason == null;
     }
 
     private boolean isSearching() {
-        return started && !member && !rebuilding && !leaving;
+        return started && !inCluster && !rebuilding && !leaving;
     }
 
     /** Must be called at least once a second. */
@@ -378,7 +380,7 @@ public final class MembershipCore {
             search.setTarget(null);
         } else if (moveReason != null) {
             leaveAndRebuild(nowNanos, moveReason);
-        } else if (member) {
+        } else if (inCluster) {
             saveAddresses();
             askGroups();
             checkNameConflict(nowNanos);
@@ -395,26 +397,27 @@ public final class MembershipCore {
 
     /** Downs this node so that its peers do not wait for it, and rebuilds even if the cluster does not remove it in time. */
     private void leaveAndRebuild(long nowNanos, String reason) {
-        if (!downedSelf && nowNanos >= moveNanos) {
+        if (!downedSelf && nowNanos >= downSelfAtNanos) {
             downedSelf = true;
             effects.add(new MembershipEffect.DownSelf());
         } else if (downedSelf
-                && nowNanos - moveNanos >= settings.probeInterval().toNanos()) {
+                && nowNanos - downSelfAtNanos >= settings.probeInterval().toNanos()) {
             rebuild(nowNanos, reason);
         }
     }
 
     /** Learns the groups of other members, so that a node that is alone in its group can list the groups that exist. */
     private void askGroups() {
-        boolean root = roots.values().stream().anyMatch(r -> r.name().equals(self.name()));
-        if (root && othersGroups.isEmpty() && groupQuestions < GROUP_QUESTIONS_MAX) {
+        boolean isRootOfAnyGroup =
+                roots.values().stream().anyMatch(r -> r.name().equals(self.name()));
+        if (isRootOfAnyGroup && othersGroups.isEmpty() && groupQueryRounds < GROUP_QUERY_ROUNDS_MAX) {
             List<String> asked = peers.stream()
                     .filter(peer -> peer.active() && peer.reachable())
                     .map(ClusterPeer::address)
                     .limit(PROBED_AT_ONCE)
                     .toList();
             if (!asked.isEmpty()) {
-                groupQuestions++;
+                groupQueryRounds++;
                 effects.add(new MembershipEffect.AskGroups(asked));
             }
         }
@@ -453,25 +456,25 @@ public final class MembershipCore {
         // Only the member with the highest address checks ports, so that only one member moves first.
         if (!downedPeers.isEmpty() && hasHighestAddress()) {
             // Addresses that were open are checked again first, until they close or respond.
-            List<String> portChecked = Stream.concat(silentSince.keySet().stream(), probed.stream())
+            List<String> addressesToCheck = Stream.concat(silentSince.keySet().stream(), probed.stream())
                     .filter(downedPeers::contains)
                     .distinct()
                     .limit(PROBED_AT_ONCE)
                     .toList();
-            if (!portChecked.isEmpty()) {
-                effects.add(new MembershipEffect.CheckPorts(portChecked));
+            if (!addressesToCheck.isEmpty()) {
+                effects.add(new MembershipEffect.CheckPorts(addressesToCheck));
             }
         }
     }
 
     /** Describes the search for the operator; empty if the node is a member. */
     public String describeWait(long nowNanos) {
-        return member || !started ? "" : search.describeWait(nowNanos);
+        return inCluster || !started ? "" : search.describeWait(nowNanos);
     }
 
     /** Describes why the known addresses cannot admit this node; empty if that is not certain. */
     public Optional<String> obstacle() {
-        return member ? Optional.empty() : search.obstacle();
+        return inCluster ? Optional.empty() : search.obstacle();
     }
 
     /** The groups of the few other members that were asked. */
@@ -500,7 +503,7 @@ public final class MembershipCore {
     }
 
     public boolean isMember() {
-        return member;
+        return inCluster;
     }
 
     /** The other members, as of the last {@link #clusterChanged}. */

@@ -33,12 +33,12 @@ final class ProbeSchedule {
     private final Backoff pauses;
     private final SplittableRandom random;
     private final Effects<MembershipEffect> effects;
-    private final Set<String> checking = new LinkedHashSet<>();
+    private final Set<String> checksInFlight = new LinkedHashSet<>();
     /** By address with an open port, when it was found or last answered. The next to probe comes first. */
-    private final LinkedHashMap<String, Long> open = new LinkedHashMap<>();
+    private final LinkedHashMap<String, Long> openAddresses = new LinkedHashMap<>();
 
     private int scanIndex;
-    private long dueNanos;
+    private long nextCheckNanos;
     private long pauseNanos;
 
     /** @param pauseMax longest pause between two passes, and how long an open address may stay silent */
@@ -49,10 +49,10 @@ final class ProbeSchedule {
     }
 
     void reset(long nowNanos) {
-        checking.clear();
-        open.clear();
+        checksInFlight.clear();
+        openAddresses.clear();
         scanIndex = 0;
-        dueNanos = nowNanos;
+        nextCheckNanos = nowNanos;
         pauseNanos = pauses.firstNanos();
     }
 
@@ -62,32 +62,33 @@ final class ProbeSchedule {
      * @param addresses where the cluster may be, the most likely first
      */
     void probe(long nowNanos, List<String> addresses) {
-        int always = Math.min(PROBED_AT_ONCE, addresses.size());
-        Set<String> probed = new LinkedHashSet<>(addresses.subList(0, always));
-        open.values().removeIf(answeredNanos -> nowNanos - answeredNanos > pauses.maxNanos());
-        for (String address : open.keySet().stream().limit(PROBED_AT_ONCE).toList()) {
-            open.put(address, open.remove(address));
+        int alwaysProbedCount = Math.min(PROBED_AT_ONCE, addresses.size());
+        Set<String> probed = new LinkedHashSet<>(addresses.subList(0, alwaysProbedCount));
+        openAddresses.values().removeIf(answeredNanos -> nowNanos - answeredNanos > pauses.maxNanos());
+        for (String address :
+                openAddresses.keySet().stream().limit(PROBED_AT_ONCE).toList()) {
+            openAddresses.put(address, openAddresses.remove(address));
             probed.add(address);
         }
         effects.add(new MembershipEffect.Probe(List.copyOf(probed)));
-        scanPorts(nowNanos, addresses.subList(always, addresses.size()));
+        scanPorts(nowNanos, addresses.subList(alwaysProbedCount, addresses.size()));
     }
 
     private void scanPorts(long nowNanos, List<String> addresses) {
         List<String> due = new ArrayList<>();
-        dueNanos = Math.max(dueNanos, nowNanos - (CHECKS_PER_SECOND - 1) * CHECK_INTERVAL_NANOS);
-        while (!addresses.isEmpty() && dueNanos <= nowNanos && checking.size() < CHECKS_PER_SECOND) {
+        nextCheckNanos = Math.max(nextCheckNanos, nowNanos - (CHECKS_PER_SECOND - 1) * CHECK_INTERVAL_NANOS);
+        while (!addresses.isEmpty() && nextCheckNanos <= nowNanos && checksInFlight.size() < CHECKS_PER_SECOND) {
             if (scanIndex >= addresses.size()) {
                 scanIndex = 0;
-                dueNanos = nowNanos + Backoff.jittered(pauseNanos, random);
+                nextCheckNanos = nowNanos + Backoff.jittered(pauseNanos, random);
                 pauseNanos = pauses.nextNanos(pauseNanos);
                 break;
             }
             String address = addresses.get(scanIndex++);
-            if (!open.containsKey(address) && checking.add(address)) {
+            if (!openAddresses.containsKey(address) && checksInFlight.add(address)) {
                 due.add(address);
-                dueNanos = open.size() < OPEN_MAX
-                        ? dueNanos + CHECK_INTERVAL_NANOS
+                nextCheckNanos = openAddresses.size() < OPEN_MAX
+                        ? nextCheckNanos + CHECK_INTERVAL_NANOS
                         : nowNanos + Backoff.jittered(pauses.maxNanos(), random);
             }
         }
@@ -98,16 +99,16 @@ final class ProbeSchedule {
 
     /** A connection attempt has ended. */
     void portChecked(long nowNanos, String address, boolean isOpen) {
-        if (checking.remove(address) && isOpen) {
-            if (open.size() >= OPEN_MAX) {
-                open.remove(open.keySet().iterator().next());
+        if (checksInFlight.remove(address) && isOpen) {
+            if (openAddresses.size() >= OPEN_MAX) {
+                openAddresses.remove(openAddresses.keySet().iterator().next());
             }
-            open.put(address, nowNanos);
+            openAddresses.put(address, nowNanos);
             effects.add(new MembershipEffect.Probe(List.of(address)));
         }
     }
 
     void answered(long nowNanos, String address) {
-        open.replace(address, nowNanos);
+        openAddresses.replace(address, nowNanos);
     }
 }

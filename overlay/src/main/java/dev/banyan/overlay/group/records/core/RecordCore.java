@@ -44,7 +44,7 @@ public final class RecordCore {
     }
 
     /** After an initial burst, one update per author is accepted in this interval. Each update costs every node a verification and a disk write. */
-    private static final long UPDATE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long UPDATE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int UPDATE_BURST = 2 * RecordTable.NODE_QUOTA;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -72,11 +72,12 @@ public final class RecordCore {
         @Nullable
         String sentDigest;
 
-        int rejectedCount;
+        int rejectedNodeRecordCount;
         boolean sentAlteredDigest;
         boolean receivedSummary;
         /** Whether the offer that completes the initial exchange has yet to be sent. */
         boolean owesLastOffer;
+
         boolean receivedAllOffers;
         boolean reconciled;
     }
@@ -134,7 +135,7 @@ public final class RecordCore {
     public void forgetRejections() {
         for (Peer peer : peers.values()) {
             peer.rejected.clear();
-            peer.rejectedCount = 0;
+            peer.rejectedNodeRecordCount = 0;
         }
     }
 
@@ -151,7 +152,7 @@ public final class RecordCore {
                 peers.values().forEach(peer -> peer.dirty.add(record.id()));
             }
         }
-        peers.forEach(this::advance);
+        peers.forEach(this::offerOrFinishReconciling);
     }
 
     /** A message has arrived. Messages that break the protocol are ignored. */
@@ -166,7 +167,7 @@ public final class RecordCore {
             case RecordMessage.Answer answer -> onAnswer(nowNanos, link, peer, answer.verdicts());
             case RecordMessage.Delivery delivery -> onDelivery(nowNanos, peer, delivery.record());
         }
-        advance(link, peer);
+        offerOrFinishReconciling(link, peer);
     }
 
     /** Returns when the next {@link #tick} is due, or {@link TreeProtocol#NEVER}. */
@@ -181,7 +182,7 @@ public final class RecordCore {
             peers.forEach((link, peer) -> {
                 peer.dirty.addAll(peer.deferred);
                 peer.deferred.clear();
-                advance(link, peer);
+                offerOrFinishReconciling(link, peer);
             });
         }
     }
@@ -234,12 +235,12 @@ public final class RecordCore {
         }
         boolean distrusted = id.isAuthoredByCa()
                 ? peer.rejected.contains(id.author()) || peer.rejected.size() >= 2 * REJECTED_MAX
-                : peer.rejected.contains(stamp.digest()) || peer.rejectedCount >= REJECTED_MAX;
+                : peer.rejected.contains(stamp.digest()) || peer.rejectedNodeRecordCount >= REJECTED_MAX;
         if (distrusted || !table.admits(stamp)) {
             return Verdict.DECLINED;
         }
         boolean tooFast =
-                nextUpdateNanos.getOrDefault(id.author(), nowNanos) - nowNanos >= UPDATE_BURST * UPDATE_EVERY_NANOS;
+                nextUpdateNanos.getOrDefault(id.author(), nowNanos) - nowNanos >= UPDATE_BURST * UPDATE_INTERVAL_NANOS;
         return tooFast ? Verdict.LATER : Verdict.WANTED;
     }
 
@@ -282,13 +283,13 @@ public final class RecordCore {
         if (!isValid.test(record)) {
             // One invalid record of a CA means that the CA is not trusted here, so decline all of its many records.
             peer.rejected.add(id.isAuthoredByCa() ? id.author() : record.stamp().digest());
-            peer.rejectedCount += id.isAuthoredByCa() ? 0 : 1;
+            peer.rejectedNodeRecordCount += id.isAuthoredByCa() ? 0 : 1;
             return;
         }
         if (!id.isAuthoredByCa()) {
             nextUpdateNanos.put(
                     id.author(),
-                    Math.max(nowNanos, nextUpdateNanos.getOrDefault(id.author(), nowNanos)) + UPDATE_EVERY_NANOS);
+                    Math.max(nowNanos, nextUpdateNanos.getOrDefault(id.author(), nowNanos)) + UPDATE_INTERVAL_NANOS);
         }
         accept(record);
     }
@@ -298,7 +299,7 @@ public final class RecordCore {
         actions.store(record);
         peers.forEach((link, peer) -> {
             peer.dirty.add(record.id());
-            advance(link, peer);
+            offerOrFinishReconciling(link, peer);
         });
     }
 
@@ -310,7 +311,7 @@ public final class RecordCore {
         }
     }
 
-    private void advance(int link, Peer peer) {
+    private void offerOrFinishReconciling(int link, Peer peer) {
         if (peer.pendingOffer == null && (!peer.dirty.isEmpty() || peer.owesLastOffer)) {
             List<RecordStamp> stamps = takeBatch(peer.dirty);
             boolean last = peer.owesLastOffer && peer.dirty.isEmpty();
@@ -327,10 +328,10 @@ public final class RecordCore {
     /** Records of CAs and of nodes are never in one batch, so that the peer applies a revocation before it judges the records concerned. */
     private List<RecordStamp> takeBatch(NavigableSet<RecordId> dirty) {
         List<RecordStamp> stamps = new ArrayList<>();
-        boolean ofAuthority = !dirty.isEmpty() && dirty.first().isAuthoredByCa();
+        boolean isCaBatch = !dirty.isEmpty() && dirty.first().isAuthoredByCa();
         while (!dirty.isEmpty()
                 && stamps.size() < RecordMessage.OFFER_MAX
-                && dirty.first().isAuthoredByCa() == ofAuthority) {
+                && dirty.first().isAuthoredByCa() == isCaBatch) {
             table.get(Objects.requireNonNull(dirty.pollFirst())).ifPresent(record -> stamps.add(record.stamp()));
         }
         return stamps;

@@ -27,7 +27,7 @@ final class DialBackLimits {
     private record Request(String address, long nanos) {}
 
     /** The last admitted request of each node, by node name, oldest first. */
-    private final Map<String, Request> lastServed = new LinkedHashMap<>();
+    private final Map<String, Request> lastAdmitted = new LinkedHashMap<>();
 
     /**
      * Returns whether to dial the node, and if so records the request.
@@ -39,15 +39,15 @@ final class DialBackLimits {
         if (!node.isEdge() || !node.isDialable() || (isLocal(address) && !isLocal(remoteHost))) {
             return false;
         }
-        Request last = lastServed.get(node.name());
+        Request last = lastAdmitted.get(node.name());
         if (last != null
                 && nowNanos - last.nanos() < (last.address().equals(address) ? INTERVAL_NANOS : ADDRESS_CHANGE_NANOS)) {
             return false;
         }
-        lastServed.remove(node.name());
-        lastServed.put(node.name(), new Request(address, nowNanos));
-        if (lastServed.size() > NODES_MAX) {
-            lastServed.remove(lastServed.keySet().iterator().next());
+        lastAdmitted.remove(node.name());
+        lastAdmitted.put(node.name(), new Request(address, nowNanos));
+        if (lastAdmitted.size() > NODES_MAX) {
+            lastAdmitted.remove(lastAdmitted.keySet().iterator().next());
         }
         return true;
     }

@@ -30,7 +30,7 @@ final class NatTest {
     }
 
     /** A dial-back that has been requested and has not arrived yet. */
-    private record PendingDialBack(String publicAddress, long endsNanos) {}
+    private record PendingDialBack(String publicAddress, long deadlineNanos) {}
 
     private final boolean metered;
     private final RandomGenerator random;
@@ -41,7 +41,7 @@ final class NatTest {
     private @Nullable PendingDialBack pending;
 
     /** Whether the last {@link SeedMessage.Check} has had no response. */
-    private boolean unanswered;
+    private boolean isCheckUnanswered;
 
     private long retryDelayNanos;
     private long repeatIntervalNanos;
@@ -94,15 +94,15 @@ final class NatTest {
         }
         if (host.isEmpty()) {
             askedSeed = state == State.UNTESTED ? seed : askedSeed;
-            unanswered = false;
+            isCheckUnanswered = false;
             nextCheckNanos = state == State.UNTESTED ? TreeProtocol.NEVER : nextRepeat(nowNanos);
             return false;
         }
-        if (state == State.BEHIND_NAT && host.equals(publicAddress) && !unanswered) {
+        if (state == State.BEHIND_NAT && host.equals(publicAddress) && !isCheckUnanswered) {
             return false;
         }
         askedSeed = seed;
-        unanswered = false;
+        isCheckUnanswered = false;
         pending = new PendingDialBack(host, nowNanos + DIAL_BACK_TIMEOUT_NANOS);
         return true;
     }
@@ -132,7 +132,7 @@ final class NatTest {
     boolean tick(long nowNanos) {
         PendingDialBack awaited = pending;
         if (awaited != null) {
-            if (nowNanos >= awaited.endsNanos()) {
+            if (nowNanos >= awaited.deadlineNanos()) {
                 repeatIntervalNanos = state == State.UNTESTED ? REPEAT.firstNanos() : repeatIntervalNanos;
                 state = State.BEHIND_NAT;
                 publicAddress = awaited.publicAddress();
@@ -144,12 +144,12 @@ final class NatTest {
         if (nowNanos < nextCheckNanos) {
             return false;
         }
-        if (state == State.BEHIND_NAT && !unanswered) {
+        if (state == State.BEHIND_NAT && !isCheckUnanswered) {
             repeatIntervalNanos = REPEAT.nextNanos(repeatIntervalNanos);
         }
         // Retry until a response arrives: after a change of address, the check may be sent on a dead connection.
-        retryDelayNanos = unanswered ? RETRY.nextNanos(retryDelayNanos) : RETRY.firstNanos();
-        unanswered = true;
+        retryDelayNanos = isCheckUnanswered ? RETRY.nextNanos(retryDelayNanos) : RETRY.firstNanos();
+        isCheckUnanswered = true;
         nextCheckNanos = nowNanos + Backoff.jittered(retryDelayNanos, random);
         return true;
     }
@@ -159,6 +159,6 @@ final class NatTest {
     }
 
     long nextWakeNanos() {
-        return pending == null ? nextCheckNanos : pending.endsNanos();
+        return pending == null ? nextCheckNanos : pending.deadlineNanos();
     }
 }

@@ -27,7 +27,7 @@ final class NoticeBoard {
 
     private static final int NEWCOMER_BURST = 64;
 
-    private record Notice(NodeId node, List<NodeId> members, long untilNanos) {}
+    private record Notice(NodeId node, List<NodeId> members, long expiresNanos) {}
 
     /** Both maps are keyed by node name, in insertion order. */
     private record Notices(LinkedHashMap<String, Notice> roots, LinkedHashMap<String, Notice> newcomers) {}
@@ -36,20 +36,20 @@ final class NoticeBoard {
     private final LinkedHashMap<String, Notices> groups = new LinkedHashMap<>(4, 0.75f, true);
 
     /** The state of the rate limiter (GCRA): the theoretical arrival time of the next newcomer. */
-    private long admittedUntilNanos = Long.MIN_VALUE;
+    private long theoreticalArrivalNanos = Long.MIN_VALUE;
 
-    private long lastRetryNanos = Long.MIN_VALUE;
+    private long lastAssignedRetryNanos = Long.MIN_VALUE;
 
     /** Admits a newcomer, or returns how many nanoseconds it must wait. The waits are staggered to match the rate of admission. */
     OptionalLong admitOrDefer(long nowNanos) {
-        if (admittedUntilNanos < nowNanos + NEWCOMER_BURST * NEWCOMER_EVERY_NANOS) {
-            admittedUntilNanos = Math.max(admittedUntilNanos, nowNanos) + NEWCOMER_EVERY_NANOS;
+        if (theoreticalArrivalNanos < nowNanos + NEWCOMER_BURST * NEWCOMER_EVERY_NANOS) {
+            theoreticalArrivalNanos = Math.max(theoreticalArrivalNanos, nowNanos) + NEWCOMER_EVERY_NANOS;
             return OptionalLong.empty();
         }
-        lastRetryNanos = Math.min(
-                Math.max(lastRetryNanos, admittedUntilNanos) + NEWCOMER_EVERY_NANOS,
+        lastAssignedRetryNanos = Math.min(
+                Math.max(lastAssignedRetryNanos, theoreticalArrivalNanos) + NEWCOMER_EVERY_NANOS,
                 nowNanos + SeedSearch.RETRY_MAX_NANOS);
-        return OptionalLong.of(lastRetryNanos - nowNanos);
+        return OptionalLong.of(lastAssignedRetryNanos - nowNanos);
     }
 
     /** Records a root's announcement. Beyond the limit the youngest root is dropped, because it will join an older one. */
@@ -96,8 +96,8 @@ final class NoticeBoard {
         if (groups.size() > GROUPS_MAX) {
             groups.remove(groups.keySet().iterator().next());
         }
-        notices.roots().values().removeIf(notice -> notice.untilNanos() <= nowNanos);
-        notices.newcomers().values().removeIf(notice -> notice.untilNanos() <= nowNanos);
+        notices.roots().values().removeIf(notice -> notice.expiresNanos() <= nowNanos);
+        notices.newcomers().values().removeIf(notice -> notice.expiresNanos() <= nowNanos);
         return notices;
     }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class RememberedContacts {
     private static final int ADDRESSES_MAX = 32;
     private static final long SAVE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SAVE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long SAVE_INTERVAL_MIN_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private List<SeedAddress> addresses;
     private long nextSaveNanos = TreeProtocol.NEVER;
@@ -48,7 +48,7 @@ final class RememberedContacts {
             return Optional.empty();
         }
         nextSaveNanos = TreeProtocol.NEVER;
-        earliestSaveNanos = nowNanos + SAVE_EVERY_NANOS;
+        earliestSaveNanos = nowNanos + SAVE_INTERVAL_MIN_NANOS;
         return Optional.of(addresses);
     }
 }

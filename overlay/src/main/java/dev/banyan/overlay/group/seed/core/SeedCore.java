@@ -71,7 +71,7 @@ public final class SeedCore {
     public record Endpoints(String localHost, String remoteHost) {}
 
     /** The delay before an edge node asks again after a core node could not admit it. */
-    private static final long NOT_ADMITTED_MILLIS = 2_000;
+    private static final long ADMISSION_RETRY_MILLIS = 2_000;
 
     private final String linkAddress;
     private final List<String> seeds;
@@ -81,7 +81,7 @@ public final class SeedCore {
     private final NoticeBoard board = new NoticeBoard();
     private final RememberedContacts remembered;
     private final SeedObstacles obstacles;
-    private final SeedPolling watch = new SeedPolling();
+    private final SeedPolling polling = new SeedPolling();
     private final NatTest nat;
     private final DialBackLimits dialBacks = new DialBackLimits();
 
@@ -119,7 +119,7 @@ public final class SeedCore {
 
     /** An edge node has started. While in no group, it polls its seeds, and logs a message if none would admit it. */
     public void started(long nowNanos) {
-        watch.start(nowNanos);
+        polling.start(nowNanos);
         tick(nowNanos);
     }
 
@@ -189,29 +189,29 @@ public final class SeedCore {
     }
 
     private void onRetryLater(long nowNanos, SeedMessage.RetryLater response) {
-        watch.seedOf(response.sequence())
-                .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), SeedFailure.DEFERRED));
+        polling.seedOf(response.sequence())
+                .ifPresent(seed -> obstacles.recordFailure(nowNanos, seed, response.reason(), SeedFailure.DEFERRED));
         searches.values()
                 .forEach(search -> search.takeRequest(response.sequence()).ifPresent(address -> {
                     boolean busy = response.reason().isEmpty();
-                    obstacles.failed(
+                    obstacles.recordFailure(
                             nowNanos,
                             address,
                             busy ? "busy" : response.reason(),
                             busy ? SeedFailure.SLOW : SeedFailure.DEFERRED);
-                    search.deferred(nowNanos, TimeUnit.MILLISECONDS.toNanos(response.millis()));
+                    search.onDeferred(nowNanos, TimeUnit.MILLISECONDS.toNanos(response.millis()));
                 }));
     }
 
     private void onIntroduction(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduction response) {
-        Optional<String> watched = watch.seedOf(response.sequence());
-        watched.ifPresent(obstacles::answered);
-        if (watched.isPresent() || response.sequence() == natSequence) {
+        Optional<String> polledSeed = polling.seedOf(response.sequence());
+        polledSeed.ifPresent(obstacles::recordResponse);
+        if (polledSeed.isPresent() || response.sequence() == natSequence) {
             testNat(nowNanos, from, endpoints, response);
         }
         searches.forEach((group, search) -> search.takeRequest(response.sequence())
                 .ifPresent(address -> {
-                    obstacles.answered(address);
+                    obstacles.recordResponse(address);
                     learnCores(response.cores());
                     // An edge node that is no configured seed and sees no address translation may just be on this
                     // node's own network, so its response does not show whether this node is behind NAT.
@@ -287,11 +287,11 @@ public final class SeedCore {
      * @param cause shown to the operator
      */
     public void unreachable(long nowNanos, String address, String cause, SeedFailure failure) {
-        obstacles.failed(nowNanos, address, cause, failure);
+        obstacles.recordFailure(nowNanos, address, cause, failure);
         if (searches.values().stream().anyMatch(SeedSearch::mayBeCutOff)) {
             obstacles.warnIfCutOff(nowNanos, actions);
         }
-        searches.values().forEach(search -> search.unreachable(nowNanos, address));
+        searches.values().forEach(search -> search.onUnreachable(nowNanos, address));
         tick(nowNanos);
     }
 
@@ -301,7 +301,7 @@ public final class SeedCore {
         for (SeedSearch search : searches.values()) {
             next = Math.min(next, search.nextWakeNanos());
         }
-        return searches.isEmpty() ? Math.min(next, watch.nextWakeNanos()) : next;
+        return searches.isEmpty() ? Math.min(next, polling.nextWakeNanos()) : next;
     }
 
     /** Runs the timers that are due. */
@@ -313,15 +313,15 @@ public final class SeedCore {
             }
         });
         remembered.takeIfSaveDue(nowNanos).ifPresent(this::save);
-        if (searches.isEmpty() && watch.startRoundIfDue(nowNanos)) {
+        if (searches.isEmpty() && polling.startRoundIfDue(nowNanos)) {
             for (String seed : seeds) {
-                watch.asked(++sequence, seed);
+                polling.recordCheck(++sequence, seed);
                 actions.ask(SeedAddress.configured(seed), new SeedMessage.Check(sequence));
             }
         }
         boolean waiting = searches.isEmpty()
-                ? watch.isStarted() && !hasRespondingSeed()
-                : searches.values().stream().anyMatch(SeedSearch::isWaiting);
+                ? polling.isStarted() && !hasRespondingSeed()
+                : searches.values().stream().anyMatch(SeedSearch::isWaitingForSeeds);
         obstacles.setWaiting(nowNanos, cluster.isEmpty() && waiting);
         obstacles.logIfDue(nowNanos, actions);
     }
@@ -358,12 +358,12 @@ public final class SeedCore {
         if (search.takeFoundingIfDue(nowNanos)) {
             introduced(group, List.of());
         }
-        boolean active = cluster.map(CoreCluster::hasEdges).orElse(true);
-        List<SeedAddress> first = active ? seedsAndCores() : List.of();
+        boolean mayAsk = cluster.map(CoreCluster::hasEdges).orElse(true);
+        List<SeedAddress> first = mayAsk ? seedsAndCores() : List.of();
         List<SeedAddress> others =
-                active ? withoutSelfAndSeeds(remembered.addresses().stream()).toList() : List.of();
+                mayAsk ? withoutSelfAndSeeds(remembered.addresses().stream()).toList() : List.of();
         for (SeedAddress seed : search.startRoundIfDue(nowNanos, first, others)) {
-            search.asked(++sequence, seed.address());
+            search.recordRequest(++sequence, seed.address());
             List<NodeId> members = search.isRoot()
                     ? distinctCapped(search.contacts().stream().filter(SeedMessage::hasValidSyntax))
                     : List.of();
@@ -386,7 +386,8 @@ public final class SeedCore {
     private void onIntroduceRequest(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduce request) {
         Optional<String> obstacle = from.isEdge() ? cluster.flatMap(CoreCluster::admitEdge) : Optional.empty();
         if (obstacle.isPresent()) {
-            actions.respond(from, new SeedMessage.RetryLater(request.sequence(), NOT_ADMITTED_MILLIS, obstacle.get()));
+            actions.respond(
+                    from, new SeedMessage.RetryLater(request.sequence(), ADMISSION_RETRY_MILLIS, obstacle.get()));
             return;
         }
         OptionalLong waitNanos = request.root() ? OptionalLong.empty() : board.admitOrDefer(nowNanos);
@@ -396,14 +397,14 @@ public final class SeedCore {
             return;
         }
         String group = request.group();
-        SeedSearch own = searches.get(group);
+        SeedSearch ownSearch = searches.get(group);
         List<NodeId> members = new ArrayList<>();
-        if (own != null) {
-            members.add(own.self());
+        if (ownSearch != null) {
+            members.add(ownSearch.self());
         }
         members.addAll(board.members(nowNanos, group));
-        if (own != null) {
-            members.addAll(own.contacts());
+        if (ownSearch != null) {
+            members.addAll(ownSearch.contacts());
         }
         members.removeIf(member -> !member.isDialable()
                 || !SeedMessage.hasValidSyntax(member)
@@ -414,9 +415,9 @@ public final class SeedCore {
         }
     }
 
-    private SeedMessage introduction(long request, List<NodeId> members, Endpoints endpoints) {
+    private SeedMessage introduction(long requestSequence, List<NodeId> members, Endpoints endpoints) {
         return new SeedMessage.Introduction(
-                request,
+                requestSequence,
                 members,
                 cores(),
                 Optional.of(endpoints.remoteHost()),
@@ -429,14 +430,14 @@ public final class SeedCore {
         } else {
             board.recordNewcomer(nowNanos, request.group(), sender);
         }
-        SeedSearch own = searches.get(request.group());
-        if (own != null && (own.isWaiting() || (own.isRoot() && request.root()))) {
-            onMembersNamed(nowNanos, request.group(), own, List.of(sender));
+        SeedSearch ownSearch = searches.get(request.group());
+        if (ownSearch != null && (ownSearch.isWaitingForSeeds() || (ownSearch.isRoot() && request.root()))) {
+            onMembersNamed(nowNanos, request.group(), ownSearch, List.of(sender));
         }
     }
 
     private void onMembersNamed(long nowNanos, String group, SeedSearch search, List<NodeId> members) {
-        search.named(nowNanos, members).ifPresent(all -> introduced(group, all));
+        search.onMembersListed(nowNanos, members).ifPresent(all -> introduced(group, all));
     }
 
     private void learnCores(List<CoreCluster.Core> cores) {

@@ -25,7 +25,7 @@ final class SeedObstacles {
 
     private record Obstacle(String cause, SeedFailure failure) {
         /** Whether the seed has deferred or rejected the node with a reason, so that the cause is certain. */
-        boolean refusal() {
+        boolean isRefusal() {
             return failure == SeedFailure.DEFERRED || failure == SeedFailure.REJECTED;
         }
     }
@@ -40,7 +40,7 @@ final class SeedObstacles {
 
     private long waitStartNanos;
     private long nextLogNanos = TreeProtocol.NEVER;
-    private long intervalNanos;
+    private long warningIntervalNanos;
 
     /** When this node, while it is a member of a group, next warns that all its seeds fail. */
     private long cutOffWarningNanos = TreeProtocol.NEVER;
@@ -58,7 +58,7 @@ final class SeedObstacles {
         } else if (!isWaiting()) {
             waitStartNanos = nowNanos;
             nextLogNanos = nowNanos + FIRST_LOG_NANOS;
-            intervalNanos = WARNING_NANOS;
+            warningIntervalNanos = WARNING_NANOS;
         }
     }
 
@@ -66,7 +66,7 @@ final class SeedObstacles {
         return nextLogNanos != TreeProtocol.NEVER;
     }
 
-    void failed(long nowNanos, String address, String cause, SeedFailure failure) {
+    void recordFailure(long nowNanos, String address, String cause, SeedFailure failure) {
         if (seeds.contains(address)) {
             responding.remove(address);
             Obstacle before = obstacles.put(address, new Obstacle(cause, failure));
@@ -92,7 +92,7 @@ final class SeedObstacles {
         }
     }
 
-    void answered(String address) {
+    void recordResponse(String address) {
         obstacles.remove(address);
         if (seeds.contains(address)) {
             cutOffWarningNanos = TreeProtocol.NEVER;
@@ -117,8 +117,8 @@ final class SeedObstacles {
                 || obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == SeedFailure.SLOW);
         long waitedNanos = nowNanos - waitStartNanos;
         if (rejected || waitedNanos >= (slow ? SLOW_WARNING_NANOS : WARNING_NANOS)) {
-            intervalNanos = WarningBackoff.nextIntervalNanos(intervalNanos);
-            nextLogNanos = nowNanos + intervalNanos;
+            warningIntervalNanos = WarningBackoff.nextIntervalNanos(warningIntervalNanos);
+            nextLogNanos = nowNanos + warningIntervalNanos;
             actions.warn(describeWait(nowNanos));
         } else {
             nextLogNanos = waitStartNanos + (waitedNanos < WARNING_NANOS ? WARNING_NANOS : SLOW_WARNING_NANOS);
@@ -128,10 +128,10 @@ final class SeedObstacles {
 
     /** Returns the reasons if every seed refuses this node. */
     Optional<String> refusal() {
-        boolean certain = !seeds.isEmpty()
+        boolean allRefuse = !seeds.isEmpty()
                 && obstacles.size() == seeds.size()
-                && obstacles.values().stream().allMatch(Obstacle::refusal);
-        return isWaiting() && certain ? Optional.of(causes()) : Optional.empty();
+                && obstacles.values().stream().allMatch(Obstacle::isRefusal);
+        return isWaiting() && allRefuse ? Optional.of(causes()) : Optional.empty();
     }
 
     /** Describes the wait, as the rest of a sentence that starts with the node's name; empty if the node is not waiting. */
@@ -139,7 +139,7 @@ final class SeedObstacles {
         if (!isWaiting()) {
             return "";
         }
-        boolean refused = obstacles.values().stream().anyMatch(Obstacle::refusal);
+        boolean refused = obstacles.values().stream().anyMatch(Obstacle::isRefusal);
         return "has waited " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - waitStartNanos)
                 + " s for a seed to name members of its group, and is still trying: " + causes()
                 + (refused

@@ -13,7 +13,7 @@ final class SeedPolling {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(10));
 
     /** The sequence number of the latest check, by configured seed. */
-    private final Map<String, Long> asked = new TreeMap<>();
+    private final Map<String, Long> latestSequenceBySeed = new TreeMap<>();
 
     private long intervalNanos = BACKOFF.firstNanos();
     private long dueNanos = TreeProtocol.NEVER;
@@ -39,13 +39,13 @@ final class SeedPolling {
         return true;
     }
 
-    void asked(long sequence, String seed) {
-        asked.put(seed, sequence);
+    void recordCheck(long sequence, String seed) {
+        latestSequenceBySeed.put(seed, sequence);
     }
 
     /** Returns the seed whose latest check had that sequence number. */
     Optional<String> seedOf(long sequence) {
-        return asked.entrySet().stream()
+        return latestSequenceBySeed.entrySet().stream()
                 .filter(entry -> entry.getValue() == sequence)
                 .map(Map.Entry::getKey)
                 .findFirst();

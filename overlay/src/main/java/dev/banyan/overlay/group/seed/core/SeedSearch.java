@@ -55,17 +55,17 @@ final class SeedSearch {
     private final Map<Long, String> unanswered = new LinkedHashMap<>();
 
     /** The members that the responses of the current round have listed. */
-    private final Set<NodeId> named = new LinkedHashSet<>();
+    private final Set<NodeId> listedMembers = new LinkedHashSet<>();
 
     private List<NodeId> contacts = List.of();
     private Position position = Position.SEARCHING;
-    private boolean introduced;
+    private boolean hasMembersOrPosition;
     private boolean answeredInRound;
     private int round;
     private int nextSeedIndex;
-    private int nextOtherIndex;
+    private int nextRememberedIndex;
     private long nextRoundNanos;
-    private long foundTreeNanos = TreeProtocol.NEVER;
+    private long foundingDueNanos = TreeProtocol.NEVER;
     private boolean hadCoreRoot;
 
     /** The number of responses still to be obtained. Positive while this node's tree may be cut off from the seeds. */
@@ -76,7 +76,7 @@ final class SeedSearch {
         this.random = random;
         this.nextRoundNanos = nowNanos;
         this.nextSeedIndex = random.nextInt(SeedMessage.LIST_MAX);
-        this.nextOtherIndex = random.nextInt(SeedMessage.LIST_MAX);
+        this.nextRememberedIndex = random.nextInt(SeedMessage.LIST_MAX);
     }
 
     NodeId self() {
@@ -93,8 +93,8 @@ final class SeedSearch {
     }
 
     /** Whether this node has neither a position in the tree nor members from a seed. */
-    boolean isWaiting() {
-        return !introduced && position == Position.SEARCHING;
+    boolean isWaitingForSeeds() {
+        return !hasMembersOrPosition && position == Position.SEARCHING;
     }
 
     /** The group's contacts, oldest first. */
@@ -137,62 +137,63 @@ final class SeedSearch {
 
     private void moveTo(Position to, long nextAskNanos) {
         position = to;
-        introduced = true;
+        hasMembersOrPosition = true;
         round = 0;
         nextRoundNanos = nextAskNanos;
-        foundTreeNanos = TreeProtocol.NEVER;
+        foundingDueNanos = TreeProtocol.NEVER;
     }
 
     long nextWakeNanos() {
-        return Math.min(nextRoundNanos, foundTreeNanos);
+        return Math.min(nextRoundNanos, foundingDueNanos);
     }
 
     /**
      * Returns the addresses to ask now, if a round is due.
      *
      * @param seeds the configured seeds and the core nodes
-     * @param others remembered members
+     * @param rememberedMembers remembered members
      */
-    List<SeedAddress> startRoundIfDue(long nowNanos, List<SeedAddress> seeds, List<SeedAddress> others) {
+    List<SeedAddress> startRoundIfDue(long nowNanos, List<SeedAddress> seeds, List<SeedAddress> rememberedMembers) {
         if (nowNanos < nextRoundNanos) {
             return List.of();
         }
         int fromSeeds;
-        int fromOthers;
+        int fromRemembered;
         if (isRoot()) {
             fromSeeds = ANNOUNCED_AT_ONCE;
-            fromOthers = 1;
+            fromRemembered = 1;
             // The first announcements follow each other quickly: after a simultaneous start there are many trees.
             nextRoundNanos =
                     nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, Backoff.jittered(BACKOFF.delayNanos(round) * 4, random));
         } else if (position == Position.ATTACHED) {
             fromSeeds = 1;
-            fromOthers = 0;
+            fromRemembered = 0;
             nextRoundNanos = nextRoundWhileAttached(nowNanos);
         } else if (answeredInRound) {
             // The node has contacts and is searching among them, so one seed suffices.
             fromSeeds = 1;
-            fromOthers = 0;
+            fromRemembered = 0;
             nextRoundNanos = nowNanos + Backoff.jittered(BACKOFF.delayNanos(round), random);
         } else {
-            fromSeeds = Math.min(seeds.size(), round == 0 ? ASKED_AT_ONCE : Math.max(1, ASKED_AT_ONCE - others.size()));
-            fromOthers = ASKED_AT_ONCE - fromSeeds;
+            fromSeeds = Math.min(
+                    seeds.size(), round == 0 ? ASKED_AT_ONCE : Math.max(1, ASKED_AT_ONCE - rememberedMembers.size()));
+            fromRemembered = ASKED_AT_ONCE - fromSeeds;
             nextRoundNanos = nowNanos + Backoff.jittered(BACKOFF.delayNanos(round), random);
         }
         round++;
         answeredInRound = false;
-        named.clear();
+        listedMembers.clear();
         List<SeedAddress> due = new ArrayList<>();
         for (int i = 0; i < Math.min(fromSeeds, seeds.size()); i++) {
             due.add(seeds.get(Math.floorMod(nextSeedIndex++, seeds.size())));
         }
-        for (int i = 0; i < Math.min(fromOthers, others.size()); i++) {
-            due.add(others.get(Math.floorMod(nextOtherIndex++, others.size())));
+        for (int i = 0; i < Math.min(fromRemembered, rememberedMembers.size()); i++) {
+            due.add(rememberedMembers.get(Math.floorMod(nextRememberedIndex++, rememberedMembers.size())));
         }
         return List.copyOf(due);
     }
 
-    void asked(long sequence, String address) {
+    void recordRequest(long sequence, String address) {
         unanswered.put(sequence, address);
         if (unanswered.size() > UNANSWERED_MAX) {
             unanswered.remove(unanswered.keySet().iterator().next());
@@ -204,13 +205,13 @@ final class SeedSearch {
         return Optional.ofNullable(unanswered.remove(sequence));
     }
 
-    void unreachable(long nowNanos, String address) {
+    void onUnreachable(long nowNanos, String address) {
         unanswered.values().removeIf(address::equals);
-        foundTreeIfAllAnswered(nowNanos);
+        makeFoundingDueIfAllAnswered(nowNanos);
     }
 
     /** Delays the next round at the request of a seed that is busy, or admits no edge nodes yet. */
-    void deferred(long nowNanos, long waitNanos) {
+    void onDeferred(long nowNanos, long waitNanos) {
         if (position == Position.SEARCHING && !answeredInRound) {
             long wait = Math.max(BACKOFF.firstNanos(), Math.min(waitNanos, RETRY_MAX_NANOS));
             nextRoundNanos = nowNanos + wait + random.nextLong(wait / 4);
@@ -218,47 +219,49 @@ final class SeedSearch {
     }
 
     /** A response has listed members. Returns all members listed in this round of requests, or empty if none is new. */
-    Optional<List<NodeId>> named(long nowNanos, List<NodeId> members) {
+    Optional<List<NodeId>> onMembersListed(long nowNanos, List<NodeId> members) {
         answeredInRound = true;
         if (responsesWanted > 0 && --responsesWanted == 0 && position == Position.ATTACHED) {
             nextRoundNanos = TreeProtocol.NEVER;
         }
-        int before = named.size();
+        int before = listedMembers.size();
         for (NodeId member : members) {
-            if (member.isDialable() && !member.name().equals(self.name()) && named.size() < SeedMessage.LIST_MAX) {
-                named.add(member);
+            if (member.isDialable()
+                    && !member.name().equals(self.name())
+                    && listedMembers.size() < SeedMessage.LIST_MAX) {
+                listedMembers.add(member);
             }
         }
-        if (named.isEmpty() && isWaiting() && self.isDialable()) {
+        if (listedMembers.isEmpty() && isWaitingForSeeds() && self.isDialable()) {
             // Wait for the other seeds before founding a tree: this one may be empty only because it has restarted.
-            foundTreeNanos = Math.min(foundTreeNanos, nowNanos + FOUNDING_DELAY_NANOS);
-            foundTreeIfAllAnswered(nowNanos);
+            foundingDueNanos = Math.min(foundingDueNanos, nowNanos + FOUNDING_DELAY_NANOS);
+            makeFoundingDueIfAllAnswered(nowNanos);
         }
-        if (named.size() == before) {
+        if (listedMembers.size() == before) {
             return Optional.empty();
         }
-        markIntroduced(nowNanos);
-        return Optional.of(List.copyOf(named));
+        endWaitForSeeds(nowNanos);
+        return Optional.of(List.copyOf(listedMembers));
     }
 
-    private void foundTreeIfAllAnswered(long nowNanos) {
-        if (foundTreeNanos != TreeProtocol.NEVER && unanswered.isEmpty()) {
-            foundTreeNanos = nowNanos;
+    private void makeFoundingDueIfAllAnswered(long nowNanos) {
+        if (foundingDueNanos != TreeProtocol.NEVER && unanswered.isEmpty()) {
+            foundingDueNanos = nowNanos;
         }
     }
 
     /** Returns whether the node must now start a new tree, because its seeds know no members. If so, ends the wait. */
     boolean takeFoundingIfDue(long nowNanos) {
-        if (nowNanos < foundTreeNanos) {
+        if (nowNanos < foundingDueNanos) {
             return false;
         }
-        markIntroduced(nowNanos);
+        endWaitForSeeds(nowNanos);
         return true;
     }
 
-    private void markIntroduced(long nowNanos) {
-        introduced = true;
-        foundTreeNanos = TreeProtocol.NEVER;
+    private void endWaitForSeeds(long nowNanos) {
+        hasMembersOrPosition = true;
+        foundingDueNanos = TreeProtocol.NEVER;
         if (position == Position.SEARCHING) {
             nextRoundNanos = Math.max(nextRoundNanos, nowNanos + Backoff.jittered(CONTACTS_TIMEOUT_NANOS, random));
         }

@@ -24,7 +24,7 @@ public final class DelayLine {
     private final BooleanSupplier partitioned;
     private final ArrayDeque<DelayedEvent> queue = new ArrayDeque<>();
     private long delayNanos;
-    private long heldBytes;
+    private long queuedBytes;
     private boolean paused;
     private boolean scheduled;
     private boolean discarded;
@@ -73,8 +73,8 @@ public final class DelayLine {
             return;
         }
         queue.add(new DelayedEvent(nanoClock.getAsLong() + delayNanos, bytes, deliver, discard));
-        heldBytes += bytes;
-        if (heldBytes > maxBytes && !paused) {
+        queuedBytes += bytes;
+        if (queuedBytes > maxBytes && !paused) {
             paused = true;
             setReading.accept(false);
         }
@@ -87,7 +87,7 @@ public final class DelayLine {
         while (!queue.isEmpty()) {
             queue.remove().discard().run();
         }
-        heldBytes = 0;
+        queuedBytes = 0;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
@@ -110,11 +110,11 @@ public final class DelayLine {
         DelayedEvent head = queue.peek();
         while (head != null && head.dueNanos() - nanoClock.getAsLong() <= 0 && !partitioned.getAsBoolean()) {
             queue.remove();
-            heldBytes -= head.bytes();
+            queuedBytes -= head.bytes();
             head.deliver().run();
             head = queue.peek();
         }
-        if (paused && heldBytes <= maxBytes / 2) {
+        if (paused && queuedBytes <= maxBytes / 2) {
             paused = false;
             setReading.accept(true);
         }

@@ -39,16 +39,16 @@ public final class PlacedNetwork implements EmulatedNetwork {
             return NONE;
         }
         LatencyMatrix matrix = matrix(section);
-        SortedMap<String, Integer> places = new TreeMap<>();
+        SortedMap<String, Integer> matrixIndexByNode = new TreeMap<>();
         section.textsByName("places")
-                .forEach((node, place) -> places.put(
+                .forEach((node, place) -> matrixIndexByNode.put(
                         node,
                         matrix.indexOf(place)
                                 .orElseThrow(() -> section.invalid(
                                         ConfigUtil.joinPath("places", node),
                                         "must be a city in the built-in table, or a name in the latency"
                                                 + " matrix if one is set, was '" + place + "'"))));
-        return new PlacedNetwork(matrix, places, section.bitRate(0, BitRate.MAX_BITS_PER_SECOND, "uplink"));
+        return new PlacedNetwork(matrix, matrixIndexByNode, section.bitRate(0, BitRate.MAX_BITS_PER_SECOND, "uplink"));
     }
 
     /** The round-trip times between the built-in cities, computed on first use and shared by the nodes of a JVM. */

@@ -19,10 +19,10 @@ public record Frame(int type, ByteBuf payload) {
      * Allocates a buffer for the start of a frame's payload, with room for the frame header in front. Pass it as {@code
      * head} to {@code Link.send(int, ByteBuf, java.util.List)}.
      *
-     * @param bytes the buffer's initial capacity, excluding the header
+     * @param payloadBytes the buffer's initial capacity, excluding the header
      */
-    public static ByteBuf allocateHead(ByteBufAllocator allocator, int bytes) {
-        return allocator.ioBuffer(HEADER_BYTES + bytes).setIndex(HEADER_BYTES, HEADER_BYTES);
+    public static ByteBuf allocateHead(ByteBufAllocator allocator, int payloadBytes) {
+        return allocator.ioBuffer(HEADER_BYTES + payloadBytes).setIndex(HEADER_BYTES, HEADER_BYTES);
     }
 
     /** Releases the payload. */

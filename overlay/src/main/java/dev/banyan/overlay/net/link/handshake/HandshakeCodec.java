@@ -102,7 +102,7 @@ public final class HandshakeCodec {
                     LinkReason.NOT_BANYAN, "the first frame does not start with Banyan's magic number");
         }
         Map<?, ?> map =
-                map(ByteBufUtil.getBytes(payload, start + MAGIC.length, payload.readableBytes() - MAGIC.length));
+                decodeMap(ByteBufUtil.getBytes(payload, start + MAGIC.length, payload.readableBytes() - MAGIC.length));
         WireVersions versions = versions(map);
         return new Hello(
                 versions.oldest(),
@@ -111,16 +111,16 @@ public final class HandshakeCodec {
                 text(map, "group", MAX_NAME_CHARS),
                 node(map, "from"),
                 node(map, "to"),
-                kind(map));
+                readKind(map));
     }
 
     public static Welcome decodeWelcome(ByteBuf payload) throws HandshakeException {
-        Map<?, ?> map = map(ByteBufUtil.getBytes(payload));
-        return new Welcome(number(map, "version"), node(map, "from"));
+        Map<?, ?> map = decodeMap(ByteBufUtil.getBytes(payload));
+        return new Welcome(readInt(map, "version"), node(map, "from"));
     }
 
     public static Refused decodeRefused(ByteBuf payload) throws HandshakeException {
-        Map<?, ?> map = map(ByteBufUtil.getBytes(payload));
+        Map<?, ?> map = decodeMap(ByteBufUtil.getBytes(payload));
         List<Redirect> redirects = new ArrayList<>();
         List<?> array = map.get("redirects") instanceof List<?> list ? list : List.of();
         if (array.size() > MAX_REDIRECTS) {
@@ -132,19 +132,19 @@ public final class HandshakeCodec {
         }
         String text = Texts.printable(map.get("text") instanceof String given ? given : "");
         WireVersions versions = map.containsKey("min") ? versions(map) : WireVersions.UNANNOUNCED;
-        return new Refused(LinkReason.ofCode(number(map, "reason")), text, node(map, "from"), versions, redirects);
+        return new Refused(LinkReason.ofCode(readInt(map, "reason")), text, node(map, "from"), versions, redirects);
     }
 
     private static WireVersions versions(Map<?, ?> map) throws HandshakeException {
-        int min = number(map, "min");
-        int max = number(map, "max");
+        int min = readInt(map, "min");
+        int max = readInt(map, "max");
         if (min < 0 || max < min) {
             throw badHandshake("invalid version range " + min + " to " + max);
         }
         return new WireVersions(min, max);
     }
 
-    private static Map<?, ?> map(byte[] bytes) throws HandshakeException {
+    private static Map<?, ?> decodeMap(byte[] bytes) throws HandshakeException {
         Object value;
         try {
             value = CborMaps.decode(bytes);
@@ -180,10 +180,10 @@ public final class HandshakeCodec {
         return new NodeId(name, incarnation, text(node, "address", MAX_NAME_CHARS));
     }
 
-    private static LinkKind kind(Map<?, ?> map) throws HandshakeException {
+    private static LinkKind readKind(Map<?, ?> map) throws HandshakeException {
         String kind = text(map, "kind", 16);
         return switch (kind) {
-            case "tree" -> treeKind(map);
+            case "tree" -> readTreeKind(map);
             case "bulk" -> new LinkKind.Bulk(text(map, "transfer", LinkKind.Bulk.MAX_TRANSFER_ID_CHARS));
             case "repair" -> new LinkKind.Repair();
             case "mail" -> new LinkKind.Mail();
@@ -191,7 +191,7 @@ public final class HandshakeCodec {
         };
     }
 
-    private static LinkKind treeKind(Map<?, ?> map) throws HandshakeException {
+    private static LinkKind readTreeKind(Map<?, ?> map) throws HandshakeException {
         if (!(map.get("reservation") instanceof Long reservation)) {
             throw badHandshake("field 'reservation' is not a number");
         }
@@ -199,7 +199,7 @@ public final class HandshakeCodec {
                 reservation, map.containsKey("request") ? text(map, "request", LinkKind.Tree.MAX_REQUEST_CHARS) : "");
     }
 
-    private static int number(Map<?, ?> map, String field) throws HandshakeException {
+    private static int readInt(Map<?, ?> map, String field) throws HandshakeException {
         if (!(map.get(field) instanceof Long value) || value != value.intValue()) {
             throw badHandshake("field '" + field + "' is not a number");
         }

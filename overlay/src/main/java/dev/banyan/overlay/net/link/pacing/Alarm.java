@@ -21,15 +21,15 @@ public final class Alarm {
 
     private final EventExecutor loop;
     private final LongSupplier nanoClock;
-    private final Runnable ring;
+    private final Runnable action;
     private long dueNanos = TreeProtocol.NEVER;
     private @Nullable Future<?> timer;
 
     /** Creates an alarm without a deadline, which runs its action on the loop. */
-    public Alarm(EventExecutor loop, LongSupplier nanoClock, Runnable ring) {
+    public Alarm(EventExecutor loop, LongSupplier nanoClock, Runnable action) {
         this.loop = loop;
         this.nanoClock = nanoClock;
-        this.ring = ring;
+        this.action = action;
     }
 
     /**
@@ -43,7 +43,7 @@ public final class Alarm {
         cancel();
         dueNanos = nanos;
         long delay = Math.max(0, nanos - nanoClock.getAsLong());
-        timer = loop.schedule(this::ring, delay, TimeUnit.NANOSECONDS);
+        timer = loop.schedule(this::onTimer, delay, TimeUnit.NANOSECONDS);
     }
 
     /** Clears the deadline. */
@@ -55,7 +55,7 @@ public final class Alarm {
         }
     }
 
-    private void ring() {
+    private void onTimer() {
         long due = dueNanos;
         cancel();
         if (due > nanoClock.getAsLong()) {
@@ -63,9 +63,9 @@ public final class Alarm {
             // stalled, whereas the event loop's clock includes it.
             dueNanos = due;
             long delay = Math.max(EARLY_RETRY_NANOS, due - nanoClock.getAsLong());
-            timer = loop.schedule(this::ring, delay, TimeUnit.NANOSECONDS);
+            timer = loop.schedule(this::onTimer, delay, TimeUnit.NANOSECONDS);
         } else {
-            ring.run();
+            action.run();
         }
     }
 }

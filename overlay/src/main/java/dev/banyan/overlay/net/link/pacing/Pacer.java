@@ -26,7 +26,7 @@ public final class Pacer {
     private final EventLoop loop;
     private final LongSupplier nanoClock;
     private final PacerCore<Sender> core;
-    private final Alarm wake;
+    private final Alarm grantAlarm;
     private final AtomicLong unpacedBytes = new AtomicLong();
     private volatile long bitsPerSecond;
     private volatile boolean throttling;
@@ -37,7 +37,7 @@ public final class Pacer {
         this.nanoClock = nanoClock;
         this.bitsPerSecond = bitsPerSecond;
         this.core = new PacerCore<>(bitsPerSecond, burstNanos, Sender::weight, nanoClock.getAsLong());
-        this.wake = new Alarm(loop, nanoClock, this::grantDue);
+        this.grantAlarm = new Alarm(loop, nanoClock, this::grantDue);
     }
 
     /** Returns the limit in bits per second; 0 for no limit. */
@@ -55,7 +55,7 @@ public final class Pacer {
         bitsPerSecond = newBitsPerSecond;
         onLoop(loop, () -> {
             core.setRate(newBitsPerSecond, nanoClock.getAsLong());
-            wake.cancel();
+            grantAlarm.cancel();
             grantDue();
         });
     }
@@ -98,7 +98,7 @@ public final class Pacer {
         long wait = core.waitNanos(now);
         throttling = wait >= 0;
         if (wait >= 0) {
-            wake.fireBy(now + wait);
+            grantAlarm.fireBy(now + wait);
         }
     }
 

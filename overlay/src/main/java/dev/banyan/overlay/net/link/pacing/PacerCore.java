@@ -24,8 +24,8 @@ final class PacerCore<T> {
     record Grant<T>(T sender, int bytes) {}
 
     private static final long QUANTUM_NANOS = 2_000_000;
-    private static final int MIN_QUANTUM = 1024;
-    private static final int MAX_QUANTUM = 65_536;
+    private static final int MIN_QUANTUM_BYTES = 1024;
+    private static final int MAX_QUANTUM_BYTES = 65_536;
     private static final double NANOS_PER_BYTE_AT_1_BPS = 8e9;
     /** The maximum debt that unpaced traffic or a rate change can cause; any excess is dropped. */
     private static final double DEBT_NANOS_MAX = 1e9;
@@ -82,7 +82,7 @@ final class PacerCore<T> {
             return Integer.MAX_VALUE;
         }
         double bytes = QUANTUM_NANOS * (double) bitsPerSecond / NANOS_PER_BYTE_AT_1_BPS;
-        return (int) Math.max(MIN_QUANTUM, weight * Math.min(MAX_QUANTUM, bytes));
+        return (int) Math.max(MIN_QUANTUM_BYTES, weight * Math.min(MAX_QUANTUM_BYTES, bytes));
     }
 
     /** Adds to a sender's outstanding bytes. A sender that had none joins the end of the queue. */
@@ -94,8 +94,8 @@ final class PacerCore<T> {
     void chargeUnpaced(long bytes, long nowNanos) {
         double now = nowNanos - epochNanos;
         if (bitsPerSecond > 0) {
-            double after = Math.max(debtEndNanos, lastChargeNanos - burstNanos) + transmissionNanos(bytes);
-            debtEndNanos = Math.max(debtEndNanos, Math.min(after, now + DEBT_NANOS_MAX));
+            double chargedDebtEnd = Math.max(debtEndNanos, lastChargeNanos - burstNanos) + transmissionNanos(bytes);
+            debtEndNanos = Math.max(debtEndNanos, Math.min(chargedDebtEnd, now + DEBT_NANOS_MAX));
         }
         lastChargeNanos = now;
     }
@@ -120,10 +120,10 @@ final class PacerCore<T> {
         Map.Entry<T, Integer> turn = turns.next();
         turns.remove();
         T sender = turn.getKey();
-        int wants = turn.getValue();
-        int bytes = Math.min(wants, quantum(weights.applyAsInt(sender)));
-        if (wants > bytes) {
-            outstanding.put(sender, wants - bytes);
+        int requestedBytes = turn.getValue();
+        int bytes = Math.min(requestedBytes, quantum(weights.applyAsInt(sender)));
+        if (requestedBytes > bytes) {
+            outstanding.put(sender, requestedBytes - bytes);
         }
         if (bitsPerSecond > 0) {
             debtEndNanos = Math.max(debtEndNanos, now - burstNanos) + transmissionNanos(bytes);

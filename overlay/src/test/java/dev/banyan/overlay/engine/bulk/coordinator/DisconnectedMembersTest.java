@@ -13,7 +13,7 @@ class DisconnectedMembersTest {
     @Test
     void aSilentMemberIsOverdueAtOnceIfTheRosterHasBeenStable() {
         lost.rosterGrew(0);
-        lost.missedBySource(MEMBER, 100);
+        lost.addUnreported(MEMBER, 100);
 
         assertThat(lost.takeOverdue(100)).containsExactly(MEMBER);
     }
@@ -21,7 +21,7 @@ class DisconnectedMembersTest {
     @Test
     void aSilentMemberHasTimeToFollowATreeThatHasJustMerged() {
         lost.rosterGrew(98);
-        lost.missedBySource(MEMBER, 100);
+        lost.addUnreported(MEMBER, 100);
 
         assertThat(lost.takeOverdue(107)).isEmpty();
         assertThat(lost.takeOverdue(108)).containsExactly(MEMBER);
@@ -30,9 +30,9 @@ class DisconnectedMembersTest {
     @Test
     void laterArrivalsDoNotPostponeTheResult() {
         lost.rosterGrew(98);
-        lost.missedBySource(MEMBER, 100);
+        lost.addUnreported(MEMBER, 100);
         lost.rosterGrew(105);
-        lost.missedBySource(MEMBER, 106);
+        lost.addUnreported(MEMBER, 106);
 
         assertThat(lost.takeOverdue(108)).containsExactly(MEMBER);
     }

@@ -141,7 +141,7 @@ public abstract class OneDirectory {
     }
 
     OneDirectory group(NodeId... members) {
-        return told(directory.group(nowNanos, List.of(members)));
+        return told(directory.setGroupMembers(nowNanos, List.of(members)));
     }
 
     OneDirectory membersAttached(List<RosterMember> members) {

@@ -53,7 +53,7 @@ class ReplacedFileTest {
         }
 
         @Override
-        public AtomicRenamer replacement() {
+        public AtomicRenamer renamer() {
             return replacement;
         }
 

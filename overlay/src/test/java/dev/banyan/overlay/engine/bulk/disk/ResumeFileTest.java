@@ -74,7 +74,7 @@ class ResumeFileTest {
     @Test
     void whatWasClaimedIsFoundWithItsPages() throws IOException {
         IncomingFile store = open(directory, HEADER);
-        PartialCopy earlier = store.earlier().orElseThrow();
+        PartialCopy earlier = store.earlierCopy().orElseThrow();
         assertThat(earlier.claimed().stream()).containsExactly(0, 1, 300);
         assertThat(earlier.pages()).containsOnlyKeys(0, 4);
         assertThat(earlier.pages().get(0)).isEqualTo(page(0));
@@ -100,7 +100,7 @@ class ResumeFileTest {
         IncomingFile store =
                 Destination.of(directory, HEADER, DirectoryStore.NONE, strict).open(true);
 
-        assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
+        assertThat(store.earlierCopy().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         store.close();
     }
 
@@ -111,7 +111,7 @@ class ResumeFileTest {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         }
         IncomingFile store = open(directory, HEADER);
-        assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
+        assertThat(store.earlierCopy().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         assertThat(files(directory))
                 .hasSize(2)
                 .allSatisfy(file -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -128,10 +128,10 @@ class ResumeFileTest {
         write(store, 0);
         ByteBuf zeros = Unpooled.wrappedBuffer(new byte[CHUNK_BYTES]);
         store.write(200L * CHUNK_BYTES, zeros);
-        store.claim(200, () -> page(3));
+        store.recordChunk(200, () -> page(3));
         store.closeForResumption();
         IncomingFile again = open(before, HEADER);
-        assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 200);
+        assertThat(again.earlierCopy().orElseThrow().claimed().stream()).containsExactly(0, 200);
         ByteBuf into = Unpooled.buffer(CHUNK_BYTES);
         again.read(200L * CHUNK_BYTES, CHUNK_BYTES, into);
         assertThat(into).isEqualTo(zeros);
@@ -144,7 +144,7 @@ class ResumeFileTest {
         write(store, 7);
         store.closeForResumption();
         IncomingFile again = open(directory, HEADER);
-        assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 7, 300);
+        assertThat(again.earlierCopy().orElseThrow().claimed().stream()).containsExactly(0, 1, 7, 300);
         again.closeForResumption();
         assertThat(names())
                 .containsExactly(
@@ -154,7 +154,7 @@ class ResumeFileTest {
     @Test
     void nothingIsKeptOfACopyWithoutAChunk() throws IOException {
         IncomingFile store = open(before, HEADER);
-        assertThat(store.earlier()).isEmpty();
+        assertThat(store.earlierCopy()).isEmpty();
         store.closeForResumption();
         assertThat(before).isEmptyDirectory();
     }
@@ -164,7 +164,7 @@ class ResumeFileTest {
         TransferHeader small = header("small", 1, CHUNK_BYTES, 1);
         IncomingFile store = open(before, small);
         store.write(0, Unpooled.wrappedBuffer(new byte[1]));
-        store.claim(0, () -> new byte[64]);
+        store.recordChunk(0, () -> new byte[64]);
         store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
         assertThat(files(before)).extracting(Path::getFileName).containsExactly(Path.of("small"));
@@ -177,17 +177,17 @@ class ResumeFileTest {
     void aLaterTransferOfTheFileFindsTheChunksAndNoPages() throws IOException {
         TransferHeader later = header("file", HEADER.fileBytes(), CHUNK_BYTES, 2);
         IncomingFile store = open(directory, later);
-        assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
-        assertThat(store.earlier().orElseThrow().pages()).isEmpty();
-        store.claim(1, () -> page(0));
+        assertThat(store.earlierCopy().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
+        assertThat(store.earlierCopy().orElseThrow().pages()).isEmpty();
+        store.recordChunk(1, () -> page(0));
         store.closeForResumption();
 
         IncomingFile again = open(directory, later);
-        assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
-        assertThat(again.earlier().orElseThrow().pages()).as("its own").containsOnlyKeys(0);
+        assertThat(again.earlierCopy().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
+        assertThat(again.earlierCopy().orElseThrow().pages()).as("its own").containsOnlyKeys(0);
         again.closeForResumption();
         IncomingFile previous = open(directory, HEADER);
-        assertThat(previous.earlier().orElseThrow().pages())
+        assertThat(previous.earlierCopy().orElseThrow().pages())
                 .as("what is left of its")
                 .containsOnlyKeys(4);
         previous.close();
@@ -200,14 +200,14 @@ class ResumeFileTest {
         write(once, 7);
         once.closeForResumption();
         IncomingFile twice = open(directory, header("file", HEADER.fileBytes(), 2 * CHUNK_BYTES, 2));
-        assertThat(twice.earlier().orElseThrow().claimed().stream())
+        assertThat(twice.earlierCopy().orElseThrow().claimed().stream())
                 .as("0 with 1, and 300, which is the last; 7 lacks 6")
                 .containsExactly(0, 150);
-        assertThat(twice.earlier().orElseThrow().pages()).isEmpty();
+        assertThat(twice.earlierCopy().orElseThrow().pages()).isEmpty();
         twice.closeForResumption();
 
         IncomingFile again = open(directory, HEADER);
-        assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
+        assertThat(again.earlierCopy().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         again.close();
         assertThat(names()).hasSize(2);
     }
@@ -226,7 +226,7 @@ class ResumeFileTest {
                 TransferKind.File.UNORDERED);
         for (TransferHeader other : List.of(otherSource, header("file", HEADER.fileBytes() + 1, CHUNK_BYTES, 1))) {
             IncomingFile store = open(directory, other);
-            assertThat(store.earlier()).as(other.partialCopyKey()).isEmpty();
+            assertThat(store.earlierCopy()).as(other.partialCopyKey()).isEmpty();
             store.discard();
         }
         assertThat(part()).hasSize(HEADER.fileBytes());
@@ -258,8 +258,8 @@ class ResumeFileTest {
     void aTornPageIsLeftOutAndItsChunksStayClaimed() throws IOException {
         flip(state(), IDENTITY_BYTES + 301 + 17);
         IncomingFile store = open(directory, HEADER);
-        assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
-        assertThat(store.earlier().orElseThrow().pages()).containsOnlyKeys(4);
+        assertThat(store.earlierCopy().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
+        assertThat(store.earlierCopy().orElseThrow().pages()).containsOnlyKeys(4);
         store.close();
     }
 
@@ -301,7 +301,7 @@ class ResumeFileTest {
         Files.delete(state());
         Files.createDirectories(state().resolve("full"));
         IncomingFile store = open(directory, HEADER);
-        assertThat(store.earlier()).isEmpty();
+        assertThat(store.earlierCopy()).isEmpty();
         write(store, 0);
         store.closeForResumption();
         assertThat(part()).doesNotExist();
@@ -328,7 +328,7 @@ class ResumeFileTest {
         IncomingFile first = open(directory, HEADER);
         byte[] state = Files.readAllBytes(state());
         IncomingFile second = open(directory, HEADER);
-        assertThat(second.earlier()).isEmpty();
+        assertThat(second.earlierCopy()).isEmpty();
         write(second, 7);
         assertThat(state()).hasBinaryContent(state);
         assertThat(part()).hasSize(HEADER.fileBytes());
@@ -336,7 +336,7 @@ class ResumeFileTest {
         first.discard();
         second.closeForResumption();
         IncomingFile next = open(directory, HEADER);
-        assertThat(next.earlier().orElseThrow().claimed().stream())
+        assertThat(next.earlierCopy().orElseThrow().claimed().stream())
                 .as("what is there, before a new one")
                 .containsExactly(7);
         next.discard();
@@ -398,7 +398,7 @@ class ResumeFileTest {
         }
         claims.close();
         IncomingFile store = open(directory, huge);
-        assertThat(store.earlier().orElseThrow().claimed().cardinality()).isEqualTo((int) (chunks / 2));
+        assertThat(store.earlierCopy().orElseThrow().claimed().cardinality()).isEqualTo((int) (chunks / 2));
         store.discard();
     }
 
@@ -431,13 +431,13 @@ class ResumeFileTest {
         assertThat(state).hasSize(IDENTITY_BYTES);
         for (int index : new int[] {0, 1, 3}) {
             store.write((long) index * CHUNK_BYTES, chunk(index));
-            store.claim(index, () -> streamPage(index));
+            store.recordChunk(index, () -> streamPage(index));
         }
         assertThat(state).hasSize(IDENTITY_BYTES + 4 * 65);
         store.closeForResumption();
 
         IncomingFile again = open(before, stream);
-        PartialCopy earlier = again.earlier().orElseThrow();
+        PartialCopy earlier = again.earlierCopy().orElseThrow();
         assertThat(earlier.claimed().stream()).containsExactly(0, 1, 3);
         assertThat(earlier.pages()).containsOnlyKeys(0, 1, 3);
         assertThat(earlier.pages().get(3)).isEqualTo(streamPage(3));
@@ -456,13 +456,13 @@ class ResumeFileTest {
 
     private void assertBeginsAnew(TransferHeader header) throws IOException {
         IncomingFile store = open(directory, header);
-        assertThat(store.earlier()).isEmpty();
+        assertThat(store.earlierCopy()).isEmpty();
         assertThat(part()).isEmptyFile();
         store.write(2L * header.chunkBytes(), Unpooled.wrappedBuffer(new byte[header.chunkBytes()]));
-        store.claim(2, () -> new byte[header.pageBytes(0)]);
+        store.recordChunk(2, () -> new byte[header.pageBytes(0)]);
         store.closeForResumption();
         IncomingFile again = open(directory, header);
-        assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(2);
+        assertThat(again.earlierCopy().orElseThrow().claimed().stream()).containsExactly(2);
         again.close();
     }
 
@@ -473,7 +473,7 @@ class ResumeFileTest {
 
     private static void write(IncomingFile store, int index) throws StoreException {
         store.write((long) index * CHUNK_BYTES, chunk(index));
-        store.claim(index, () -> page(index / TransferHeader.CHUNKS_PER_PAGE_MAX));
+        store.recordChunk(index, () -> page(index / TransferHeader.CHUNKS_PER_PAGE_MAX));
     }
 
     private static ByteBuf chunk(int index) {

@@ -31,7 +31,7 @@ class SupplyResumeTest {
         Files.write(name.part(), new byte[1]);
         ResumeAttempt attempt = ResumeAttempt.of(name.state(), header, FileOpener.SYSTEM, name.wasThere() ? 1 : -1);
         attempt.close();
-        return attempt.earlier().isPresent();
+        return attempt.partialCopy().isPresent();
     }
 
     @Test

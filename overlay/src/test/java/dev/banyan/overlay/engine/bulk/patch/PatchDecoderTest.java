@@ -74,7 +74,7 @@ class PatchDecoderTest {
         byte[] storedBlock = concat(new byte[] {0, 95, 0, ~95, -1}, new byte[95]);
         ByteArrayOutputStream hostile = new ByteArrayOutputStream();
         try (ColumnWriter columns = new ColumnWriter(hostile, Long.MAX_VALUE)) {
-            columns.header(100, 10);
+            columns.writeHeader(100, 10);
             columns.writeNumber(PatchFormat.PIECES, PatchFormat.RAW);
             columns.writeNumber(PatchFormat.PIECES, 10);
             columns.writeNumber(PatchFormat.INSERTS, 0);

@@ -72,7 +72,7 @@ class DetoursTest {
     }
 
     private SortedMap<NodeId, RosterMember> participants(StripePlanner planner, NodeId... members) {
-        planner.reachability(new PairReachability(roster, failures, isolated));
+        planner.setReachability(new PairReachability(roster, failures, isolated));
         SortedMap<NodeId, RosterMember> participants = new TreeMap<>(roster);
         participants.keySet().retainAll(List.of(members));
         return participants;

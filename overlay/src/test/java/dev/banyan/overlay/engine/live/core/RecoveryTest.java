@@ -49,7 +49,7 @@ class RecoveryTest extends OneNode {
     @ValueSource(ints = {1, 10, 60})
     void whatWasPublishedDuringAPauseIsFetchedWithoutANotice(int seconds) {
         subscribed();
-        core.paused(now, seconds * SECOND);
+        core.setPausedNanos(now, seconds * SECOND);
 
         List<LiveEffect> effects = says(LINK, retained(seconds * SECOND / 2));
 
@@ -72,7 +72,7 @@ class RecoveryTest extends OneNode {
     @Test
     void aPauseBeyondHalfOfTheRetentionInterrupts() {
         subscribed();
-        core.paused(now, 100 * SECOND);
+        core.setPausedNanos(now, 100 * SECOND);
 
         assertThat(only(LiveEffect.SubscriptionInterrupted.class, core.tick(++now)))
                 .hasSize(1);
@@ -81,7 +81,7 @@ class RecoveryTest extends OneNode {
     @Test
     void aNewRootIsToldOfAPauseAlthoughBufferedFramesFollowedIt() {
         subscribed();
-        core.paused(now, 30 * SECOND);
+        core.setPausedNanos(now, 30 * SECOND);
         says(LINK, coverage(PEER));
         core.linkClosed(++now, LINK, true);
         core.linkOpened(++now, OTHER_LINK, OTHER, LinkRole.PARENT);

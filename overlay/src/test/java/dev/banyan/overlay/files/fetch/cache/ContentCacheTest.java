@@ -60,7 +60,7 @@ class ContentCacheTest {
         });
         assertThat(reserve("new", 0, path -> false)).isEmpty();
         for (int i = 1; i <= 3; i++) {
-            store.label("key " + i, "file");
+            store.writeLabel("key " + i, "file");
             Path file = Files.write(store.path("key " + i), new byte[30]);
             Files.getFileAttributeView(file, BasicFileAttributeView.class).setTimes(null, FileTime.fromMillis(i), null);
         }
@@ -80,17 +80,18 @@ class ContentCacheTest {
                 });
         cache.put("key 1", new byte[30]);
         Path entry = cache.path("key 1");
-        Object label = Files.getAttribute(CacheLabels.of(entry), "fileKey");
+        Object label = Files.getAttribute(CacheLabels.labelFileOf(entry), "fileKey");
         CachedFile content = cache.open("key 1", () -> {});
 
         cache.storeDigests("new", content.verifiedFile());
         assertThat(synced).isEmpty();
-        cache.label("key 1", "file");
+        cache.writeLabel("key 1", "file");
         cache.storeDigests("key 1", content.verifiedFile());
         content.close();
 
         assertThat(synced).contains(Path.of(DigestFile.of(entry) + AtomicFile.TEMPORARY_SUFFIX));
-        assertThat(Files.getAttribute(CacheLabels.of(entry), "fileKey")).isEqualTo(label);
+        assertThat(Files.getAttribute(CacheLabels.labelFileOf(entry), "fileKey"))
+                .isEqualTo(label);
         assertThat(cache.items())
                 .filteredOn(item -> item.path().equals(entry))
                 .singleElement()

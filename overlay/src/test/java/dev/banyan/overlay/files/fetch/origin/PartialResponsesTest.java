@@ -60,7 +60,7 @@ class PartialResponsesTest {
 
     private void assertServesAllParts(OriginContent offered) throws IOException {
         OriginContent segment = origin.checkSegments(offered)
-                .part(new OriginContent.Segment(OFFSET, 20_000, Optional.empty(), Duration.ZERO));
+                .withSegment(new OriginContent.Segment(OFFSET, 20_000, Optional.empty(), Duration.ZERO));
 
         assertThat(segment.cacheKey()).isPresent();
         assertReads(origin.open(segment, 5), OFFSET + 5, OFFSET + 20_000);

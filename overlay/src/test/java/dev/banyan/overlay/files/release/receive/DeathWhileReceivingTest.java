@@ -101,7 +101,7 @@ class DeathWhileReceivingTest {
         try {
             for (int index : passage.chunks(seed)) {
                 passage.bring(index, store);
-                store.claim(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
+                store.recordChunk(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
             }
             store.finish(passage.header.metadata(), CommitListener.NONE);
             return true;
@@ -164,7 +164,7 @@ class DeathWhileReceivingTest {
         IncomingFile store = passage.open(in, opener);
         for (int index : passage.chunks(1)) {
             passage.bring(index, store);
-            store.claim(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
+            store.recordChunk(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
         }
         opener.count();
         assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.NONE))
@@ -172,7 +172,7 @@ class DeathWhileReceivingTest {
         store.close();
 
         IncomingFile next = passage.open(in, FileOpener.SYSTEM);
-        assertThat(next.earlier().orElseThrow().claimed().cardinality()).isEqualTo(passage.header.chunkCount());
+        assertThat(next.earlierCopy().orElseThrow().claimed().cardinality()).isEqualTo(passage.header.chunkCount());
         for (int index : passage.chunks(1)) {
             ByteBuf chunk = Unpooled.buffer(Passage.CHUNK_BYTES);
             next.read(passage.header.chunkOffset(index), passage.header.chunkLength(index), chunk);

@@ -65,7 +65,7 @@ class MemberSearchTest {
     @Test
     void aListingOfOnlyThisNodeKeepsTheAnswers() {
         search.answerReceived(List.of(node(2)));
-        search.listed(List.of(node(3)));
+        search.listingReceived(List.of(node(3)));
 
         assertThat(search.members()).containsExactlyInAnyOrder(node(2), node(3));
         assertThat(search.isFinished()).isFalse();
@@ -73,8 +73,8 @@ class MemberSearchTest {
 
     @Test
     void aLateAnswerDoesNotRestoreAMemberThatLeftTheListing() {
-        search.listed(List.of(node(1), node(3)));
-        search.listed(List.of(node(3)));
+        search.listingReceived(List.of(node(1), node(3)));
+        search.listingReceived(List.of(node(3)));
         search.answerReceived(List.of(node(1)));
 
         assertThat(search.members()).containsExactly(node(3));
@@ -83,11 +83,11 @@ class MemberSearchTest {
 
     @Test
     void limitsTheNumberOfIntroducedMembers() {
-        search.answerReceived(IntStream.range(1, 2 * MemberSearch.INTRODUCED_MAX)
+        search.answerReceived(IntStream.range(1, 2 * MemberSearch.NAMED_IN_ANSWERS_MAX)
                 .mapToObj(MemberSearchTest::node)
                 .toList());
 
-        assertThat(search.members()).hasSize(MemberSearch.INTRODUCED_MAX + 1);
+        assertThat(search.members()).hasSize(MemberSearch.NAMED_IN_ANSWERS_MAX + 1);
     }
 
     @Test

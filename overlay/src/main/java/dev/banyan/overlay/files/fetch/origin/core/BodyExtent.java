@@ -20,9 +20,9 @@ public record BodyExtent(long start, long end) {
             return Optional.empty();
         }
         long start = response.firstByteOffset().getAsLong();
-        long labelledBytes = response.lastByteOffset().orElseThrow() + 1 - start;
-        long bytes = length.orElse(labelledBytes);
-        return bytes > 0 && bytes <= labelledBytes
+        long contentRangeBytes = response.lastByteOffset().orElseThrow() + 1 - start;
+        long bytes = length.orElse(contentRangeBytes);
+        return bytes > 0 && bytes <= contentRangeBytes
                 ? Optional.of(new BodyExtent(start, start + bytes))
                 : Optional.empty();
     }

@@ -25,7 +25,7 @@ public final class CacheKeys {
      */
     public static final String PUSHED_PREFIX = "pushed ";
 
-    private static final Pattern SEGMENT = Pattern.compile(" segment \\d+\\+\\d+$");
+    private static final Pattern SEGMENT_SUFFIX = Pattern.compile(" segment \\d+\\+\\d+$");
 
     private CacheKeys() {}
 
@@ -34,12 +34,12 @@ public final class CacheKeys {
         return key.startsWith(PUSHED_PREFIX) ? key.substring(key.lastIndexOf(' ') + 1) : key;
     }
 
-    public static String ofSegment(String whole, long offset, int bytes) {
-        return whole + " segment " + offset + "+" + bytes;
+    public static String ofSegment(String contentKey, long offset, int bytes) {
+        return contentKey + " segment " + offset + "+" + bytes;
     }
 
     public static boolean isSegment(String key) {
-        return SEGMENT.matcher(key).find();
+        return SEGMENT_SUFFIX.matcher(key).find();
     }
 
     static String of(Representation.ByValidator identity, long length) {

@@ -27,9 +27,10 @@ public final class Credentials {
     private static final Pattern JWT_EXPIRY = Pattern.compile("\"exp\"\\s*:\\s*(\\d{10})\\b");
     private static final Pattern EPOCH_EXPIRY = Pattern.compile("(?i)\\bexp(?:ires)?=(\\d{10})\\b");
     private static final Pattern AZURE_EXPIRY = Pattern.compile("\\bse=([^&]+)");
-    private static final Pattern V4_START = Pattern.compile("(?i)\\bx-[a-z]+-date=(\\w+)");
-    private static final Pattern V4_SECONDS = Pattern.compile("(?i)\\bx-[a-z]+-expires=(\\d{1,9})\\b");
-    private static final DateTimeFormatter V4_TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX", Locale.ROOT);
+    private static final Pattern SIGV4_DATE = Pattern.compile("(?i)\\bx-[a-z]+-date=(\\w+)");
+    private static final Pattern SIGV4_LIFETIME_SECONDS = Pattern.compile("(?i)\\bx-[a-z]+-expires=(\\d{1,9})\\b");
+    private static final DateTimeFormatter SIGV4_DATE_FORMAT =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX", Locale.ROOT);
 
     private Credentials() {}
 
@@ -43,15 +44,17 @@ public final class Credentials {
     /** Returns the earliest expiry that a signed URL or a JSON Web Token in the request states. */
     public static Optional<Instant> expiry(OriginRequest request) {
         String query = PercentEncoding.decode(request.url().query().orElse(""), false);
-        String all = query + " " + String.join(" ", request.headers().values());
+        String queryAndHeaders =
+                query + " " + String.join(" ", request.headers().values());
         Optional<Instant> azure =
                 find(AZURE_EXPIRY, query, OffsetDateTime::parse).map(OffsetDateTime::toInstant);
-        Optional<Instant> v4 = find(V4_START, query, text -> V4_TIME.parse(text, Instant::from))
-                .flatMap(start -> find(V4_SECONDS, query, Long::valueOf).map(start::plusSeconds));
-        Optional<Instant> jwt = find(JWT_CLAIMS, all, Base64.getUrlDecoder()::decode)
+        Optional<Instant> sigV4 = find(SIGV4_DATE, query, text -> SIGV4_DATE_FORMAT.parse(text, Instant::from))
+                .flatMap(start ->
+                        find(SIGV4_LIFETIME_SECONDS, query, Long::valueOf).map(start::plusSeconds));
+        Optional<Instant> jwt = find(JWT_CLAIMS, queryAndHeaders, Base64.getUrlDecoder()::decode)
                 .flatMap(claims ->
                         find(JWT_EXPIRY, new String(claims, StandardCharsets.UTF_8), Credentials::parseEpochSeconds));
-        return Stream.of(find(EPOCH_EXPIRY, query, Credentials::parseEpochSeconds), azure, v4, jwt)
+        return Stream.of(find(EPOCH_EXPIRY, query, Credentials::parseEpochSeconds), azure, sigV4, jwt)
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
     }

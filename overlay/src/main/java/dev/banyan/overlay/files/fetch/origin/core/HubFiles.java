@@ -32,13 +32,14 @@ public final class HubFiles {
 
     /** Returns whether the requested server responded as a hub. A hub checks access for HEAD as it does for GET. */
     public static boolean isHubResponse(OriginRequest request, List<ResponseHead> responses) {
-        return responses.stream().anyMatch(response -> commit(request, response).isPresent());
+        return responses.stream()
+                .anyMatch(response -> reportedCommit(request, response).isPresent());
     }
 
     /** For a file in large file storage, returns the request with the commit and SHA-256 that the hub reported. */
     public static Optional<OriginRequest> requestWithLinkedDigest(OriginRequest request, List<ResponseHead> responses) {
         return responses.stream()
-                .flatMap(response -> commit(request, response)
+                .flatMap(response -> reportedCommit(request, response)
                         .flatMap(commit -> hexHeader(response, "X-Linked-Etag", SHA_256)
                                 .map(hex -> new OriginRequest(
                                         withRevision(request.url(), commit),
@@ -51,7 +52,7 @@ public final class HubFiles {
 
     /** Returns the cache validator of a file stored in Git: its blob's ID, which is independent of the revision. */
     static Optional<Validator> gitBlobValidator(OriginRequest request, ResponseHead response) {
-        return commit(request, response)
+        return reportedCommit(request, response)
                 .filter(_ -> mayBeStored(response))
                 .flatMap(_ -> hexHeader(response, "ETag", GIT_OBJECT_ID))
                 .map(hex -> new Validator(Optional.of('"' + hex + '"'), Optional.empty()));
@@ -69,7 +70,7 @@ public final class HubFiles {
                 || !response.headerElements("Cache-Control").contains("no-store");
     }
 
-    private static Optional<String> commit(OriginRequest request, ResponseHead response) {
+    private static Optional<String> reportedCommit(OriginRequest request, ResponseHead response) {
         return hexHeader(response, "X-Repo-Commit", GIT_OBJECT_ID)
                 .filter(_ -> isHubFileUrl(request.url()) && request.url().sharesCredentialsWith(response.url()));
     }

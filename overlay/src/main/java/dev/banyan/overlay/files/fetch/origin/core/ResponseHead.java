@@ -83,8 +83,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     public static Optional<Instant> parseDate(String text) {
         try {
             // Drop the day of the week, which is redundant and which some servers get wrong.
-            String date =
-                    inCurrentDateFormat(text.substring(text.indexOf(',') + 1).strip());
+            String date = toRfc1123Date(text.substring(text.indexOf(',') + 1).strip());
             return Optional.of(OffsetDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
                     .toInstant());
         } catch (DateTimeParseException e) {
@@ -93,7 +92,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     }
 
     /** Converts the obsolete RFC 850 and asctime formats (RFC 9110, 5.6.7); other text is unchanged. */
-    private static String inCurrentDateFormat(String text) {
+    private static String toRfc1123Date(String text) {
         return RFC_850_DATE
                 .matcher(ASCTIME_DATE.matcher(text).replaceFirst("$2 $1 $4 $3 GMT"))
                 .replaceFirst(
@@ -155,8 +154,8 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
                         .map(wait -> wait.isNegative() ? Duration.ZERO : wait));
     }
 
-    public ResponseHead withStatus(int other) {
-        return new ResponseHead(url, other, headers, sent);
+    public ResponseHead withStatus(int newStatus) {
+        return new ResponseHead(url, newStatus, headers, sent);
     }
 
     /** Interprets this as the response to a range request: a 200 with {@code Content-Range}, which some servers send, becomes a 206. */

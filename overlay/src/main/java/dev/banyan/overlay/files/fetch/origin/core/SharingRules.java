@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * @param signatures query parameters that do not select content
  */
 public record SharingRules(SignatureParameters signatures) {
-    private static final String QUERY_HASH = "?#";
+    private static final String QUERY_HASH_PREFIX = "?#";
     private static final int QUERY_HASH_CHARS = 32;
     private static final Pattern PASSWORD_PARAMETER = Pattern.compile("(?i)(^|&)(pass(word|wd)?|pwd)=");
 
@@ -45,32 +45,35 @@ public record SharingRules(SignatureParameters signatures) {
 
     private Representation describeByHttpRules(OriginRequest request, ResponseHead response) {
         OptionalLong length = request.isConditional() ? response.contentLength() : response.totalLength();
-        Optional<String> unknownLength =
-                length.isPresent() ? Optional.empty() : Optional.of(unknownLength(request, response));
+        Optional<String> unknownLengthRestriction =
+                length.isPresent() ? Optional.empty() : Optional.of(unknownLengthRestriction(request, response));
         if (request.isConditional()) {
             return unidentified(length, "the request has a Range header or a precondition");
         }
         if (request.digest().isPresent()) {
             // Ignore Cache-Control: the digest fixes the bytes, so they cannot be specific to another user.
-            Optional<String> encoded = encodings(response).isEmpty()
+            Optional<String> encodingRestriction = encodings(response).isEmpty()
                     ? Optional.empty()
                     : Optional.of("the origin sends it with a Content-Encoding, to which the digest may not refer");
             return new Representation(
-                    length, request.digest().map(Representation.ByDigest::new), encoded.or(() -> unknownLength));
+                    length,
+                    request.digest().map(Representation.ByDigest::new),
+                    encodingRestriction.or(() -> unknownLengthRestriction));
         }
         if (response.headerElements("Vary").contains("*")) {
             return unidentified(length, "the origin marks it 'Vary: *'");
         }
-        Optional<String> forbidden = forbiddingDirective(response);
+        Optional<String> cacheControlRestriction = forbiddingDirective(response);
         Optional<Validator> validator = Validator.of(response);
         if (validator.isEmpty()) {
             return unidentified(
                     length,
-                    unknownLength
-                            .or(() -> forbidden)
+                    unknownLengthRestriction
+                            .or(() -> cacheControlRestriction)
                             .orElse("the origin sends neither a strong ETag nor a reliable Last-Modified date"));
         }
-        TreeMap<String, String> selectors = variantSelectors(request, response, validator.get(), forbidden.isPresent());
+        TreeMap<String, String> selectors =
+                variantSelectors(request, response, validator.get(), cacheControlRestriction.isPresent());
         // Members could guess a password from its hash in the key.
         boolean hasPassword = selectors.getOrDefault("authorization", "").regionMatches(true, 0, "Basic ", 0, 6)
                 || request.url()
@@ -81,9 +84,9 @@ public record SharingRules(SignatureParameters signatures) {
                 length,
                 Optional.of(new Representation.ByValidator(
                         address(request.url()), validator.get(), variantHash(request, selectors))),
-                forbidden
+                cacheControlRestriction
                         .or(() -> Optional.of("it depends on a password").filter(_ -> hasPassword))
-                        .or(() -> unknownLength),
+                        .or(() -> unknownLengthRestriction),
                 formerKey(request, response, validator.get(), selectors));
     }
 
@@ -100,7 +103,7 @@ public record SharingRules(SignatureParameters signatures) {
     }
 
     /** Describes the restriction. Without a length, only a digest or chunked encoding reveals a truncated body. */
-    private static String unknownLength(OriginRequest request, ResponseHead response) {
+    private static String unknownLengthRestriction(OriginRequest request, ResponseHead response) {
         boolean hasEnd = request.digest().isPresent()
                 || response.headerElements("Transfer-Encoding").contains("chunked");
         return Representation.UNKNOWN_LENGTH + (hasEnd ? "" : " or mark its end");
@@ -150,7 +153,7 @@ public record SharingRules(SignatureParameters signatures) {
         TreeMap<String, String> selectors = new TreeMap<>();
         // A validator holds for one resource only, and a redirect leads to another.
         if (!address(response.url()).equals(address(request.url()))) {
-            selectors.put(":target", target(request, response, validator));
+            selectors.put(":target", redirectSelector(request, response, validator));
         }
         List<String> encodings = encodings(response);
         if (!encodings.isEmpty()) {
@@ -178,7 +181,7 @@ public record SharingRules(SignatureParameters signatures) {
      * The part of a redirect's target that selects the bytes. The host is omitted for public mirrors, so that those with the same
      * path and date share a key. It is kept for a request with credentials, because the host could then identify a tenant.
      */
-    private String target(OriginRequest request, ResponseHead response, Validator validator) {
+    private String redirectSelector(OriginRequest request, ResponseHead response, Validator validator) {
         HttpUrl target = response.url();
         if (validator.isContentHash()) {
             return target.path();
@@ -199,7 +202,7 @@ public record SharingRules(SignatureParameters signatures) {
         return url
                 + (query.isEmpty()
                         ? ""
-                        : QUERY_HASH + Sha256.hex(url + "?" + query).substring(0, QUERY_HASH_CHARS));
+                        : QUERY_HASH_PREFIX + Sha256.hex(url + "?" + query).substring(0, QUERY_HASH_CHARS));
     }
 
     /** Whether the URL carries a signature, which origins refuse to accept together with other credentials. */
@@ -212,7 +215,7 @@ public record SharingRules(SignatureParameters signatures) {
     /** The current key of content that an earlier Banyan version cached under a key with the query in clear text. Other keys are unchanged. */
     public String upgradeKey(String key) {
         String[] parts = key.split(" ", 2);
-        if (!key.startsWith("http") || parts.length < 2 || parts[0].contains(QUERY_HASH)) {
+        if (!key.startsWith("http") || parts.length < 2 || parts[0].contains(QUERY_HASH_PREFIX)) {
             return key;
         }
         try {
@@ -227,7 +230,7 @@ public record SharingRules(SignatureParameters signatures) {
     /** Hides the query of a key that cannot be upgraded. No request will match the result. */
     private static String withQueryHidden(String key) {
         int query = key.indexOf('?');
-        return query < 0 ? key : key.substring(0, query) + QUERY_HASH + " " + Sha256.hex(key);
+        return query < 0 ? key : key.substring(0, query) + QUERY_HASH_PREFIX + " " + Sha256.hex(key);
     }
 
     /**

@@ -35,10 +35,10 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
 
     /** Whether Last-Modified is real and precedes Date. A file can change twice in a second (RFC 9110, 8.8.2.2). */
     static boolean hasStrongDate(ResponseHead response) {
-        Optional<Instant> now = response.date("Date");
+        Optional<Instant> responseDate = response.date("Date");
         return response.date("Last-Modified")
                 .filter(date -> !date.isBefore(FIRST_REAL_DATE) && !BAZEL_DATES.contains(date))
-                .filter(date -> now.isPresent() && now.get().isAfter(date))
+                .filter(date -> responseDate.isPresent() && responseDate.get().isAfter(date))
                 .isPresent();
     }
 
