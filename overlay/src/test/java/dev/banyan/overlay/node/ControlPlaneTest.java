@@ -70,6 +70,7 @@ class ControlPlaneTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // actor systems with the same name are equal
     void aDownedNodeComesBackWhileItsTransferGoesOn() throws Exception {
         try (Nodes nodes =
                 new Nodes(directory).startAll(NAMES, s -> noticingSoon(s).with("banyan.tree.fan-out", 1))) {
@@ -93,8 +94,7 @@ class ControlPlaneTest {
                     .manager()
                     .tell(new Down(AddressFromURIString.parse("pekko://banyan@" + downed.controlAddress())));
 
-            await("another ActorSystem at " + downed)
-                    .until(() -> !downed.system().equals(former));
+            await("another ActorSystem at " + downed).until(() -> downed.system() != former);
             assertThat(followed.get(SOON.toSeconds(), TimeUnit.SECONDS))
                     .as("what somebody starts in meanwhile")
                     .isSameAs(downed.system());
