@@ -34,8 +34,8 @@ public final class AckRequirement {
 
     /**
      * Returns {@link #defaults} plus the requirement that at least this many subscribing members have received the message. Other
-     * members may lack the message, unless the options have {@link Ack#ALL}. If it has named recipients, only they
-     * count.
+     * members may lack the message, unless the options have {@link Ack#ALL}. If the message has named recipients, only
+     * they count.
      */
     public static AckRequirement members(int count) {
         return new AckRequirement(count, 0, true);

@@ -49,14 +49,15 @@ public interface BlockingPublisher<T> extends AutoCloseable {
     /**
      * Blocks until at least {@code count} members subscribe to the topic, including this node if it does.
      *
-     * @throws OverlayException on timeout, with the current number of subscribers
+     * @throws OverlayException on timeout; the message states the current number of subscribers
      */
     void waitForSubscribers(int count, Duration timeout);
 
     /**
      * Closes this publisher, and blocks until all its messages are acknowledged according to {@link PublisherOptions#ack}. A second call has the same outcome.
      *
-     * @throws OverlayException if they are not acknowledged in time, or the publisher has failed; they may then still be delivered
+     * @throws OverlayException if the messages are not acknowledged in time, or the publisher has failed; the messages
+     *     might still be delivered
      */
     @Override
     void close();

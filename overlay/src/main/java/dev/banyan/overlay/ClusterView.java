@@ -9,10 +9,10 @@ import java.util.Optional;
  * @param state this node's membership state
  * @param detail a description of what the node is waiting for; empty if it is a member
  * @param seeds the configured seed nodes, each as {@code host:port}
- * @param members the known nodes, including this one, sorted by name
+ * @param members the known nodes, including this one, sorted by name; an edge node lists only itself
  * @param obstacle why no seed can admit this node, if that is certain; the node cannot join until the cause is fixed
- * @param otherGroups the sorted names of groups that other nodes have joined. Filled only on the root of a group, and
- *     from a sample of the nodes
+ * @param otherGroups the sorted names of the groups that a sample of the other nodes have joined, which may include
+ *     this node's own groups; a node takes that sample only while it is the root of a group
  */
 public record ClusterView(
         State state,

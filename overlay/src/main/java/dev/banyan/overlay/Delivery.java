@@ -22,8 +22,9 @@ public sealed interface Delivery<T> {
     }
 
     /**
-     * Returns whether this is a {@linkplain #marksInterruption notice of interruption} that guarantees that no message
-     * acknowledged as stored was missed. Only durable subscriptions get it, after a period without a storing node.
+     * Returns whether this is a {@linkplain #marksInterruption notice of interruption} that guarantees that the
+     * subscription has missed no message that was acknowledged as stored. Only durable subscriptions get such a notice,
+     * after a period without a storing node.
      */
     default boolean sparesStoredMessages() {
         return this instanceof Gap<T> gap && marksInterruption() && gap.from() == 0;
@@ -37,7 +38,7 @@ public sealed interface Delivery<T> {
     /**
      * A published message.
      *
-     * @param number its sequence number within its publisher, starting at 1
+     * @param number its sequence number among its publisher's messages, starting at 1
      * @param publishedAt the publication time by the publisher's clock, with microsecond precision
      */
     record Message<T>(T value, PublisherId publisher, long number, Instant publishedAt, Headers headers)

@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 
 /**
  * Options for a deployment. Immutable. Each {@link Option} that has not been set is inherited from the last deployment. However,
- * {@link #maxFailures} is never inherited, and {@link #minReachable} only if it is above its default. The defaults apply to a first
- * deployment: all members are targets and activate together.
+ * {@link #maxFailures} is never inherited, and {@link #minReachable} is inherited only if it is above its default. The
+ * defaults apply to a first deployment: all members are targets and activate together.
  *
  * <p>The {@code with} methods throw {@link IllegalArgumentException} for a value outside its range. Durations may be 0 to 24 hours.
  */
 public final class DeployOptions {
-    /** The maximum size of the commands of all hooks together, in bytes of UTF-8. */
+    /** The maximum size of the commands of all hooks together, in bytes of UTF-8, plus one byte per word. */
     public static final int HOOK_BYTES_MAX = 2000;
 
     /** The maximum number of images of a version. */
@@ -36,7 +36,7 @@ public final class DeployOptions {
     private static final int SELECTOR_CHARS_MAX = 1000;
     private static final Duration DURATION_MAX = Duration.ofHours(24);
 
-    /** The options that a deployment inherits unless they are set. */
+    /** The options that a deployment inherits unless they are set; see {@link DeployOptions} for the exceptions. */
     public enum Option {
         /** {@link DeployOptions#selector} */
         SELECTOR,
@@ -320,7 +320,10 @@ public final class DeployOptions {
         return with(Option.BAKE, requireInRange("the bake time", time));
     }
 
-    /** Returns a copy with this {@link #message}. The text is reduced to one line of 200 characters, so a commit message can be passed as it is. */
+    /**
+     * Returns a copy with this {@link #message}. The text is reduced to one line of at most 200 characters, so a commit
+     * message can be passed as it is.
+     */
     public DeployOptions withMessage(String text) {
         DeployOptions copy = new DeployOptions(this);
         copy.message = toHistoryLine(text);
@@ -341,7 +344,10 @@ public final class DeployOptions {
         return copy;
     }
 
-    /** Returns the version's hooks; if absent (the default), it inherits those of the running or promoted version. */
+    /**
+     * Returns the version's hooks. If absent (the default), the hooks of the running version are inherited. A version
+     * that is promoted from another environment keeps its own instead.
+     */
     public Optional<Map<DeployHook, List<String>>> hooks() {
         return hooks;
     }
@@ -374,7 +380,7 @@ public final class DeployOptions {
         return copy;
     }
 
-    /** Returns the required images; if absent (the default), those of the running or promoted version are inherited. */
+    /** Returns the required images. If absent (the default), they are inherited in the same way as {@link #hooks}. */
     public Optional<List<String>> images() {
         return images;
     }

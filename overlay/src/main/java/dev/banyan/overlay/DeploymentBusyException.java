@@ -2,7 +2,7 @@ package dev.banyan.overlay;
 
 /**
  * A {@link Requester}'s deployment must wait for a rollout or an earlier request. Nothing has changed. The request keeps its place in the queue if it is
- * repeated with the same key at least every 30 s.
+ * repeated with the same {@link Requester#requestKey} at least every 30 s.
  */
 public final class DeploymentBusyException extends OverlayException {
     private static final long serialVersionUID = 1;

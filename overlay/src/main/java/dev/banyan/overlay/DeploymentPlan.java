@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param version the ID that the version would have
  * @param contentBytes the size of all its files
- * @param waves the members of each wave, if none fails
+ * @param waves the members of each wave, assuming that no member fails
  * @param lacking the targets that would download the version; with a delta, they may download less than {@code contentBytes}
  * @param offline known targets that do not respond, and would catch up later
  * @param refusing members that match the selector but do not accept deployments from this node
@@ -23,7 +23,7 @@ public record DeploymentPlan(
         List<String> offline,
         List<String> refusing,
         List<String> notes) {
-    /** Returns the note that lists the members that a new selector adds and drops; empty if it is unchanged. */
+    /** Returns the note on the members that a new selector adds and drops; empty if the selector is unchanged. */
     public Optional<String> selectorChange() {
         return notes.stream()
                 .filter(note -> note.startsWith("the selector of "))

@@ -16,7 +16,7 @@ public enum DeploymentState {
     ROLLING_BACK,
     /** The members that respond have returned to the earlier version. */
     ROLLED_BACK,
-    /** The rollout has failed and is not rolled back: rollback is disabled, or there is no earlier deployment. */
+    /** The rollout has failed and is not rolled back: automatic rollback is off, or no earlier deployment exists. */
     FAILED,
     /** Another generation has replaced this one before it finished, or took precedence when a network partition healed. */
     SUPERSEDED,

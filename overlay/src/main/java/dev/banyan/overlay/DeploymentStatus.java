@@ -15,8 +15,8 @@ import java.util.List;
  * @param unnamedOffline the number of offline targets that {@code members} omits, because their names are unknown in a very large group
  * @param failures the members that failed during the rollout, whatever their state is now
  * @param settled whether no member that responds is still downloading, verifying, activating or waiting for its turn
- * @param notes a warning if {@code members} omits failed members. The result of a command also has warnings about the content and the
- *     targets
+ * @param notes a warning if {@code members} omits unreachable members. The result of a command also has warnings about
+ *     the content and the targets
  * @param verification whether this is the result of {@link Deployments#verify} or {@link Deployments#repair}
  */
 public record DeploymentStatus(
@@ -81,7 +81,8 @@ public record DeploymentStatus(
     /**
      * The state of one member in the deployment.
      *
-     * @param version the ID of the version that it has activated, abbreviated to 12 digits; empty if there is none or it is offline
+     * @param version the ID of the version that the member has activated, abbreviated to 12 digits; empty if there is
+     *     none or the member is offline
      * @param detail the cause of a failure, drift, refusal or delay
      * @param output the last lines of its failed hook or health check
      */
@@ -137,8 +138,8 @@ public record DeploymentStatus(
     }
 
     /**
-     * Returns whether the command has had its effect: a deployment is stable, or a rollback is current on all targets that respond. The result of a
-     * {@link #verification} must also be {@link #intact}.
+     * Returns whether the command has had its effect: a deployment or removal has succeeded, or all targets that
+     * respond have completed a rollback. The result of a {@link #verification} must also be {@link #intact}.
      */
     public boolean succeeded() {
         if (verification && !intact()) {

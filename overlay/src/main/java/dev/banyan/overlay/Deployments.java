@@ -27,8 +27,8 @@ public interface Deployments {
      * rollout, and a member follows one of them. Without a view, a method applies to the deployment's only environment, and
      * {@link #deploy} is refused if the deployment has an environment other than {@code default}.
      *
-     * @param environment 1 to 63 letters, digits, '.', '_' or '-', in any case; a deployment that names no environment uses
-     *     {@code default}
+     * @param environment 1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit; case-insensitive. A
+     *     deployment that names no environment uses {@code default}
      * @throws IllegalArgumentException if the environment name is malformed
      */
     Deployments environment(String environment);
@@ -169,8 +169,8 @@ public interface Deployments {
     CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles);
 
     /**
-     * Asks the members that a status lists as {@code CURRENT} how many bytes they saved when they received the version. A member
-     * retains this figure for as long as {@link Group#transfers} lists the transfer.
+     * Asks the members that a status lists as {@code CURRENT} how many bytes of the version they did not have to
+     * download. A member retains this figure for as long as {@link Group#transfers} lists the transfer.
      */
     CompletionStage<Savings> savings(DeploymentStatus status);
 }

@@ -13,7 +13,8 @@ import java.util.List;
  * @param withOwners whether recipients apply the owners, groups, and setuid and setgid bits of the originals. Only
  *     recipients that run as root with {@code banyan.bulk.receive-owners} do so
  * @param keepVersions the number of previous versions that each recipient retains for {@link Group#rollback}; 0 to
- *     {@value #KEEP_VERSIONS_MAX}, or {@link #KEEP_VERSIONS_INHERITED}. A replaced version is always retained for 10 minutes
+ *     {@value #KEEP_VERSIONS_MAX}, or {@link #KEEP_VERSIONS_INHERITED}. A replaced version is retained for at least 10
+ *     minutes
  */
 public record DirectoryOptions(List<String> exclude, List<String> include, boolean withOwners, int keepVersions) {
     /** The maximum number of previous versions that a recipient retains. */
@@ -59,8 +60,8 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
 
     /**
      * Returns a copy that sends the matching files as executable. These patterns replace the current ones. The syntax is that of
-     * {@code .gitignore}, and a directory stands for all files below it. A send or deployment fails if a pattern matches no file. On
-     * Windows, files that start with {@code #!} and Linux programs need no pattern.
+     * {@code .gitignore}, and a directory stands for all files below it. A send or deployment fails if a pattern
+     * matches no file. When sending from Windows, Linux programs and files that start with {@code #!} need no pattern.
      */
     public DirectoryOptions withExecutable(List<String> patterns) {
         return withPatterns(reincluded(), patterns);

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  *     another host or to a member
  * @param digest the expected digest of the content: {@code sha256:} and 64 hexadecimal digits, normalized to lower
  *     case. With a digest, members that downloaded the same content from another URL can serve it
- * @param onlyFromGroup whether to fail instead of downloading if no member has the content. With a digest, the origin
- *     (the server in the URL) is not contacted at all
+ * @param onlyFromGroup whether to fail instead of downloading if no member has the content. If a digest is also given,
+ *     the origin (the server in the URL) is not contacted at all
  * @param limitBitsPerSecond the maximum rate at which each member sends this content to others; 0 for no limit, at most
  *     {@value SendOptions#LIMIT_MAX}
  */
@@ -65,7 +65,7 @@ public record FetchOptions(
         return new FetchOptions(headers, digest, onlyFromGroup, bitsPerSecond);
     }
 
-    /** Returns the options without the header values, which may be secrets. */
+    /** Describes the options, omitting the header values because they may be secrets. */
     @Override
     public String toString() {
         return "FetchOptions[headers=" + new TreeSet<>(headers.keySet()) + ", digest=" + digest + ", onlyFromGroup="

@@ -55,7 +55,7 @@ public interface FetchedContent {
 
     /**
      * Returns why the content bypasses the cache and the group, so that every read downloads it from the origin; empty if it does not.
-     * The origin may forbid sharing, its responses may lack a validator such as an ETag, or the cache may be full.
+     * This happens if the origin forbids sharing or sends no validator such as an ETag, or if the cache is full.
      */
     default Optional<String> bypassReason() {
         return Optional.empty();

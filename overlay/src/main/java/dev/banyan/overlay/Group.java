@@ -56,8 +56,8 @@ public interface Group {
     SortedMap<String, String> sites();
 
     /**
-     * Asks all members from whom they have received the content of a transfer. Works on any member, during and after the transfer. The stage
-     * completes when all have responded, or after 2 to 8 s, depending on the size of the group.
+     * Asks each member which peers have sent it the content of a transfer. Works on any member, during and after the
+     * transfer. The stage completes when all have responded, or after 2 to 8 s, depending on the size of the group.
      *
      * @param transferId as in {@link Transfer#id}; if no member knows the transfer, the result has no links
      * @throws OverlayException if the ID is malformed, or this node has left the group
@@ -76,8 +76,8 @@ public interface Group {
      * Returns the round-trip times from this node to the other members, by member name. Members whose time is unknown
      * are omitted. This queries all members for their network coordinates.
      *
-     * @return a stage that completes within 1 s, or fails with an {@link OverlayException} if this node has left the
-     *     group
+     * @return a stage that completes within about 1 s (1.5 s if this node is short of CPU time), or fails with an
+     *     {@link OverlayException} if this node has left the group
      */
     CompletionStage<SortedMap<String, RoundTrip>> roundTrips();
 
@@ -164,8 +164,8 @@ public interface Group {
 
     /**
      * Downloads an HTTP or HTTPS URL through the group's shared pull-through cache. One member downloads the content
-     * from the origin, and members that request it too receive it from each other while it arrives. It remains in
-     * {@code banyan.origin.directory} until it is evicted.
+     * from the origin, and members that request it too receive it from each other while it arrives. The content remains
+     * in {@code banyan.origin.directory} until it is evicted.
      *
      * <p>This node first checks with the origin which version is current and whether the request's headers authorize
      * access. The check is skipped only if the options have both a digest and {@link FetchOptions#onlyFromGroup}.
@@ -187,7 +187,7 @@ public interface Group {
     CompletionStage<Transfer> preload(URI uri, FetchOptions options, SendOptions to);
 
     /**
-     * Stores the transfers that are announced from now on in a directory, each under the name that its source gave it.
+     * Stores in a directory the transfers that are announced from now on, each under the name that its source gave it.
      * An existing file of that name is replaced when the new one is complete, unless its content is identical. A node
      * that has neither called this method nor set {@code banyan.bulk.receive-directory} only relays files.
      *
@@ -213,7 +213,8 @@ public interface Group {
     /**
      * Calls a listener for each file or directory that is received and verified after this method returns. The notes on {@link #received} about slow consumers and repetitions apply.
      *
-     * <p>The listener is called for one file at a time, on a thread where it may block. If it throws, the exception is logged and the subscription ends. It also ends when this node leaves the group.
+     * <p>The listener is called for one file at a time, on a thread where it may block. If it throws, the exception is
+     * logged and the subscription ends. The subscription also ends when this node leaves the group.
      */
     Subscription onReceived(Consumer<? super ReceivedFile> listener);
 

@@ -7,7 +7,7 @@ import java.util.OptionalInt;
  * The result of one member's hook: the program that runs after a file or directory has arrived
  * ({@code banyan.receive.hook}).
  *
- * @param exitCode the program's exit code; empty while it is running, or if it was killed or could not be started
+ * @param exitCode the program's exit code; empty while it is running, or if it was killed or never started
  * @param output the last lines of its output; if it ended without an exit code, the last line gives the reason
  */
 public record HookResult(State state, OptionalInt exitCode, List<String> output) {

@@ -40,7 +40,7 @@ final class JacksonModules {
             return new ScalaModule();
         }
 
-        /** Reports Jackson's version to pass the Scala module's check; the module needs only Jackson 2.18. */
+        /** Claims Jackson's own version to pass the module's version check; the module needs only Jackson 2.18. */
         @Override
         public Version version() {
             return PackageVersion.VERSION;

@@ -170,10 +170,11 @@ public final class ListenOptions {
     }
 
     /**
-     * Returns a copy that continues where the last subscription of this name stopped on this node. The start position applies only when
-     * the name is first used.
+     * Returns a copy that continues where the last subscription of this name stopped on this node. These options' start
+     * position applies only when the name is first used.
      *
-     * @throws IllegalArgumentException unless the name has 1 to 128 letters, digits, '.', '_' or '-'
+     * @throws IllegalArgumentException unless the name has 1 to 128 letters, digits, '.', '_' or '-', and starts with a
+     *     letter or digit
      */
     public ListenOptions withDurableName(String name) {
         if (!DURABLE_NAME.matcher(name).matches()) {

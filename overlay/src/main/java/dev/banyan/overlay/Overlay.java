@@ -10,7 +10,7 @@ import org.apache.pekko.Done;
  * A running node. It has its own ActorSystem and threads, even when it is embedded in an application that uses Pekko.
  * Thread-safe.
  *
- * <p>The stages that a node, its groups and its transfers return complete on dedicated callback threads. Dependent
+ * <p>Every stage returned by a node, its groups or its transfers completes on a dedicated callback thread. Dependent
  * actions may block, and may close the node.
  */
 public interface Overlay extends AutoCloseable {

@@ -103,8 +103,8 @@ public sealed interface OverlayEvent {
     record TreeImpaired(Instant at, String member, String detail) implements OverlayEvent {}
 
     /**
-     * This node has stopped waiting for a slow receiver that stalled a stream. The receiver gets a gap in place of any messages that are
-     * no longer buffered when it catches up.
+     * This node has stopped waiting for a slow receiver that stalled a stream. When the receiver catches up, it gets a
+     * gap in place of any messages that are no longer buffered.
      *
      * @param receiver a child, the parent, or this node if the receiver is a local subscription
      * @param publisher the node that publishes the stream

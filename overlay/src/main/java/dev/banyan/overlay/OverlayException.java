@@ -14,7 +14,7 @@ public class OverlayException extends RuntimeException {
         super(message);
     }
 
-    /** Creates an exception with a message for the user and its cause. */
+    /** Creates an exception with a cause, and a message for the user. */
     public OverlayException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -37,8 +37,9 @@ public record OverlaySettings(Config config) {
     }
 
     /**
-     * Returns a copy with these seed nodes. Use the same list, in the same order, on all nodes: the first seed founds the cluster if no
-     * other seed responds, even after a restart. With an empty list, this node founds its own cluster.
+     * Returns a copy with these seed nodes. Use the same list, in the same order, on all nodes: the first running seed
+     * founds the cluster if no other seed responds, even after a restart. With an empty list, this node founds its own
+     * cluster.
      *
      * @param seeds control addresses, each as {@code host:port}
      */
@@ -96,7 +97,8 @@ public record OverlaySettings(Config config) {
 
     /**
      * Returns a copy with the address at which other nodes reach this one ({@code banyan.control.advertised-host} and
-     * {@code banyan.link.advertised-host}). Set it if it differs from {@link #withHost}, as behind NAT or with a wildcard address.
+     * {@code banyan.link.advertised-host}). Needed if that is not the {@link #withHost} address, as with NAT or a
+     * wildcard address.
      */
     public OverlaySettings withAdvertisedHost(String host) {
         return with("banyan.control.advertised-host", host).with("banyan.link.advertised-host", host);
@@ -145,7 +147,8 @@ public record OverlaySettings(Config config) {
     /**
      * Returns a copy with these labels in place of any earlier ones ({@code banyan.labels}); see {@link Selector}.
      *
-     * @param labels names and values of 1 to 100 characters, without '=' or ','
+     * @param labels names and values of 1 to 100 characters, without '=', ',' or control characters; at most 1000 bytes
+     *     in all
      */
     public OverlaySettings withLabels(Map<String, String> labels) {
         return with("banyan.labels", labels);
@@ -159,7 +162,8 @@ public record OverlaySettings(Config config) {
 
     /**
      * Returns a copy that listens on this address for both the control channel and links ({@code banyan.control.host}
-     * and {@code banyan.link.host}). Other nodes must be able to reach it. The default is the loopback address.
+     * and {@code banyan.link.host}). Other nodes connect to it, unless {@link #withAdvertisedHost} is set. The default
+     * is the loopback address.
      */
     public OverlaySettings withHost(String host) {
         return with("banyan.control.host", host).with("banyan.link.host", host);

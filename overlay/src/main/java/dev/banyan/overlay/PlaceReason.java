@@ -32,7 +32,8 @@ import java.util.Optional;
  * @param other the member that the basis refers to, if any
  * @param cost the position's cost per member of the node's subtree: the delay from the root, plus a fraction of the
  *     delay of the link to the parent; zero for a root
- * @param turnedDown up to 8 rejected candidates, cheapest first
+ * @param turnedDown up to 8 rejected candidates, cheapest first; those with the verdict {@code NOT_ATTACHED} or {@code
+ *     WORSE_ROOT} come last
  */
 public record PlaceReason(String basis, Optional<String> other, Duration cost, List<Option> turnedDown) {
     public PlaceReason {
@@ -49,7 +50,7 @@ public record PlaceReason(String basis, Optional<String> other, Duration cost, L
      *   <li>{@code TOO_LITTLE_GAIN}: the saving did not justify a move.
      *   <li>{@code REFUSED}: it refused the request or did not respond.
      *   <li>{@code BELOW}: it is in the node's subtree, or about to be.
-     *   <li>{@code WORSE_ROOT}: its root has a lower rank than the node.
+     *   <li>{@code WORSE_ROOT}: the node was a root, and the candidate's root was unknown or did not outrank the node.
      *   <li>{@code NOT_ATTACHED}: it had no path to the root, or its round-trip time had not been measured.
      * </ul>
      *

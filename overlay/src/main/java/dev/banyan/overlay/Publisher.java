@@ -14,7 +14,8 @@ import org.apache.pekko.stream.javadsl.Sink;
  * The log retains up to {@code banyan.live.window} bytes that some member has not yet received, so the slowest member
  * limits the publisher's rate, unless that member has been {@linkplain SlowPolicy#DEMOTE demoted}.
  *
- * <p>Stages complete in message order, one at a time. An action that blocks delays only the later stages of this publisher.
+ * <p>Stages complete in message order, one at a time. If an action attached to a stage blocks, it delays only the later
+ * stages of this publisher.
  *
  * <p>If this node has seeds configured but has not yet found another member, acknowledgements are delayed until it finds one, or until
  * the topic has a local subscriber.
@@ -76,7 +77,8 @@ public interface Publisher<T> {
     PublishingSubscriber<T> flowSubscriber();
 
     /**
-     * Waits until at least {@code count} members subscribe to the topic, including this node if it does.
+     * Returns a stage that completes when at least {@code count} members, which may include this node, subscribe to the
+     * topic.
      *
      * @param atMost the timeout
      * @return a stage that fails on timeout with an {@link OverlayException} that states the current number of

@@ -33,7 +33,7 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String>
         this(ack, timeout, List.of());
     }
 
-    /** Returns options with {@link Ack#SENT} and the default timeout that address all subscribing members. */
+    /** Returns options that address all subscribing members, with {@link Ack#SENT} and the default timeout. */
     public static PublisherOptions defaults() {
         return DEFAULTS;
     }
@@ -71,8 +71,8 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String>
 
     /**
      * Returns a copy whose messages are delivered only on members that match the selector. Combined with
-     * {@link #withReceivers}, a member must match both. The publisher resolves the selector to names at most one second
-     * before it publishes a message.
+     * {@link #withReceivers}, a member must match both. The publisher addresses each message to a list of the matching
+     * members that is at most one second old.
      *
      * @param selector must match a member when {@link Topic#publisher(PublisherOptions)} is called. If it matches none
      *     later, the messages are not delivered anywhere

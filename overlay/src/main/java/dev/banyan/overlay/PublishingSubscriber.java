@@ -11,7 +11,9 @@ import org.apache.pekko.Done;
  */
 public interface PublishingSubscriber<T> extends Flow.Subscriber<T> {
     /**
-     * Returns a stage that completes when the upstream has completed and {@link Publisher#close} has succeeded. It fails if the upstream fails, a value cannot be published, or the publisher is closed first. Failures are also logged.
+     * Returns a stage that completes when the upstream has completed and {@link Publisher#close} has succeeded. It
+     * fails if the upstream fails, a value cannot be published, or the topic's {@link Publisher} is closed before the
+     * upstream completes. Failures are also logged.
      */
     CompletionStage<Done> completion();
 }

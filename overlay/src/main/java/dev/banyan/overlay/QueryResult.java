@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The responses to one query, with the reasons for failed responses.
+ * The responses to one query, and the reasons why some members failed to give a usable one.
  *
  * @param failures by member name, why its responder failed or its response could not be decoded. These members are also
  *     listed in {@link GatheredAnswers#without}. A failure that occurs on, or is relayed by, a node with an older

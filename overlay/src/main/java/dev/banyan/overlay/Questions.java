@@ -52,9 +52,9 @@ public interface Questions<Q, A> {
     }
 
     /**
-     * Registers this node's responder for queries of this kind. Only this node and the nodes that may deploy to it can
-     * query the responder if this node has joined with a token, or has both certificates and the setting {@code
-     * banyan.deploy.from}. Use {@link #answer(List, Function)} to permit other nodes.
+     * Registers this node's responder for queries of this kind. If this node has joined with a token, or has both
+     * certificates and the setting {@code banyan.deploy.from}, only this node and the nodes that may deploy to it can
+     * query the responder. Use {@link #answer(List, Function)} to permit other nodes.
      *
      * @param how computes a response. It is called for up to 8 queries concurrently, on threads where it may block. If
      *     it throws, the node logs the exception and sends no response; {@link #query} reports the message of an

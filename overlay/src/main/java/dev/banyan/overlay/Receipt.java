@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The acknowledgement of a published message.
  *
- * @param number the message's sequence number within its publisher
+ * @param number the message's position in the sequence of its publisher's messages
  * @param ack the acknowledgement mode that was satisfied
  * @param members the number of subscribing members whose node has received the message; their subscriptions may not have read it yet. A
  *     demoted member ({@link SlowPolicy#DEMOTE}) counts again once it resumes reading. A subtree that is changing its parent may
@@ -13,9 +13,9 @@ import java.util.List;
  *     this is the number of stored copies instead
  * @param departed the members that may lack the message because they left, were evicted or were demoted after it was published, oldest
  *     first. Empty except with {@link AckRequirement#members}
- * @param rootChanged whether the tree's root may have changed in the meantime. Members that were lost together with a
- *     previous root are not listed in {@code departed}. This is also {@code true} if the publisher's node had not yet
- *     heard from the current root about this stream, as is usual for the first messages
+ * @param rootChanged whether the tree's root may have changed since the message was published. Members that were lost
+ *     together with a previous root are not listed in {@code departed}. This is also {@code true} if the publisher's
+ *     node had not yet heard from the current root about this stream, as is usual for the first messages
  */
 public record Receipt(
         String topic,

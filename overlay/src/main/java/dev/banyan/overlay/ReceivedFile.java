@@ -25,7 +25,8 @@ public record ReceivedFile(String transfer, String source, Path path, long bytes
 
     /**
      * Returns a Pekko source that reads the verified file from {@link #path} on each materialization. The source fails
-     * if the file has been deleted or is a directory. If a later transfer has replaced the file, it reads the new one.
+     * if the file has been deleted or is a directory. After a later transfer replaces the file, the source reads the
+     * new one.
      */
     public Source<ByteString, CompletionStage<IOResult>> content() {
         return FileIO.fromPath(path);

@@ -26,7 +26,7 @@ public final class RollbackOptions {
         return version;
     }
 
-    /** Returns the members to roll back; empty for the targets of the last deployment. */
+    /** Returns the selector of the members to roll back; empty for the targets of the last deployment. */
     public Optional<Selector> selector() {
         return selector;
     }
@@ -46,7 +46,7 @@ public final class RollbackOptions {
         return new RollbackOptions(Optional.of(digits), selector, immediate, message);
     }
 
-    /** Returns a copy that applies only to the members that match, now or later. */
+    /** Returns a copy that rolls back only the members that match the selector, including those that match later. */
     public RollbackOptions withSelector(Selector members) {
         return new RollbackOptions(version, Optional.of(members), immediate, message);
     }

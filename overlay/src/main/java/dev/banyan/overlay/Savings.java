@@ -22,7 +22,7 @@ public record Savings(
         notPatched = Collections.unmodifiableMap(new TreeMap<>(notPatched));
     }
 
-    /** Returns the bytes saved for all causes. */
+    /** Returns the sum of the bytes saved by compression, reuse and patches. */
     public long totalBytes() {
         return compressionBytes + reuseBytes + patchBytes;
     }

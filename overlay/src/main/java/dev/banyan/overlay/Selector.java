@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @see Questions#ask(Object, java.time.Duration, Selector)
  */
 public final class Selector {
-    /** Marks a condition in a list of recipients. Its entry has two or more '='; a label has one, and a name none. */
+    /** Marks a condition in a list of recipients. Such an entry has two or more '='; a label has one, a name none. */
     private static final String ENTRY_PREFIX = "where=";
 
     private static final Pattern CONDITION = Pattern.compile("([^=\\p{Cntrl}]+?)(!=|==?)([^=\\p{Cntrl}]+)");

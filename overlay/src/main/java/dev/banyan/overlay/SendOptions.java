@@ -14,7 +14,7 @@ import java.util.Set;
  * @param limitBitsPerSecond the maximum rate at which each node sends this transfer, over all its links; 0 for no
  *     limit, at most {@value #LIMIT_MAX}
  * @param receivers the recipients: member names, or labels such as {@code role=web}, which are evaluated when the
- *     transfer starts. A member that matches any entry is a recipient, unless a {@link Selector} restricts the list.
+ *     transfer starts. A member is a recipient if it matches any entry, and also any {@link Selector} that is set.
  *     Empty for all members, including those that join while the file is offered ({@code banyan.bulk.keep})
  * @param directory the options that apply if a directory is sent
  * @param rehearsal whether this is a dry run, in which members only report {@link MemberResult#lackingBytes}
@@ -38,7 +38,7 @@ public record SendOptions(
          * MemberResult.Outcome#GONE}.
          */
         UNREACHABLE,
-        /** This node may not trigger a recipient's receive hook. Unless allowed, the hook counts as failed. */
+        /** A recipient does not let this node trigger its receive hook. Unless allowed, the hook counts as failed. */
         SKIPPED_HOOK,
         /** A directory is sent to all members, although its last release went only to some. Unless this is allowed, the send is refused. */
         ALL_MEMBERS
@@ -97,8 +97,8 @@ public record SendOptions(
     }
 
     /**
-     * Returns a copy that addresses only these members. Other members store nothing. A named member that is not in the
-     * group is reported in the result.
+     * Returns a copy that addresses only these members. Other members store nothing. The result also lists each named
+     * member that is not in the group.
      *
      * @param names member names, or labels such as {@code role=web}
      * @throws IllegalArgumentException if the collection is empty, which would address all members

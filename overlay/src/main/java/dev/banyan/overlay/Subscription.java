@@ -33,8 +33,8 @@ public interface Subscription extends AutoCloseable {
     CompletionStage<Done> ended();
 
     /**
-     * Ends the subscription after it has delivered the messages that this node has already received. For a listener
-     * that is not subscribed to a topic, this is the same as {@link #cancel}.
+     * Ends the subscription after it has delivered the messages that this node has already received. For a listener to
+     * anything other than a topic, this is the same as {@link #cancel}.
      *
      * @return {@link #ended}; a listener must not wait for it
      */

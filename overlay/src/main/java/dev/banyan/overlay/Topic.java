@@ -33,7 +33,8 @@ public interface Topic<T> {
 
     /**
      * Opens a publisher. Its messages are numbered from 1 and delivered in order. It uses memory on this node and on
-     * others until it is closed. On a durable topic, it acknowledges only stored messages; see {@link AckRequirement#defaults}.
+     * others until it is closed. On a durable topic, a message is acknowledged only once it is stored; see {@link
+     * AckRequirement#defaults}.
      *
      * @throws OverlayException if a name, label or selector in the options matches no member
      */
@@ -57,10 +58,11 @@ public interface Topic<T> {
      * Returns a source that opens a subscription on each materialization. It buffers at most
      * {@code banyan.topic.subscriber-buffer} bytes ahead of demand, and completes when this node leaves the group.
      *
-     * <p>The source fails with an {@link OverlayException} if a value cannot be decoded (the message names the topic,
-     * publisher and number), if it is disconnected for being too slow, or if this node has reached its limit on
-     * subscriptions. With {@code ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider())}, it emits a
-     * {@link Delivery.Gap} for an undecodable value and continues.
+     * <p>The source fails with an {@link OverlayException} if a value cannot be decoded (the exception names the topic,
+     * publisher and message number), if the subscriber is disconnected for being too slow, or if this node has reached
+     * its limit on subscriptions. With {@code
+     * ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider())}, it emits a {@link Delivery.Gap} for
+     * an undecodable value and continues.
      */
     Source<Delivery<T>, Subscription> subscribe(SubscribeOptions options);
 
@@ -91,9 +93,11 @@ public interface Topic<T> {
     Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage);
 
     /**
-     * Subscribes with one callback for messages and one for gaps. They are called in the order of delivery, one call at a time, as described for {@link #listen}. Only {@code listen} also reports the end of a publisher.
+     * Subscribes with one callback for messages and one for gaps. They are called in the order of delivery, one call at
+     * a time, as described for {@link #listen}. Unlike {@code listen}, this does not report a publisher's end.
      *
-     * <p>Messages that other members publish before the subscription is established may be skipped; see {@link Subscription#ready}.
+     * <p>Messages that other members publish before the subscription is established might not be delivered; see {@link
+     * Subscription#ready}.
      */
     Subscription onMessage(
             SubscribeOptions options,

@@ -4,9 +4,9 @@ package dev.banyan.overlay;
  * The progress of a transfer over all its recipients, excluding the source.
  *
  * @param fileBytes the size of the file, in bytes
- * @param members the number of recipients known so far
+ * @param members the number of recipients known so far, including requested ones that are not in the group
  * @param verified the number of recipients that have the complete file
- * @param failed the number of recipients that failed, left or are gone
+ * @param failed the number of recipients that failed, left, are gone or are not in the group
  * @param verifiedBytes the number of verified bytes, summed over all live recipients
  * @param bytesSent the number of payload bytes that the source has sent
  * @param done whether these values are final

@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param links the number of open connections that carry this transfer
  * @param longestStall the longest time between two verified chunks, excluding the wait for the first
  * @param detail why the transfer failed or ended early; empty otherwise
- * @param outcome the outcome as far as this node knows; empty while the transfer is running
+ * @param outcome the outcome as far as this node knows; empty until it is known, which can be before the transfer ends
  * @param receivers on the source, the progress of all recipients, including late joiners; empty on other nodes
  * @param isDirectory whether a directory is transferred
  * @param growing whether the content is a stream whose final length this node does not know yet
@@ -115,7 +115,8 @@ public record TransferStatus(
         /** There were no recipients. Only on the source. */
         NOBODY,
         /**
-         * The transfer ended before all recipients, or this recipient, had the file. {@code detail} gives the reason.
+         * On the source: the transfer ended before every recipient had the file. On a recipient: it ended before this
+         * node had the file. {@code detail} gives the reason.
          */
         CANCELLED,
         /** This node could not read or store the file. */

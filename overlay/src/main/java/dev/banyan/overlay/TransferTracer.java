@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Records each member's part in a transfer as one distributed trace, from the source over all hops.
+ * Records a transfer as one distributed trace, to which the source and each member on the way add their part.
  * {@link OpenTelemetryTracer} implements it with OpenTelemetry.
  *
  * <p>A node calls the tracer a few times per transfer, on its internal threads. Implementations must neither block nor
@@ -52,7 +52,7 @@ public interface TransferTracer {
     record Beginning(String node, String group, String transfer, String source, String fileName, long fileBytes) {}
 
     /**
-     * Counts a node's attempts to recover chunks that its upstream neighbours did not push, since it joined the transfer.
+     * Counts a node's attempts, since it joined the transfer, to recover chunks that its upstreams did not push.
      *
      * @param requestedChunks the number of chunks that it requested explicitly
      * @param lateChunks the number of those requests that timed out
@@ -73,7 +73,7 @@ public interface TransferTracer {
         /** Called when the first bytes of the file have arrived. */
         void receives();
 
-        /** Called when chunks were lost or late, with the totals so far. */
+        /** Called when a chunk request has timed out or an upstream has been replaced, with the totals so far. */
         void repairs(Repairs soFar);
 
         /**

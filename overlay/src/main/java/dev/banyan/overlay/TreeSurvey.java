@@ -9,7 +9,7 @@ import java.util.OptionalDouble;
  * A group's tree, assembled from the responses of all members at about the same time.
  *
  * @param group the group's name
- * @param root the name of the querying node's root; empty until it knows one
+ * @param root the name of the root of the querying node's tree; empty until that node knows the root
  * @param members each member's description of itself, sorted by name
  * @param silent the members that did not respond in time. An edge node responds only while it is in the same tree as
  *     the querying node
@@ -24,7 +24,7 @@ public record TreeSurvey(String group, Optional<String> root, List<Member> membe
      * One member's position in the tree.
      *
      * @param parent the name of its parent; empty on a root and while it is searching for a parent
-     * @param attached whether it has recently received a root heartbeat
+     * @param attached whether it is the root, or has a parent and has recently received a root heartbeat
      * @param coordinateErrorP50 the median relative error of the round-trip times recently predicted from network
      *     coordinates; empty until a prediction has been compared with a measurement
      * @param fanOut the maximum number of children

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The input of a {@link ChaosRun}, which {@link ChaosBench} passes to the worker process.
  *
- * @param unavailable the faults that the machine cannot provide, with the reasons
+ * @param unavailable the kinds of fault that cannot be injected on this machine, each with the reason
  * @param build the build with which the nodes start
  * @param upgrade the build to which the nodes are upgraded during the run; null if there is no upgrade
  * @param directory the path of the run's working directory, which receives the history and the logs

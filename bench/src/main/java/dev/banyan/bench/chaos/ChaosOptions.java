@@ -171,7 +171,7 @@ public record ChaosOptions(
     /**
      * Refuses the run if a requested fault cannot be injected, because the run could then pass without testing it.
      *
-     * @param unavailable the faults that the machine cannot provide, with the reasons
+     * @param unavailable the selected faults that the machine cannot provide, with the reasons
      * @throws BenchException if {@code --faults} names an unavailable fault
      */
     void requireFaults(Map<FaultKind, String> unavailable) {

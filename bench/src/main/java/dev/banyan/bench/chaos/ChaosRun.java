@@ -223,7 +223,7 @@ final class ChaosRun {
             if (!verdict.pending() || recorder.now() > deadline) {
                 return verdict;
             }
-            // The nodes need the processors more than the checker does.
+            // Pause longer after a slow check, because the nodes need the processors more than the checker does.
             Pause.of(TICK.plusMillis(2 * (recorder.now() - start)));
         }
     }

@@ -26,7 +26,7 @@ final class RunStatistics {
 
     private RunStatistics() {}
 
-    /** Whether the duration counts as a latency. Failures do not count, nor do batches, which pause between messages. */
+    /** Whether an operation counts in the latencies. A failure does not, nor a batch, which pauses between messages. */
     static boolean hasLatency(Event<Operation> event) {
         return event.fact().result().succeeded()
                 && !(event.fact() instanceof Operation.Published batch && batch.count() > 1);

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /** Draws the faults, operations and latencies of a run. */
 final class Timeline {
     private static final Plot.Axis TIME = new Plot.Axis("time since the launch (s)", false);
-    /** Bounds the size of the page for long runs. */
+    /** The limit on a feature's successful operations, and again on its failed ones. Keeps a long run's page small. */
     private static final int MARKS_PER_LANE_MAX = 600;
 
     private static final List<List<Feature>> LATENCY_PLOTS = List.of(
@@ -81,7 +81,7 @@ final class Timeline {
                 .toList();
     }
 
-    /** Plots the slowest operation of each interval. */
+    /** Plots, for each feature, the latency of the slowest successful operation that began in each interval. */
     private static Plot latencyPlot(History history, List<Feature> features) {
         Plot plot = new Plot("Latency", TIME, new Plot.Axis("slowest successful operation (s)", false));
         long intervalMillis = 1_000 + history.healedAt() / (MARKS_PER_LANE_MAX / 4);

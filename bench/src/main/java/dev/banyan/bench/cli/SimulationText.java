@@ -107,7 +107,7 @@ final class SimulationText {
                 : "not compared: a member is not in the source's tree, or all delays are zero";
     }
 
-    /** Returns the table of a sweep, which compares Banyan's forwarding with that in each protocol's paper. */
+    /** Returns the table of a sweep, which compares forwarding as Banyan does it and as each protocol's paper does. */
     static List<String> table(List<SimulationMetrics> runs) {
         List<String> lines = new ArrayList<>(List.of(
                 row("", "", "stretch", "p90", "stress", "mean", "", "max", "copies", "max", "hops", "mean", "control"),

@@ -28,7 +28,10 @@ public final class Demo {
     /** The most nodes that are sent the JDK's {@code lib/modules} by default; more copies would exceed 8 GB. */
     private static final int MODULES_NODES_MAX = 64;
 
-    /** The size of the random file above {@link #MODULES_NODES_MAX}: 250 copies take as much space as 16 of {@code lib/modules}. */
+    /**
+     * The size of the random file that is sent to more than {@link #MODULES_NODES_MAX} nodes. 250 copies of it take as
+     * much space as 16 copies of {@code lib/modules}.
+     */
     private static final long GENERATED_BYTES_MANY_NODES = 8L * 1024 * 1024;
 
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(6);
@@ -223,7 +226,7 @@ public final class Demo {
         }
     }
 
-    /** Creates the actor system that runs the nodes' event streams, which the API leaves to the application. */
+    /** Creates the actor system that runs the nodes' event streams; the API expects the application to supply one. */
     private static ActorSystem createStreamSystem() {
         return ActorSystem.create(
                 "banyan-demo",

@@ -42,7 +42,7 @@ final class DemoSettings {
                 .with("banyan.tree.fan-out", options.fanOut());
     }
 
-    /** Returns the settings of the only core node, which sends the file and is the root of the tree. */
+    /** Returns the settings of the source, which is the only core node and the root of the tree. */
     OverlaySettings ofSource(Location location) {
         return common.withName(location.node()).withSeeds(List.of()).with("banyan.tree.root-preference", 1);
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.Executors;
 final class DemoTransfer {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** A poll queries every node. To save CPU time, each group of this many nodes adds one interval to the pause. */
+    /** A poll queries every node. To save CPU time, the pause grows by one interval per this many nodes. */
     private static final int NODES_PER_INTERVAL = 50;
 
     private final List<DemoNode> nodes;
@@ -39,11 +39,11 @@ final class DemoTransfer {
      * The result of the transfer.
      *
      * @param transfer the transfer's ID
-     * @param elapsed from the call of send until the last survivor had the file, or until the timeout
+     * @param elapsed from the call of send until the transfer had ended on every survivor, or until the timeout
      * @param killed the killed nodes, in the order of the kills
      * @param stretches each receiver's delay along the tree divided by its direct delay, ascending; measured right
      *     before the first kill, or at the start if no node was killed
-     * @param result as reported by the source; empty after a timeout or a failure
+     * @param result as reported by the source; empty if the transfer failed there, or the wait for the result timed out
      * @param problems the reasons for a failure; empty on success
      */
     record Outcome(

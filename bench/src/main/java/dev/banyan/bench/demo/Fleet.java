@@ -28,7 +28,7 @@ final class Fleet implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** A node that takes longer to stop ends with the JVM, because its threads are daemons. */
+    /** How long to wait for the nodes to stop. A slower node ends with the JVM, because its threads are daemons. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final Function<OverlaySettings, Overlay> starter;
@@ -122,7 +122,7 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    /** Returns the names of the nodes that have not completed the step. */
+    /** Returns the names of the nodes that have not completed the step; throws if a node has failed it. */
     private static <T> List<String> pending(Map<Location, CompletableFuture<T>> futures, String step) {
         List<String> pending = new ArrayList<>();
         futures.forEach((location, future) -> {

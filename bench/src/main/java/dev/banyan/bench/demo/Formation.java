@@ -7,7 +7,7 @@ import java.util.List;
 final class Formation {
     private static final String NOT_ATTACHED = "not attached to the tree";
 
-    /** Bounds the wait for a stable tree, because some node may always be moving to a better parent. */
+    /** Bounds the wait for a stable tree, because moves to better parents might never stop. */
     private static final Duration SETTLE_TIMEOUT_PER_NODE = Duration.ofMillis(125);
 
     /** Polls are infrequent, because each one queries every node. */

@@ -35,10 +35,10 @@ final class KillPlan {
 
     /**
      * Consumes the next kill, and returns its victim: a random receiver that has living children, or else the receiver
-     * nearest to the source. The source is never killed.
+     * with the lowest network delay from the source. The source is never killed.
      *
      * @param receivers the living receivers
-     * @return empty if no receiver is alive
+     * @return empty if no receiver qualifies
      */
     Optional<DemoNode> nextVictim(ObservedTree tree, List<DemoNode> receivers) {
         killsDone++;

@@ -27,10 +27,10 @@ record Location(String node, String label, City city) {
      * Spreads locations over the world, deterministically, by Mitchell's best-candidate algorithm (1991): each step
      * samples several random cities, and picks the one farthest from the earlier locations.
      *
-     * <p>A city gets a second node only when all cities have one. The first node stays alone in its city, because delays along the
-     * tree are divided by the direct delay from that node, which must not be zero.
+     * <p>A city gets a second node only when all cities have one. The first node stays alone in its city, because
+     * delays along the tree are divided by the direct delay from that node, and the delay within a city is zero.
      *
-     * @throws IllegalArgumentException if two nodes for each city are not enough
+     * @throws IllegalArgumentException if {@code count} exceeds one node in the first city plus two in each other
      */
     static List<Location> choose(CityTable table, int count, long seed) {
         int countMax = 2 * table.cities().size() - 1;

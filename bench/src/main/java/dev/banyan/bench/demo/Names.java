@@ -10,7 +10,7 @@ final class Names {
 
     private Names() {}
 
-    /** Joins the names. A list of more than {@code max} is cut to that many items, as in {@code a, b and 7 more}. */
+    /** Joins the names. More than {@code max} are cut to {@code max - 1} and a count: {@code a, b and 7 more}. */
     static String abbreviate(List<String> names, int max) {
         return NameList.abbreviated(names, names.size() <= max ? max : max - 1);
     }

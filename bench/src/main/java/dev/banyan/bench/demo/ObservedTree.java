@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 
 /** The tree, assembled from the snapshots of its living members at about one moment. Immutable. */
 final class ObservedTree {
-    /** A snapshot takes milliseconds, or seconds on a busy machine. */
+    /** A snapshot usually takes milliseconds, but can take seconds on a busy machine. */
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(10);
 
     private final String source;
@@ -77,7 +77,7 @@ final class ObservedTree {
         return Optional.ofNullable(nodes.get(name));
     }
 
-    /** Returns the living nodes that are not attached below the source or not known to it, in start order. */
+    /** Returns, in start order, each living node that is not attached below the source or is unknown to it. */
     List<DemoNode> unattachedNodes() {
         Set<String> knownToSource = new TreeSet<>();
         snapshotOf(source).ifPresent(root -> root.subtree().forEach(member -> knownToSource.add(member.name())));

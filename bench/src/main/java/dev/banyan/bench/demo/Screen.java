@@ -31,7 +31,7 @@ public interface Screen {
         /**
          * Updates the progress.
          *
-         * @param bytes the number of bytes received so far; never decreases
+         * @param bytes the bytes received so far, summed over the receivers; never decreases
          * @param complete the number of receivers that have the whole file
          * @param receivers the number of living receivers
          */

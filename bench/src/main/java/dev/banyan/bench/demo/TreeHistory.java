@@ -211,7 +211,10 @@ final class TreeHistory {
         return Duration.ofNanos(System.nanoTime() - lastChangeNanos);
     }
 
-    /** Returns whether the node has a living parent or is the root, and the recorded events agree with its snapshot. */
+    /**
+     * Returns whether both the snapshot and the recorded events show that the node has a living parent or is the root.
+     * Unless events were missed, they must also name the same parent.
+     */
     synchronized boolean confirmsAttached(TreeSnapshot snapshot) {
         NodeState state = stateOf(snapshot.self());
         return state.orphanedEvent == null

@@ -31,7 +31,7 @@ final class Verdict {
     /**
      * Compares the copies with the original and prints the result.
      *
-     * @param treeProblems the problems of the tree at the end
+     * @param treeProblems the defects of the tree that remained unrepaired after the transfer
      * @param sha256 the digest of the original before it was sent, in hex
      */
     DemoOutcome verifyAndPrint(
@@ -55,7 +55,7 @@ final class Verdict {
         return new DemoOutcome(report, problems);
     }
 
-    /** Returns the expected path of each survivor's file. The source has the original. */
+    /** Returns where each survivor should have the file, by node name. For the source, that is the original. */
     private Map<String, Path> expectedPaths(List<DemoNode> survivors, String transfer, Path file) {
         Map<String, Path> copies = new LinkedHashMap<>();
         for (DemoNode node : survivors) {

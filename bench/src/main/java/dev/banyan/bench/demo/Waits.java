@@ -27,7 +27,7 @@ final class Waits {
     /** The maximum number of nodes that a progress note names. */
     private static final int NAMED_MAX = 4;
 
-    /** Messages mention other programs if they use at least this fraction of the CPUs. */
+    /** If other programs use at least this fraction of the CPUs, notes and timeout messages say so. */
     private static final double BUSY_SHARE = 0.25;
 
     private final Deadline deadline;

@@ -86,7 +86,10 @@ record AppBuild(Path jar, OciImage image) {
         zip.closeEntry();
     }
 
-    /** The classes of the running JDK in a fixed order. Each further pass increments all bytes, so none repeats. */
+    /**
+     * The classes of the running JDK in a fixed order. When they run out, they are used again with every byte
+     * incremented, so that no content repeats.
+     */
     private static final class JdkClasses {
         private final List<Path> files;
         private int nextIndex;

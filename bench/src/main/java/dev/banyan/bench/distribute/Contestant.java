@@ -42,14 +42,14 @@ public enum Contestant {
         return crewFactory.apply(this, testbed).start(recipients);
     }
 
-    /** Returns the default contestants, including the BitTorrent clients that are installed. */
+    /** Returns the default contestants. A BitTorrent client is among them only if it is installed. */
     public static List<Contestant> defaults() {
         List<Contestant> contestants = new ArrayList<>(List.of(BANYAN, CHAIN, STAR));
         Stream.of(ARIA2, LIBTORRENT).filter(SwarmHost::isInstalled).forEach(contestants::add);
         return contestants;
     }
 
-    /** Returns the missing program and how to install it; empty if the system can run. */
+    /** Returns a message that says which program is missing and how to install it; empty if the system can run. */
     Optional<String> missingProgram() {
         String missing = switch (this) {
             case ARIA2 -> "aria2c is not on the PATH; install it (Debian, Ubuntu: apt-get install aria2)";

@@ -104,7 +104,8 @@ abstract class Crew<H extends Crew.Recipient> {
     }
 
     /**
-     * Repeats a transfer (a turn) until JIT compilation was negligible in {@code settledTurns} consecutive turns.
+     * Repeats a transfer (a turn) until JIT compilation was negligible in {@code settledTurns} consecutive turns, but
+     * at most {@code turnsMax} times.
      *
      * @param onTurn receives the number of each transfer, from 1, before it starts
      */
@@ -147,7 +148,7 @@ abstract class Crew<H extends Crew.Recipient> {
                         .toList());
     }
 
-    /** Verifies and deletes the recipients' copies, ends the transfer, and deletes the link {@code link}. */
+    /** Verifies and deletes the recipients' copies, ends the transfer, and deletes the hard link that was sent. */
     final void verifyAndDelete(Path file, Path link) {
         for (int i = 1; i < hosts.size(); i++) {
             Path copy = directory(i).resolve(link.getFileName());

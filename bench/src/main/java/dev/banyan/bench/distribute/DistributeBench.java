@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /** Measures how long each contestant takes to send a file of random bytes from one host to all others. */
 public final class DistributeBench {
-    /** Warm-up ends after this many turns (transfers) with little JIT compilation. A turn takes seconds. */
+    /** Warm-up ends after this many transfers with little JIT compilation. One is enough, as it takes seconds. */
     private static final int SETTLED_TURNS = 1;
 
     private final DistributeOptions options;

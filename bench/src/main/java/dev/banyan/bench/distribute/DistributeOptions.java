@@ -124,7 +124,7 @@ public record DistributeOptions(
     static final long SIZE_MAX = 1L << 40;
     private static final int QUARTER = 4;
 
-    /** The estimated time to start all processes of a contestant, which is one of the compared systems. */
+    /** The estimated time to start all processes of one contestant (compared system). */
     private static final double START_SECONDS = 10;
 
     /** The estimated time to set up one standalone node. */
@@ -213,7 +213,7 @@ public record DistributeOptions(
         return Math.max(fastBoundSeconds(), Math.max(slowBoundSeconds(), combinedUploadSeconds(members)));
     }
 
-    /** Returns the lower bound for the fast recipients alone; the slow ones may upload to them. */
+    /** Returns the lower bound for the fast recipients alone. It assumes that the slow ones also upload to them. */
     double fastBoundSeconds() {
         return Math.max(oneCopySeconds(rate()), combinedUploadSeconds(members - slowMembers()));
     }

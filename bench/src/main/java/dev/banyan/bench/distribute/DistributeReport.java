@@ -138,7 +138,8 @@ public record DistributeReport(
      * @param members the number of recipients killed in each run
      * @param seconds until the last survivor had the file, in the median run
      * @param ratioToUndisturbed that time divided by the time without kills
-     * @param refetchedMost the highest ratio of the bytes that a restarted recipient received to those it lacked
+     * @param refetchedMost the highest ratio of the bytes that a recipient received after its restart to the bytes that
+     *     it still lacked
      */
     public record Killed(
             int members,

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The measurements of one benchmark turn, in which a file is sent once to all recipients.
  *
- * @param seconds for each recipient, from the start until it had the file
+ * @param seconds for each recipient, the time from the start of the send until it had the file
  * @param sourceCopies the bytes that the source sent, including headers, divided by the file size
  * @param cpuSecondsPerGigabyte the CPU time of all processes, per GB and recipient
  * @param firstCpuSecondsPerGigabyte the CPU time of the first recipient's process, per GB
@@ -21,7 +21,7 @@ record DistributeTurn(
         double firstCpuSecondsPerGigabyte,
         boolean settled,
         List<Double> siteCopies) {
-    /** Returns the time of the slowest recipient from index {@code from}, inclusive, to {@code to}, exclusive. */
+    /** Returns the longest time among the recipients with indexes from {@code from} to {@code to - 1}. */
     double secondsOfLast(int from, int to) {
         return Collections.max(seconds.subList(from, to));
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The running processes of one measured system, which distribute one file from host 0. Failures throw a {@link BenchException}. */
 interface Distributor {
-    /** Starts the transfer, and returns its start as {@link System#nanoTime}. */
+    /** Starts the transfer, and returns the {@link System#nanoTime} at which it started. */
     long send(Path file);
 
     /** Returns the path of a recipient's copy; empty until the tool reports the copy as complete. Does not block. */

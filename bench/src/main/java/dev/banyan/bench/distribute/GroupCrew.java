@@ -20,7 +20,7 @@ class GroupCrew extends Crew<GroupHost> {
     private static final Duration TREE_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** If dozens of nodes join at once on a few CPUs, their failure detectors fire. */
+    /** Limits concurrent joins: if dozens of nodes join at once on a few CPUs, their failure detectors fire. */
     private static final int JOINING_MAX = 4;
 
     private final boolean chain;
@@ -118,7 +118,7 @@ class GroupCrew extends Crew<GroupHost> {
         return source().call(host -> host.send(file));
     }
 
-    /** Cancels the transfer, because nodes keep its file open for late members, so deleting it would free no memory. */
+    /** Cancels the transfer. Otherwise nodes keep the deleted file open for late members, and it still uses memory. */
     @Override
     void endTransfer() {
         source().run(GroupHost::cancelTransfer);

@@ -132,7 +132,10 @@ public final class NetworksBench {
         return new StandaloneGroup(installations, network, harness);
     }
 
-    /** A tool's time limit. A third-party tool gets at least Banyan's time, so one that times out is slower. */
+    /**
+     * A tool's time limit. A third-party tool gets at least the time that Banyan took, or Banyan's limit while that
+     * time is unknown. A third-party tool that times out is therefore slower than Banyan.
+     */
     private double limitSeconds(Tool tool, double boundSeconds, Map<Tool, Result> results) {
         double banyanLimit = BANYAN_LIMIT_FACTOR * boundSeconds + Worker.TIMEOUT.toSeconds();
         if (!tool.isThirdParty()) {

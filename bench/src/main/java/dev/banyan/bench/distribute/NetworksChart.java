@@ -58,7 +58,7 @@ public final class NetworksChart {
                         .orElse(1);
     }
 
-    /** Returns the SVG document. It depends on nothing but the report. */
+    /** Returns the SVG document. The same report always gives the same document. */
     public static String svg(NetworksReport report) {
         NetworksChart chart = new NetworksChart(report);
         chart.drawHeader();
@@ -203,7 +203,7 @@ public final class NetworksChart {
         return mega(network.fileBytes()) + " MB to " + (network.hosts().size() - 1) + " recipients";
     }
 
-    /** Formats a value in millions, with at most three significant digits. */
+    /** Divides a value by one million, and formats it with at most three significant digits. */
     private static String mega(long value) {
         return BigDecimal.valueOf(value, 6)
                 .round(new MathContext(3))

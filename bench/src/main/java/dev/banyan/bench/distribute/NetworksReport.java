@@ -57,10 +57,11 @@ public record NetworksReport(
     /**
      * One transfer.
      *
-     * @param seconds until the last recipient that is waited for had the file, or until the transfer was stopped
+     * @param seconds until every {@link NetworkShape#awaited} recipient had the file, or the transfer was stopped
      * @param over whether the transfer was stopped at its time limit
      * @param ratioToBound {@code seconds} divided by {@link Network#boundSeconds}
-     * @param sourceCopies the IP bytes that the source sent, divided by the file size; one copy is about 1.04
+     * @param sourceCopies the IP bytes that the source sent, divided by the file size; sending the file once gives
+     *     about 1.04
      * @param duplicateShare the share of the received payload that the recipients already had; null if unknown
      * @param hosts one entry per host, starting with the source
      * @param cpuBusyShare the share of the whole machine's CPU time that was in use, 0 to 1
@@ -88,7 +89,7 @@ public record NetworksReport(
     }
 
     /**
-     * One host in a transfer. Copies are IP bytes divided by the file size.
+     * One host in a transfer. Its sent and received copies are its IP bytes divided by the file size.
      *
      * @param seconds until the host had the file; null for the source, and for a host that did not finish
      */
@@ -96,7 +97,7 @@ public record NetworksReport(
     public record HostResult(@Nullable Double seconds, double sentCopies, double receivedCopies) {}
 
     /**
-     * One tool on all networks. A stopped transfer counts with the time at which it was stopped.
+     * One tool's figures across all networks. For a stopped transfer, the time until it was stopped is used.
      *
      * @param overCount the number of stopped transfers
      * @param worstRatioTo for each tool listed after this one, the largest ratio of this tool's time to that tool's; empty unless

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param <P> a packet
  */
 final class PacketScheduler<P> {
-    /** The minimum queue capacity, as sending time. It is raised to the longest RTT, so TCP can fill the link. */
+    /**
+     * The minimum queue capacity, as sending time. A queue also holds its host's longest RTT, so that TCP can fill the
+     * link.
+     */
     private static final long QUEUE_NANOS_MIN = 50_000_000;
 
     /** The minimum queue capacity in bytes: room for TCP's initial window on the slowest links. */

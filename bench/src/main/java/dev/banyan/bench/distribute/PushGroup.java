@@ -78,7 +78,7 @@ final class PushGroup implements BuildGroup {
         return new RebuiltReport.Patch(patchBytes, JsonTrees.as(report.path("savings"), Savings.class));
     }
 
-    /** Pulls the tag from each member, as a container runtime does. */
+    /** Pulls the image from each recipient's mirror, as a container runtime does, and compares it with the build. */
     @Override
     public void verify(AppBuild build) {
         for (int host = 1; host <= recipientCount; host++) {

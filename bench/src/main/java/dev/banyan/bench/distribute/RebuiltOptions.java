@@ -154,7 +154,7 @@ public record RebuiltOptions(
                 : contestantLabels.stream().map(Method::of).distinct().toList();
     }
 
-    /** Returns the rate of each host's link, or of each site's link with {@code --sites}; empty for loopback. */
+    /** Returns the rate of each host's link or, with several sites, of each site's link; empty for loopback. */
     Optional<BitRate> rate() {
         return rateText.equals(LOOPBACK) ? Optional.empty() : Optional.of(BitRate.parse(rateText));
     }

@@ -24,7 +24,8 @@ public record RebuiltReport(
         List<Row> results,
         Machine machine) {
     /**
-     * One measured system's delivery of the second build. All figures except {@code seconds} are from the median run.
+     * How one of the compared systems delivered the second build. All figures except {@code seconds} are from the
+     * median run.
      *
      * @param bytesPerMember the bytes received on all links except the source's, including headers and control traffic,
      *     divided by the number of members behind those links; null on loopback

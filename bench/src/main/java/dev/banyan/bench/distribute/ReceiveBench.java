@@ -17,7 +17,7 @@ public final class ReceiveBench {
     /** The recipients in a chain: the measured relay and its child. */
     private static final int RECEIVERS = 2;
 
-    /** Warm-up ends when JIT compilation has been quiet for this many transfers; many, because each is short. */
+    /** Consecutive transfers with negligible JIT compilation that end the warm-up. High, as transfers are short. */
     private static final int SETTLED_TURNS = 10;
 
     private final ReceiveOptions options;

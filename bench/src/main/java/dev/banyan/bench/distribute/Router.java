@@ -56,7 +56,7 @@ final class Router {
      * @param sentBytes IP bytes by host, since the start
      * @param receivedBytes IP bytes by host, since the start
      * @param stallNanosMax the longest time between two batches with packets in flight, since the previous reading
-     * @param overrunPackets packets that the router did not read in time, since the start
+     * @param overrunPackets packets that the kernel dropped because the socket's buffer was full, since the start
      */
     record Counters(List<Long> sentBytes, List<Long> receivedBytes, long stallNanosMax, long overrunPackets) {}
 

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Hosts with the rates, delays and loss of a {@link NetworkShape}, and CUBIC as their congestion control. Many kernels lack netem, and
- * Java cannot open a TUN device, so each host tunnels its packets through a {@link Router} with VXLAN.
+ * Hosts with the rates, delays and loss of a {@link NetworkShape}, and CUBIC as their congestion control. Many kernels
+ * lack netem, so a {@link Router} shapes the traffic. Java cannot open a TUN device, so the packets reach it over
+ * VXLAN.
  */
 final class ShapedNetwork implements BenchHosts {
     private static final String SUBNET = "10.214.0.";

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Hosts in several sites, assigned round-robin from host 0, the sender. The hosts of a site share one network
- * namespace: they reach each other without a limit, and share the rate-limited link to the other sites.
+ * Hosts that are assigned to sites round-robin, starting with host 0, the source. The hosts of a site share one network
+ * namespace: they reach each other without a rate limit, and share the rate-limited link to the other sites.
  */
 final class SiteHosts implements BenchHosts {
     private final HostNetwork network;

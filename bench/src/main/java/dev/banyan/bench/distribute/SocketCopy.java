@@ -65,7 +65,7 @@ public final class SocketCopy implements Crew.Recipient {
         return new InetSocketAddress(host, Loopback.port(listening));
     }
 
-    /** Waits for the file of the latest {@link #listen}, whatever its name. */
+    /** Waits for the file of the latest {@link #listen} call. Ignores {@code name}. */
     @Override
     public long awaitFile(String name) {
         return arrivalNanos.join();

@@ -23,7 +23,7 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     /**
      * The file that marks a complete download. aria2c's completion hook is {@code touch}, and one of its arguments is
-     * the number of downloaded files, 1. It thus creates a file of that name in the working directory.
+     * the number of downloaded files, 1. The hook thus creates a file of that name in the working directory.
      */
     private static final String DONE_FILE = "1";
 

@@ -30,7 +30,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     private static final int JVM_DESCRIPTORS = 300;
     /** File descriptors per node: its tree, bulk and mail links during a transfer, and its files. */
     private static final int NODE_DESCRIPTORS = 60;
-    /** The sockets between two core nodes, which Pekko's remoting (Artery) opens. */
+    /** The sockets that Pekko's remoting (Artery) needs on a core node for each other core node. */
     private static final int CORE_PEER_DESCRIPTORS = 4;
     /** File descriptors per child JVM in the benchmark's own process: the child's pipes, and a connection to it. */
     private static final int CHILD_DESCRIPTORS = 4;
@@ -61,7 +61,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
 
     /** Returns the options of a JVM whose heap is sized for several nodes. The maximum heap size also limits direct memory. */
     static Jvm sharedJvm(int nodes, long fileBytes) {
-        // Each enlargement of the heap takes a full collection, which pauses all nodes of the JVM.
+        // Start with a large heap: each enlargement takes a full collection, which pauses all nodes of the JVM.
         long initialBytes = 32 * MIB + nodes * NODE_BYTES / 2;
         long maxBytes = 2 * (JVM_BYTES + nodes * nodeBytes(fileBytes));
         return Jvm.tuned("-Xms" + initialBytes / MIB + "m", "-Xmx" + maxBytes / MIB + "m");

@@ -61,7 +61,7 @@ final class DurablePhase {
                         findings.addLine(Format.bytes(findings.putCount("residentBytes", bytes)) + " resident"));
     }
 
-    /** Waits until all nodes know the topic's stores, which subscribing requires. The tree may form before that. */
+    /** Waits until all nodes know the topic's stores, as subscribing requires. A complete tree does not imply that. */
     private void awaitStores() {
         List<String> stores = layout.stores();
         fleet.await("all nodes to know the stores", _ -> {

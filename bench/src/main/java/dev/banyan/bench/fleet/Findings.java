@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the results of one phase of {@code bench fleet}. They are reported even if a later step of the phase fails. */
+/** Collects the results of one phase of {@code bench fleet}. If the phase fails, the results so far are reported. */
 final class Findings {
     private static final int DIGITS = 3;
 

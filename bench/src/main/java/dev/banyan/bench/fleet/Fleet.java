@@ -27,7 +27,7 @@ final class Fleet {
     private static final Duration TICK = Duration.ofSeconds(1);
     /** The first polling interval. It is shorter than {@link #TICK}, so that short steps are timed more precisely. */
     private static final Duration FIRST_POLL = Duration.ofMillis(125);
-    /** The polling interval grows by a tick per this many JVMs: a status request is costly for a standalone node. */
+    /** The longest polling interval is one tick per this many JVMs, as status requests burden standalone nodes. */
     private static final int JVMS_POLLED_PER_TICK = 10;
 
     private final Layout layout;
@@ -194,7 +194,7 @@ final class Fleet {
     }
 
     /**
-     * Samples the nodes about once a second until a goal is reached.
+     * Samples the nodes at growing intervals until a goal is reached.
      *
      * @param obstacle describes what is still lacking; empty once the goal is reached
      * @return the time, as in {@link #now}, at which the goal was seen to be reached

@@ -61,7 +61,10 @@ public final class FleetBench {
         }
     }
 
-    /** Creates the partition phase's namespaces up front, as nodes cannot change address, or skips that phase. */
+    /**
+     * Creates the network namespaces for the partition phase, or marks that phase as skipped if it cannot run. This
+     * precedes all phases, because a node cannot change its address later.
+     */
     private Optional<HostNetwork> createNetworkIfNeeded() {
         if (!options.phases().contains(Phase.PARTITION)) {
             return Optional.empty();

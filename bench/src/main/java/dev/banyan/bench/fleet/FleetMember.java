@@ -31,7 +31,7 @@ final class FleetMember {
     final String name;
     final NodeHandle node;
 
-    /** Checks the messages of the benchmark phase {@code topic}; the next two fields, those of {@code durable}. */
+    /** Checks the messages of the phase {@code topic}. The next two fields check those of {@code durable}. */
     final MessageCheck topicCheck = new MessageCheck();
 
     private final MessageCheck stored = new MessageCheck(MessageCheck.MESSAGES, true);

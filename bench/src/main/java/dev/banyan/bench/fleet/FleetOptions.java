@@ -169,7 +169,7 @@ public record FleetOptions(
         Require.workingDirectory(directory);
         Require.writable("--html", html);
         Require.between("--nodes", 4, 5000, nodeCount);
-        // The seeds must leave room for the source, and for the quarter of the nodes that Phase.KILL kills.
+        // Enough nodes other than the seeds must remain for the source, and for the quarter that Phase.KILL kills.
         Require.between("--core-nodes", 1, Math.min(20, nodeCount - Nodes.quarterOf(nodeCount) - 1), coreNodes);
         Require.between("--nodes-per-jvm", 1, 1000, nodesPerJvm);
         requireTime("--timeout", Duration.ofSeconds(1), timeout);

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The results of {@code bench fleet}. Times named {@code at} are seconds since the start of the run.
  *
  * @param socketPeak the highest number of sockets of any node except the seeds; null if none started
- * @param seedSocketPeak the highest number of sockets of any seed (a node through which the others join)
+ * @param seedSocketPeak the highest number of sockets of any seed (a node through which the others join); null if none
+ *     started
  * @param directory the working directory if it was kept; otherwise null
  */
 public record FleetReport(
@@ -51,6 +52,7 @@ public record FleetReport(
     /**
      * The result of one phase.
      *
+     * @param at when the phase began
      * @param figures the measurements, which a failed phase may lack
      * @param findings the measurements as sentences
      * @param reason why the phase failed or was skipped; null if it passed

@@ -85,7 +85,7 @@ record Layout(List<Jvm> jvms) {
         return jvms.getLast();
     }
 
-    /** Returns the node that sends, publishes and lists the members. Only the phase {@code restart} kills it. */
+    /** Returns the node that sends files, publishes messages and lists members. Only phase {@code restart} kills it. */
     String source() {
         return sourceJvm().nodes().getLast();
     }

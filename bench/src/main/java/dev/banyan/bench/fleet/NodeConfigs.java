@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The settings of each node: its identity, addresses and directories. Also what the run's options and phases require.
+ * The settings of each node: its identity, addresses, directories, and whatever the run's options and phases require.
  */
 final class NodeConfigs {
     private final RunDirectory directory;

@@ -50,7 +50,7 @@ final class NodeSet {
         members.put(name, new FleetMember(name, node));
     }
 
-    /** Returns the nodes that have started, or throws a {@link BenchException} if one has failed. */
+    /** Returns the nodes that have started, or throws a {@link BenchException} if any node has failed. */
     private Map<String, FleetMember> started() {
         BenchException failed = failure;
         if (failed != null) {

@@ -29,8 +29,8 @@ public final class AdminClient {
     public static final String HOST_OPTION = "-Djdk.httpclient.allowRestrictedHeaders=host";
 
     /**
-     * The JVM option that makes the client close idle connections after 5 s, which the JDK can exceed by 3 s. A node closes them
-     * after 12 s, and a POST that coincided with that would fail without reaching the node.
+     * The JVM option that makes the client close idle connections after 5 s (the JDK can be 3 s late). A node closes
+     * them after 12 s, and a POST sent at that moment would fail without reaching the node.
      */
     public static final String KEEP_ALIVE_OPTION = "-Djdk.httpclient.keepalive.timeout=5";
 
@@ -64,7 +64,7 @@ public final class AdminClient {
         return new AdminClient(node, true, address);
     }
 
-    /** Reads the admin address and token that the node writes at start-up; returns false if missing. Must precede any request. */
+    /** Reads the node's admin address and token files; returns false if one is missing. Must precede any request. */
     public boolean readCredentials() throws IOException {
         try {
             if (!forwarded) {

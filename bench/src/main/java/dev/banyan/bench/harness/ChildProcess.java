@@ -62,7 +62,7 @@ public final class ChildProcess implements AutoCloseable {
         return new ProcessBuilder(words);
     }
 
-    /** Like {@link #tethered}, but hides the user's proxies, credentials and systemd socket from the process. */
+    /** Like {@link #tethered}, but hides the user's proxies, join token, .netrc file and systemd socket. */
     public static ProcessBuilder isolated(List<String> command) {
         ProcessBuilder builder = tethered(command);
         builder.environment()
@@ -133,7 +133,7 @@ public final class ChildProcess implements AutoCloseable {
     /**
      * Polls until the probe returns a value.
      *
-     * @param problem describes a timeout, such as "did not join"
+     * @param problem what the error message says of the process after a timeout, such as "did not join"
      * @throws BenchException if the process exits, the probe fails, the timeout expires or the thread is interrupted
      */
     public <T> T await(String problem, Duration timeout, Duration interval, Probe<Optional<T>> probe) {
@@ -207,7 +207,7 @@ public final class ChildProcess implements AutoCloseable {
      * interrupt ends the wait, and the thread stays interrupted.
      */
     public static boolean killAll(List<ChildProcess> children, Duration timeout) {
-        // Parents are killed first, so that they cannot restart a killed descendant.
+        // List the descendants while their parents live. Then kill the parents first, so that they restart none.
         List<ProcessHandle> descendants = children.stream()
                 .filter(ChildProcess::isAlive)
                 .flatMap(child -> child.process.descendants())

@@ -42,7 +42,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A node in this JVM. It must join a group before it is used. Failures throw a {@link BenchException}. */
+/**
+ * A node in this JVM. It must join a group before it is used. Failed waits throw a {@link BenchException}, except in
+ * the methods of {@link NodeHandle}.
+ */
 public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     /** The name of the group of {@link #join}, and of its {@link #topic}. */
     private static final String BENCH_NAME = "bench";
@@ -114,7 +117,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
                 parents);
     }
 
-    /** Subscribes to the {@link #topic}, and waits until the subscription is ready. Its end is reported on standard error. */
+    /** Subscribes to the {@link #topic}, and waits until ready. Reports the subscription's end on standard error. */
     public void listen(SubscribeOptions options, Consumer<Delivery<byte[]>> listener) {
         Subscription subscription = topic().listen(options, listener);
         subscription

@@ -73,7 +73,7 @@ public final class Harness implements AutoCloseable {
         return scratch;
     }
 
-    /** Starts a uniquely named worker JVM with this class path. Does not wait for {@code factory} to run there. */
+    /** Starts a uniquely named worker with this JVM's class path. Does not wait for {@code factory} to run there. */
     public <T> Worker<T> startWorker(String name, Jvm jvm, Worker.Factory<T> factory) {
         List<String> options = Stream.of(addOpens, WARNINGS_TO_LOG, jvm.options())
                 .flatMap(List::stream)

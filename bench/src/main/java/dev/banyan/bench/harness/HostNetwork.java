@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final String PREFIX = "banyan-bench-";
-    /** The longest time for which a packet is queued; further packets are dropped, as in a switch. */
+    /** The longest time for which a packet is queued. One that would wait longer is dropped, as in a switch. */
     private static final String QUEUE_TIME_MAX = "100ms";
     /** The token bucket holds this much sending time, so that a late kernel timer does not lower the rate. */
     private static final Duration BURST = Duration.ofMillis(2);
@@ -24,12 +24,13 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final long BURST_BYTES_MIN = 80 * 1024;
 
     /**
-     * Selects Reno, which is the same on every machine. On such short paths it behaves like CUBIC, which a namespace may not be
-     * allowed to select. BBR, the default of some machines, occasionally underestimates a link threefold for the rest of a connection.
+     * Selects Reno congestion control, so that all machines behave alike. On paths as short as these, Reno behaves like
+     * CUBIC, which a namespace might not be allowed to select. BBR, the default of some machines, occasionally
+     * estimates only a third of a link's rate for the rest of a connection.
      */
     private static final String SELECT_RENO = "echo reno >/proc/sys/net/ipv4/tcp_congestion_control";
 
-    /** The limit of netem's queue, far above a TCP window. */
+    /** The limit of netem's queue. Far above a TCP window, so that netem itself drops no packets. */
     private static final int NETEM_QUEUE_PACKETS_MAX = 100_000;
 
     private static final int HOSTS_PER_NET = 250;

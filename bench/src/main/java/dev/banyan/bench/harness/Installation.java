@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * A build of Banyan.
  *
- * @param command its launcher, or a {@code java} command if it has none
+ * @param command the command that runs the build: its launcher, or a {@code java} command if it has none
  */
 public record Installation(List<String> command) {
     private static final String MAIN = "dev.banyan.server.Main";

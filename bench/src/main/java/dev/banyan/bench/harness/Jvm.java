@@ -5,13 +5,13 @@ import java.util.List;
 
 /** How a worker's JVM is started: its options, and its runner (the command prefix that selects a host). */
 public record Jvm(List<String> options, List<String> runner) {
-    /** Disables the optimizing compiler in a process that is not measured, to leave the CPUs to those that are. */
+    /** Disables the optimizing compiler in an unmeasured process, to leave the CPUs to the measured processes. */
     public static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
 
     /** Netty's default leak detection samples one buffer in 128, which takes 2 to 3 % of a relay's CPU time. */
     private static final String FEW_LEAK_SAMPLES = "-Dio.netty.leakDetection.samplingInterval=4096";
 
-    /** Returns a JVM with only the given options, as an application has. */
+    /** Returns an untuned JVM with only the given options, like that of an application that embeds Banyan. */
     public static Jvm plain(String... options) {
         return new Jvm(List.of(options), List.of());
     }

@@ -15,7 +15,7 @@ public final class LogExcerpt {
     /** Returns a message suffix with the first error, or else the last lines; empty for an empty or unreadable log. */
     public static String of(Path log) {
         try {
-            // Unlike Files.lines, this tolerates a character that a kill has cut in half.
+            // Unlike Files.lines, this tolerates the incomplete UTF-8 sequence that a killed process can leave.
             String text = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
             return of(text.lines().filter(line -> !line.isBlank()).toList());
         } catch (IOException e) {

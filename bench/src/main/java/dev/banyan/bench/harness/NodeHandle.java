@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations of a node, whether embedded or standalone. Methods block unless they return a future. */
 public interface NodeHandle {
-    /** The name of the topic, the state table and the deployment that these operations use. */
+    /** The name of the state table, of the deployment, and of the topic if an operation has no topic parameter. */
     String FLEET_NAME = "fleet";
 
     /**
@@ -32,7 +32,7 @@ public interface NodeHandle {
         public static final Position UNKNOWN = new Position(false, "", 0, null);
     }
 
-    /** The sockets that a node has open, and the most that it had since it started. */
+    /** The number of sockets that a node has open, and the highest number since it started. */
     record Sockets(int open, int peak) {
         public static final Sockets NONE = new Sockets(0, 0);
     }
@@ -40,7 +40,7 @@ public interface NodeHandle {
     /**
      * The result of {@code banyan member list}.
      *
-     * @param roundTrips the number of members with a round-trip time
+     * @param roundTrips the number of members for which the list shows a round-trip time
      */
     record Members(List<String> names, int roundTrips) {}
 
@@ -88,7 +88,10 @@ public interface NodeHandle {
     /** Subscribes to new messages, or resumes the named durable subscription. Completes when it is ready. */
     CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check);
 
-    /** Publishes these {@link MessageCheck} messages; waits until {@code copies} (0 or more) nodes store each. */
+    /**
+     * Publishes the {@link MessageCheck} message for each number, and waits until {@code copies} (0 or more) nodes have
+     * stored each message.
+     */
     void publish(String topic, IntStream numbers, int copies, Duration timeout);
 
     /** Waits for this many subscribers, publishes the messages of {@link MessageCheck}, and waits until all are acknowledged. */

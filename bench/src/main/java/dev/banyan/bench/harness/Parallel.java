@@ -72,7 +72,7 @@ public final class Parallel {
     /**
      * Runs an action for all items at once, and waits for all actions to end.
      *
-     * @throws BenchException if an action fails
+     * @throws BenchException if an action fails; the actions for later items may then still be running
      */
     public static <T> void forEach(List<T> items, Action<T> action) {
         String name = Thread.currentThread().getName();
@@ -80,7 +80,7 @@ public final class Parallel {
     }
 
     /**
-     * Waits for tasks.
+     * Waits for the tasks in order, and stops waiting at the first that has failed.
      *
      * @throws BenchException if a task fails
      */

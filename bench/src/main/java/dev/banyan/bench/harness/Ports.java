@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Allocates the ports that nodes keep across restarts. Nothing else may take the port of a node that is down. The ports
- * therefore lie outside the ephemeral range, and are taken from blocks. This object reserves a block by listening on
- * its first port until it is closed, so that concurrent benchmark runs skip the block. Not thread-safe.
+ * therefore lie outside the ephemeral range, and are taken from blocks. Until {@link #close}, this object listens on
+ * the first port of each of its blocks, so that concurrent benchmark runs skip those blocks. Not thread-safe.
  */
 public final class Ports implements AutoCloseable {
     private static final Path EPHEMERAL_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");

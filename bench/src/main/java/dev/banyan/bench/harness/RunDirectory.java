@@ -89,7 +89,7 @@ public final class RunDirectory implements AutoCloseable {
         }
     }
 
-    /** Sets the processes that must end before the directory is removed. */
+    /** Sets the processes for whose exit the cleaner waits, up to 10 s in all, before it removes the directory. */
     public synchronized void setProcesses(List<Long> pids) {
         try {
             String line = pids.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));

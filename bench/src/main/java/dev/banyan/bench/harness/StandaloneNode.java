@@ -31,8 +31,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
- * A {@code banyan node} process. The operations of {@link NodeHandle} use the CLI's client, so the node must run this
- * build in the caller's network namespace. {@link #admin}, the harness's own client, has neither restriction.
+ * A {@code banyan node} process. The operations of {@link NodeHandle} use the CLI's client, so the node must run the
+ * same build of Banyan as the caller, and be in the caller's network namespace. {@link #admin}, the harness's own
+ * client, has neither restriction.
  */
 public final class StandaloneNode implements NodeHandle {
     private final NodeLauncher launcher;

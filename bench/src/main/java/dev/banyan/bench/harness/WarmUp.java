@@ -15,7 +15,7 @@ public final class WarmUp {
 
     private WarmUp() {}
 
-    /** Returns when compilation has settled, or after the given time. */
+    /** Waits until compilation has settled, or until the given time has passed. */
     public static void awaitSettled(List<? extends Worker<?>> workers, Duration atMost) {
         List<Reading<Boolean>> before = readings(workers);
         int quietSteps = 0;

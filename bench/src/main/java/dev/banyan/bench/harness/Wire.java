@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.util.Base64;
 
 /**
- * Encodes the messages between a benchmark and its workers as single lines, with Java serialization. Both ends have the
- * same class path, and only they can write to the pipes. Records and paths that are not serializable travel as JSON.
+ * Encodes the messages between a benchmark and its workers as single lines, with Java serialization. This is safe
+ * because both ends have the same class path, and only they can write to the pipes. Paths, and records that are not
+ * serializable, travel as JSON.
  */
 final class Wire {
     /** Distinguishes a message from what the JVM and its agents, such as a profiler, print to standard output. */

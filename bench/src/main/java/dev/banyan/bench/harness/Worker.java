@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * A child JVM that holds one object, its target, and runs lambdas on it, one at a time and in the order of submission. Thread-safe.
  *
  * <p>A lambda may capture and return only what {@link Wire} can encode: serializable values, records and paths. It must
- * therefore use local variables rather than fields. The blocking methods throw a {@link BenchException} if the lambda
- * throws, the worker exits or the timeout expires.
+ * therefore use local variables, since a field would capture {@code this}. The blocking methods throw a {@link
+ * BenchException} if the lambda throws, the worker exits or the timeout expires.
  *
  * @param <T> the type of the target
  */
@@ -60,7 +60,7 @@ public final class Worker<T> {
     private final ChildProcess process;
     private final Queue<CompletableFuture<Reading<?>>> pending = new ConcurrentLinkedQueue<>();
 
-    /** Writes in the background: a large request can fill the pipe, and block the caller while the JVM starts. */
+    /** Writes in the background, since a large request that fills the pipe would block until the JVM has started. */
     private final Executor writer = Parallel.serialExecutor("requests");
 
     private volatile boolean exited;

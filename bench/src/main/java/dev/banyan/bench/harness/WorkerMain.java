@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A {@link Worker}'s main class. Reads a {@link Worker.Factory}, then requests, from stdin; halts at EOF. */
+/** A {@link Worker}'s main class. Stdin supplies a {@link Worker.Factory} and then the requests; halts at EOF. */
 public final class WorkerMain {
     private static final OperatingSystemMXBean OS_BEAN =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -27,7 +27,7 @@ public final class WorkerMain {
 
     public static void main(String[] args) {
         PrintStream responses = System.out;
-        // Standard output carries the responses, so redirect all other output to the log.
+        // Standard output carries the responses, so redirect all other output to standard error, the log.
         System.setOut(System.err);
         LogLevel.warn.apply();
         BlockingQueue<String> requests = new LinkedBlockingQueue<>();

@@ -3,11 +3,12 @@
  *
  * <dl>
  *   <dt>Harness
- *   <dd>The owner of a run's processes and directories. It removes them regardless of how the benchmark ends.
+ *   <dd>The owner of a run's processes and directories. It ends the processes and deletes the directories, however the
+ *   benchmark ends.
  *   <dt>Worker
  *   <dd>A child JVM that holds one object, its target. The benchmark sends it lambdas to run on the target.
  *   <dt>Standalone node
- *   <dd>A {@code banyan node} process, possibly of another release.
+ *   <dd>A {@code banyan node} process, possibly of another version of Banyan.
  *   <dt>Embedded node
  *   <dd>A node inside a worker, as in an application.
  *   <dt>Runner

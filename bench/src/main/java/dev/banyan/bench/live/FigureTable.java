@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of results in which each column is declared with its heading and its value. A null value leaves the cell
- * empty.
+ * A table of results in which each column is declared with its heading and a function that returns its value for a row.
+ * A null value leaves the cell empty.
  *
  * @param <T> the type of a row
  */

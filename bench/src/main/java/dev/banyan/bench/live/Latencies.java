@@ -18,7 +18,7 @@ public final class Latencies {
     /** Percentiles in milliseconds, and the number of messages. */
     public record Figures(double p50Millis, double p99Millis, double p999Millis, double maxMillis, long count) {}
 
-    /** Records a latency. A negative one, which clock skew can cause, counts as 0. */
+    /** Records a latency, capped at {@link #NANOS_MAX}. A negative one, which clock skew can cause, counts as 0. */
     public void add(long nanos) {
         histogram.recordValue(Math.clamp(nanos, 0, NANOS_MAX));
     }

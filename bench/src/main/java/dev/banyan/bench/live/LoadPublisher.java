@@ -40,7 +40,7 @@ public final class LoadPublisher {
     }
 
     /** Publishes numbered messages on another thread, as fast as they are accepted, until {@link #stop}. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes the count; others only read it
     public void flood(int sizeBytes) {
         stopped = false;
         floodThread = Parallel.startDaemon("flood", () -> {
@@ -57,7 +57,7 @@ public final class LoadPublisher {
         });
     }
 
-    /** Returns the number of messages that all calls of {@link #floodThread} have published. */
+    /** Returns the number of messages that all calls of {@link #flood} have published. */
     public long published() {
         return published;
     }

@@ -3,7 +3,7 @@ package dev.banyan.bench.live;
 /**
  * The machine of a measurement. Figures from different machines are not comparable.
  *
- * @param processors the CPUs that the JVM may use
+ * @param processors the number of CPUs that the JVM may use
  */
 public record Machine(int processors, String java, String os) {
     public static Machine current() {

@@ -7,10 +7,13 @@ import java.util.BitSet;
  * later one. Not thread-safe.
  */
 public final class SequenceCheck {
-    /** A missing number counts as lost once a number arrives that is higher by at least this much. */
+    /**
+     * A missing number is declared lost once a number arrives that is higher by at least this much. If it still
+     * arrives, it counts as repeated.
+     */
     private static final int WINDOW_NUMBERS = 1 << 24;
 
-    /** All smaller numbers have arrived or count as lost. */
+    /** All smaller numbers have arrived or have been declared lost. */
     private long lowWaterMark;
 
     private long next;
@@ -79,7 +82,7 @@ public final class SequenceCheck {
         }
     }
 
-    /** Returns the highest received number plus one. */
+    /** Returns the highest received number plus one; initially, the first expected number. */
     public long next() {
         return next;
     }

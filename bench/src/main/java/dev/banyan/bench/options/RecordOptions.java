@@ -79,7 +79,7 @@ public final class RecordOptions<O> {
         if (!declared.defaultValue().equals(NO_DEFAULT)) {
             option.defaultValue(declared.defaultValue());
         }
-        // Skip the annotation's default, which is a private placeholder class nested in CommandLine.
+        // Skip the default of completionCandidates, which is a private placeholder class nested in CommandLine.
         if (declared.completionCandidates().getEnclosingClass() != CommandLine.class) {
             option.completionCandidates(create(declared.completionCandidates()));
         }

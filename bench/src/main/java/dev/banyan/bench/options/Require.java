@@ -20,7 +20,7 @@ public final class Require {
         }
     }
 
-    /** Checks {@code --size} of a message. */
+    /** Checks {@code --size}, the size of a message. */
     public static void messageSize(int bytes) {
         between("--size", MessageLayout.BYTES_MIN, 1 << 20, bytes);
     }

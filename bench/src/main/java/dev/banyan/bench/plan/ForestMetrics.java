@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param source the location of the source
  * @param limit the allowed number of children per member, over all stripes
  * @param maxChildren the most children that any member has, over all stripes
- * @param maxInteriorStripes the most stripes in which any member but the source has children
+ * @param maxInteriorStripes the most stripes in which a single member, other than the source, has children
  * @param maxDelayMillis the longest delay from the source in any stripe
  * @param meanDelayToCompactTree the mean delay over all stripes and members, divided by that of the
  *     {@linkplain dev.banyan.tree.forest.CompactTree Compact Tree} whose fan-out is {@code limit}; null if all delays are zero
- * @param backups the fraction of the edges below the first level that have a backup parent
+ * @param backups the fraction of the edges that have a backup parent, ignoring the edges from the source
  * @param afterLeaves the figures after some members have left; null if no member left
  */
 public record ForestMetrics(

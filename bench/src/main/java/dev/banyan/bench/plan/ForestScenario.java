@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ForestScenario(
         Topology topology, int source, int limit, double leaveShare, long seed, ForestSettings settings) {
-    /** Planning takes quadratic time. */
+    /** Limited because planning takes time quadratic in the number of members. */
     public static final int MEMBERS_MAX = 5_000;
 
     private static final double NANOS_PER_MILLI = 1e6;
@@ -158,7 +158,7 @@ public record ForestScenario(
                 .orElse(0);
     }
 
-    /** The mean and maximum delay relative to a reference, the {@link CompactTree}; null if all delays are zero. */
+    /** The mean and maximum delay relative to a reference, the {@link CompactTree}; null if its delays are zero. */
     private record DelayRatios(
             @Nullable BigDecimal ofMean, @Nullable BigDecimal ofMax) {}
 

@@ -13,7 +13,7 @@ final class Convergence {
     private static final int SAMPLES_MAX = 200;
     private static final long INTERVAL_SECONDS_MIN = 2;
 
-    /** The number of members in the tree, and their mean delay from the source, at one second of simulated time. */
+    /** The number of members in the tree, and their mean delay from the source, at a point in simulated time. */
     record Sample(long second, int joined, double meanDelayNanos) {}
 
     private final SimulationPlan plan;

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The paths on which a protocol, in its current state, forwards a packet from a source to all members. */
 interface DataPaths {
-    /** A packet passed from one member to another; both are indices of members. */
+    /** One transmission of a packet. {@code from} and {@code to} are indices of members. */
     record Copy(int from, int to) {}
 
     /**

@@ -36,7 +36,7 @@ final class Deliveries {
         this.world = world;
     }
 
-    /** Schedules packets between two virtual times. The last one is early enough to finish its flight. */
+    /** Schedules packets between two virtual times. The last one's flight ends before {@code toNanos}. */
     void schedule(long fromNanos, long toNanos) {
         for (long at = fromNanos; at + FLIGHT_TIME.toNanos() < toNanos; at += INTERVAL.toNanos()) {
             long sentAt = at;

@@ -10,9 +10,10 @@ import java.math.BigDecimal;
  * @param deliveryMeanInFaults the mean delivery of the packets sent in a fault window: the 10 s of a churn round, the
  *     10 s after a mass crash, or the partition
  * @param deliveryMinInCalm the lowest delivery of the packets sent outside the fault windows and the 30 s after each
- * @param secondsToFullDelivery from the end of the last window to the last packet that did not reach all members
- * @param orphans members whose parent failed
- * @param orphansLeft the living orphans that had no parent at the end
+ * @param secondsToFullDelivery from the end of the last fault window until the sending of the last packet that did not
+ *     reach all members; 0 if no such packet was sent after that window
+ * @param orphans the number of members whose parent failed
+ * @param orphansLeft the number of living orphans that still had no parent at the end
  * @param recoveryMillisP50 from a parent's failure until the orphan's link to another parent was open
  */
 public record FaultMetrics(

@@ -27,7 +27,7 @@ final class Faults {
     private static final Duration RECOVERY_TIME = Duration.ofSeconds(30);
     /** Probe packets start this long before the faults, as a baseline. */
     private static final Duration BASELINE_TIME = Duration.ofSeconds(20);
-    /** Added to the link timeout before a silent member is removed. */
+    /** A silent member is crashed after the link timeout plus this margin, when its peers have timed it out. */
     private static final Duration SILENCE_MARGIN = Duration.ofSeconds(1);
 
     private record FaultWindow(long fromNanos, long toNanos) {

@@ -10,7 +10,8 @@ import java.util.TreeSet;
 
 /**
  * Checks the invariants of Narada's mesh (Chu et al. 2000) after the simulated faults: it is connected, links are
- * symmetric, no member exceeds the maximum degree, and none has a link to a dead member. Violations must persist.
+ * symmetric, no member exceeds the maximum degree, and none has a link to a dead member. A violation counts only if
+ * every check finds it.
  */
 final class MeshInvariants {
     private final NaradaSettings settings;

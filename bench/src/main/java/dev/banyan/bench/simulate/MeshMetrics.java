@@ -4,8 +4,8 @@ import java.math.BigDecimal;
 
 /**
  * The quality of Narada's mesh if packets are forwarded as in the Narada paper, on one tree per source. Every living
- * member is a source. The relative delay penalty (RDP) is the delay along a source's tree divided by the direct delay,
- * over all pairs of a source and a reached member whose direct delay is not zero.
+ * member is a source. The relative delay penalty (RDP) is the delay along a source's tree divided by the direct delay.
+ * Its statistics cover all pairs of a source and a reached member whose direct delay is not zero.
  *
  * @param degreeMean mesh links per member
  * @param pairsReached the fraction of (source, other member) pairs in which the packet arrives; below 1 while routes are stale

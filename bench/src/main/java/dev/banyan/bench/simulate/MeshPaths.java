@@ -12,7 +12,8 @@ import java.util.TreeMap;
 
 /**
  * Reverse path forwarding as in Narada (Chu et al. 2000), as a baseline: a member forwards a
- * packet only if it came from the member's next hop towards the source, and only to neighbours whose next hop is this member.
+ * packet only if it came from the member's next hop towards the source, and only to neighbours whose next hop towards
+ * the source is this member.
  */
 final class MeshPaths implements DataPaths {
     private record Arrival(MeshView from, MeshView receiver) {
@@ -77,7 +78,7 @@ final class MeshPaths implements DataPaths {
         return routeToSource != null && routeToSource.nextHop().equals(sender);
     }
 
-    /** Omits the copies to dead members: they load only the sender, which stops sending them within seconds. */
+    /** Omits the copies to dead members: these copies load only the sender, which stops them within seconds. */
     private List<Arrival> arrivalsFrom(MeshView member, NodeId source, Optional<NodeId> from) {
         return member.forwardTo(source, from).stream()
                 .flatMap(to -> view(SimNames.index(to)).stream())

@@ -25,7 +25,7 @@ final class NearNames {
                 .toList();
     }
 
-    /** Returns the Dice coefficient of the sets of letter pairs, 0 to 1, ignoring case. */
+    /** Returns the Dice coefficient of the sets of adjacent character pairs, 0 to 1, ignoring case. */
     private static double similarity(String a, String b) {
         SortedSet<String> pairsOfA = bigrams(a);
         SortedSet<String> pairsOfB = bigrams(b);

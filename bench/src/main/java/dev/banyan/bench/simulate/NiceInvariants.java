@@ -10,9 +10,9 @@ import java.util.TreeSet;
 
 /**
  * Checks the invariants of NICE's clusters after the faults (Banerjee et al. 2002). Every member is in a cluster of layer 0,
- * leads each of its clusters except the highest, and agrees with its leaders on the rosters (member lists). Clusters
- * have k to 3k-1 members, except that the single top cluster may have fewer. A violation is reported only if every
- * check finds it.
+ * leads each of its clusters except possibly the highest, and agrees with its leaders on the rosters (member lists).
+ * Clusters have k to 3k-1 members, except that the single top cluster may have fewer. A violation is reported only if
+ * every call of {@link #check} finds it.
  */
 final class NiceInvariants {
     private final TreeMap<NodeId, List<ClusterRoster>> rostersByMember = new TreeMap<>();

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 final class NicePaths implements DataPaths {
     private final TreeMap<Integer, List<ClusterRoster>> clusters = new TreeMap<>();
 
-    /** @param clusters by member, layer 0 first */
+    /** @param clusters the clusters of each member, by the member's index; layer 0 first */
     NicePaths(SortedMap<Integer, List<ClusterRoster>> clusters) {
         this.clusters.putAll(clusters);
     }

@@ -73,7 +73,7 @@ final class PathQuality {
         return reachedRecipients().mapToLong(m -> delayNanos[m]).max().orElse(0);
     }
 
-    /** Returns each recipient's stretch: its delay along the path divided by its direct delay from the source. */
+    /** Returns each reached recipient's stretch: its path delay divided by its direct delay, unless the latter is 0. */
     double[] stretches() {
         return reachedRecipients()
                 .filter(m -> topology.oneWayNanos(source, m) > 0)

@@ -7,13 +7,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the violations of a protocol's invariants that every check has found. Members keep changing their clusters or links, so a check
- * usually finds some violation, but no violation should persist.
+ * Tracks the violations of a protocol's invariants that all checks so far have in common. Members keep changing their
+ * clusters or links, so a check usually finds some violation, but no violation should persist.
  */
 final class PersistentViolations {
     private @Nullable Set<String> persistent;
 
-    /** Adds the violations of one check, and returns those that every check so far has found. */
+    /** Takes the violations that one check has found, and returns those that all earlier checks found too. */
     List<String> intersect(Collection<String> found) {
         if (persistent == null) {
             persistent = new TreeSet<>(found);

@@ -9,16 +9,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param joined members in the source's tree at the end, including the source
  * @param source the location of the source
- * @param filledPairs the location pairs whose missing round-trip time was estimated; see {@link SimulationWorld}
+ * @param filledPairs the number of location pairs whose missing round-trip time was estimated; see {@link
+ *     SimulationWorld}
  * @param maxFanOut the most children that any member had at any time
  * @param meanDelayToCompactTree the mean delay from the source along the final tree, divided by that of the
  *     {@linkplain dev.banyan.tree.forest.CompactTree Compact Tree} with the same source, fan-out and delays; null above
  *     {@value SimulationPlan#COMPACT_TREE_MEMBERS_MAX} members, if a member is not in the tree, or if all delays are zero
  * @param controlBytesPerMemberPerSecond all messages, including pings and handshakes, until the faults begin
  * @param peersKnownP99 the peers that a member's builder knows at the end: NICE's cluster peers, Narada's members, and
- *     the candidate parents that it offers
+ *     the candidate parents that the builder offers
  * @param peersRememberedP99 those peers, the tree neighbours, and the candidates in the attachment's bounded table
- * @param joinMillisP50 from a member's start until its first parent link was open
+ * @param joinMillisP50 the time from a member's start until its first parent link was open
  * @param parentChangesPerMember the mean number of parent changes after the first attachment
  * @param coordinateErrorP50 the relative error of round-trip times predicted from coordinates: the median over the
  *     members of the median of each member's last samples; 0 if none was predicted

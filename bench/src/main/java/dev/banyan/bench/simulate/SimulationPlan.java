@@ -28,7 +28,7 @@ public record SimulationPlan(
     /** Larger groups are not compared with a Compact Tree, whose construction takes at least quadratic time. */
     public static final int COMPACT_TREE_MEMBERS_MAX = 5_000;
 
-    /** Larger groups are simulated without edge nodes, because the cost of the member table is quadratic. */
+    /** Larger groups are simulated without edge nodes, which need the member table, whose cost is quadratic. */
     static final int MEMBER_TABLE_MEMBERS_MAX = 2_000;
 
     private static final int FAN_OUT_MAX = 1024;

@@ -100,7 +100,8 @@ public final class SiteScenario {
                 .max()
                 .orElse(0);
         List<Row> rows = rows();
-        // If there are zones (named REGION/ZONE), sum only those: a link into a region also enters one of its zones.
+        // If there are zones (named REGION/ZONE), sum only those. Traffic into a region also enters one of its zones,
+        // and would otherwise be counted twice.
         List<Row> innermost = rows.stream()
                 .filter(row -> !hasZones || row.name().contains("/"))
                 .toList();

@@ -10,7 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** The paths of Banyan's tree. A listed child that has already moved to another parent gets no copy. */
+/** The paths of Banyan's tree. A parent passes no copy to a child that it still lists but that has left it. */
 final class TreePaths implements DataPaths {
     private final SimGroup group;
 

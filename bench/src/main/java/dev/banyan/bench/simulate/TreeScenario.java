@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class TreeScenario {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final double NANOS_PER_MILLI = 1e6;
-    /** After the run, the invariants must hold within this many heartbeat intervals plus as many seconds. */
+    /** After the run, the invariants must hold within this multiple of (heartbeat interval + 1 s). */
     private static final int SETTLE_HEARTBEATS = 30;
 
     private final SimulationPlan plan;
@@ -194,7 +194,7 @@ public final class TreeScenario {
                 : settings.nice().heartbeatInterval();
     }
 
-    /** Runs on until the members form one tree and {@link #structureCheck} passes. Returns the last violation on timeout. */
+    /** Runs until the members form one tree and {@link #structureCheck} passes; on timeout, returns the violation. */
     private Optional<String> awaitSettled() {
         Supplier<Optional<String>> structureCheck = structureCheck();
         long settleSeconds = SETTLE_HEARTBEATS * heartbeat().toSeconds() + SETTLE_HEARTBEATS;
@@ -213,7 +213,7 @@ public final class TreeScenario {
                 + "; run again: " + rerunCommand());
     }
 
-    /** Returns a repeatable check of NICE's clusters or Narada's mesh, which reports persistent violations. */
+    /** Returns a check of NICE's clusters or Narada's mesh. Called repeatedly, it reports violations that persist. */
     private Supplier<Optional<String>> structureCheck() {
         return switch (plan.protocol()) {
             case NICE -> {

@@ -133,7 +133,7 @@ final class ClassArchiveWarmup {
     }
 
     private static StandaloneNode start(Path config) {
-        // Forces compression, which the node would skip on a link as fast as loopback.
+        // This setting also forces compression, which the node would skip on a link as fast as loopback.
         return StandaloneNode.start(NodeConfig.load(config, List.of("banyan.bulk.patch=always")));
     }
 
@@ -149,7 +149,7 @@ final class ClassArchiveWarmup {
         return Stream.concat(Stream.of(arguments), Stream.of(more)).toArray(String[]::new);
     }
 
-    /** Kills the relay in a chain of three nodes, so that a node's first repair does not wait for class loading. */
+    /** Kills the relay of a three-node chain. Archiving the repair's classes speeds up a real node's first repair. */
     private static void warmUpTreeRepair() {
         OverlaySettings chainSettings = OverlaySettings.load().with("banyan.tree.fan-out", 1);
         Overlay root = Overlay.start(chainSettings.withName("root").with("banyan.tree.root-preference", 1));

@@ -4,7 +4,7 @@ import java.security.Security;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Shortens the DNS cache TTL, to reach moved peers sooner. It is JVM-wide, so only the server sets it. */
+/** Shortens the DNS cache TTL, to reach moved peers sooner. The TTL is JVM-wide, so only the server sets it. */
 final class DnsCache {
     private static final String TTL_SECONDS = "2";
 
@@ -13,7 +13,7 @@ final class DnsCache {
 
     private DnsCache() {}
 
-    /** Shortens the positive and negative TTLs, unless the operator has set them. Takes effect only before the first lookup. */
+    /** Shortens the positive and negative TTLs, unless the operator set them. Call before the JVM's first lookup. */
     static void shortenTtl() {
         shortenTtl("ttl", null);
         shortenTtl("negative.ttl", JDK_NEGATIVE_TTL_SECONDS);

@@ -181,7 +181,7 @@ public final class Main implements Runnable {
         try {
             code = commandLine.execute(args);
         } catch (Error e) {
-            // Picocli handles exceptions only. Threads that the command has started end with the process.
+            // Picocli does not catch an Error. Return an exit code, so that main exits even if other threads still run.
             code = Failures.show(console, e, showsStackTraces());
         }
         if (code == ExitCode.OK && console.outFailed() && !console.readerHasGone()) {
@@ -195,13 +195,16 @@ public final class Main implements Runnable {
     public static List<CommandGroup> groups() {
         List<CommandGroup> all = new ArrayList<>(GROUPS);
         for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
-            // The rarely used commands stay last.
+            // Insert before "Other commands", which stays the last group.
             all.add(all.size() - 1, provider.commands());
         }
         return all;
     }
 
-    /** Returns only the named command, because registering all commands is slow; empty if all are needed. */
+    /**
+     * Returns a group that holds only the command named by the first argument, because registering all commands is
+     * slow. Empty if the command is unknown or needs all others.
+     */
     private static Optional<CommandGroup> groupOfNamedCommand(String... args) {
         if (args.length == 0 || args[0].equals("completion") || args[0].equals("help")) {
             return Optional.empty();
@@ -234,7 +237,7 @@ public final class Main implements Runnable {
         commandLine.getCommandSpec().parser().stopAtUnmatched(true);
         HelpText.install(commandLine, console, groups);
         commandLine
-                // Topics and files may begin with @.
+                // Names of topics and files can begin with @, which picocli would take for an argument file.
                 .setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setOut(console.outWriter())

@@ -18,7 +18,7 @@ import java.util.zip.ZipOutputStream;
 public final class PlatformJars {
     private static final Pattern NATIVE_LIBRARY = Pattern.compile(".*\\.(so|dll|dylib|jnilib)");
 
-    /** For each architecture, matches the paths of its Linux libraries. For others, jars are copied unchanged. */
+    /** Matches the paths of each architecture's Linux libraries. For an unlisted one, jars are copied unchanged. */
     private static final Map<String, Pattern> LIBRARY_PATH_PATTERNS = Map.of(
             "amd64", Pattern.compile("linux.*(amd64|x86_64)"), "aarch64", Pattern.compile("linux.*(aarch_?64|arm64)"));
 
@@ -35,7 +35,8 @@ public final class PlatformJars {
     }
 
     /**
-     * Copies a jar reproducibly, without native libraries of other platforms. Skips a jar that has only those.
+     * Copies a jar reproducibly, without native libraries of other platforms. Skips a jar that has only such libraries
+     * and no classes.
      *
      * @throws IOException if a jar with classes would lose all native libraries: the patterns are then outdated
      */

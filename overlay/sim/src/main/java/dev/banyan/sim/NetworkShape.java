@@ -131,7 +131,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
 
     /**
      * Generates the same hosts as {@link #random}, and one rate change for every four hosts, rounded up. Each change
-     * gives a random host, possibly the source, new random rates 2 to 15 s after the start.
+     * occurs 2 to 15 s after the start, and gives new random rates to a random host, possibly the source.
      */
     public static NetworkShape randomChanging(long seed, int hostCount) {
         SplittableRandom random = new SplittableRandom(seed);

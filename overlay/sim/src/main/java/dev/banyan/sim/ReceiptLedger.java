@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  * whose acknowledgements the root must wait for. By the time of the receipt, each of them must have the message or be
  * listed in the receipt as departed. A subscriber is exempt if it has since crashed or unsubscribed, or if it has
  * archived the stream because the stream ended. All subscribers are exempt if the receipt's
- * {@link LiveEffect.ReceiptReady#sameRoot} is false. A receipt must never report more members than have subscribed so
- * far.
+ * {@link LiveEffect.ReceiptReady#sameRoot} is false. A receipt must never count more members than have ever subscribed
+ * to the topic.
  */
 final class ReceiptLedger {
     private record Message(StreamId stream, long number) implements Comparable<Message> {

@@ -25,7 +25,7 @@ import java.util.TreeSet;
  */
 final class RootHeartbeatWave {
     private static final double SECOND_NANOS = 1e9;
-    /** A representative beacon, whose size the metrics count. The size of a real one varies slightly. */
+    /** The metrics count every beacon with the size of this typical one. The size of a real one varies slightly. */
     private static final RootHeartbeat SAMPLE_BEACON = new RootHeartbeat(1_000, 100_000_000, 0);
 
     private static final int SAMPLE_BYTES = SimWire.FRAME_BYTES + SAMPLE_BEACON.wireBytes();
@@ -91,7 +91,7 @@ final class RootHeartbeatWave {
         deliverToRevisitedChildren(stream);
     }
 
-    /** Ends the stream if no further heartbeat is sent before the timeout, so that its followers detect the silence. */
+    /** Schedules the stream to end unless another heartbeat is sent in time, so that followers detect the silence. */
     private void endStreamIfSilent(NodeId from, SenderStream senderStream, long slackNanos) {
         RootHeartbeatStream stream = senderStream.stream();
         long sentNanos = stream.atNanos();
@@ -174,7 +174,7 @@ final class RootHeartbeatWave {
 
     void stoppedFollowing(SimNode node) {
         detachSubtree(node);
-        // If the parent still follows the stream, the next heartbeat adds this node again.
+        // If the parent still follows the stream, the next heartbeat makes this node follow it again.
         node.attachment().parent().ifPresent(parent -> toRevisit.add(SimNames.index(parent)));
     }
 

@@ -30,7 +30,7 @@ public final class SimFetches {
     private final FetchCore core;
     /** The chunks that this node has, by cache key. */
     private final TreeMap<String, BitSet> chunksByKey = new TreeMap<>();
-    /** This node's running downloads, by key. */
+    /** The downloads that this node has started and not stopped, by cache key. They may already be complete. */
     private final TreeMap<String, TransferHeader> downloads = new TreeMap<>();
 
     private final TreeSet<String> cached = new TreeSet<>();
@@ -100,7 +100,10 @@ public final class SimFetches {
                 .ifPresent(header -> apply(core.onDownloadRefused(header, reason)));
     }
 
-    /** Caches complete content. For a local preload that another member has supplied, sends it to all members. */
+    /**
+     * Caches complete content. If a local client has requested a preload and another member has supplied the content,
+     * also sends the content to all members.
+     */
     void onContentComplete(TransferHeader header) {
         String key = FetchCore.keyOf(header);
         cached.add(key);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Decides which dials and datagrams reach a simulated node. Datagrams model the mail links (control connections between
- * members) of real nodes, which work in both directions once they are open.
+ * Decides which dials and datagrams reach a simulated node. Datagrams model the traffic on real nodes' mail links
+ * (control connections between members). An open mail link works in both directions.
  * A datagram therefore arrives if its sender can dial this node, or if this node has recently opened a mail link to the sender.
  */
 final class SimFirewall {
@@ -49,7 +49,7 @@ final class SimFirewall {
         }
     }
 
-    /** Whether a datagram from the given node arrives. If it needs a mail link that this node opened, it keeps that link alive. */
+    /** Whether a datagram from that node arrives. One that needs this node's own mail link keeps the link alive. */
     boolean admitDatagram(long nowNanos, int from) {
         return acceptsDial(from)
                 || lastUsedNanos.computeIfPresent(

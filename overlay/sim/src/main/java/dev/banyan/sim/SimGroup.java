@@ -214,7 +214,10 @@ public final class SimGroup {
         return new SimNode.Bootstrap(membership.contactsOf(id), seeds, firewall);
     }
 
-    /** Kills a node, which sends no leave messages. The membership service removes it after the configured delay. */
+    /**
+     * Kills a node without letting it send leave messages. The membership service removes it after the configured
+     * delay.
+     */
     public void crash(int index) {
         node(index).ifPresent(node -> {
             simulation.crash(index);

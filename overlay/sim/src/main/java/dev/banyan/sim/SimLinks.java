@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Manages the open links of one simulated node and detects their failure, as the Netty handlers do for a real node.
  *
  * <p>On a quiescent network (one without faults or rate limits), a link <em>rests</em> once its round-trip time is known:
- * its pings are counted in the metrics, but not simulated. A link that is suspect, or has just left idle mode
- * (infrequent keep-alives instead of pings), rests only after the peer has responded.
+ * its pings are counted in the metrics, but not simulated. A link that is suspect, or has just left idle mode (in which
+ * infrequent keep-alives replace pings), rests only after the peer has responded.
  */
 final class SimLinks {
     /** The component that uses a link. It is notified of changes in the link's liveness. */
@@ -22,7 +22,7 @@ final class SimLinks {
         /** The minimum of the recently measured round-trip times has changed. */
         void rttChanged(long link, long nanos);
 
-        /** The peer has become suspect because of its silence, or has sent data again. */
+        /** The peer has become suspect because of its silence, or is no longer suspect because it has sent data. */
         void suspected(long link, boolean suspected);
 
         /** The link was closed because it was silent for too long. */

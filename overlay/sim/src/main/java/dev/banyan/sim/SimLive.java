@@ -104,7 +104,7 @@ public final class SimLive {
         return apps.values().stream().map(app -> app.subscriber).toList();
     }
 
-    /** Whether this node has a subscription to the topic that is ready, and has neither failed nor been terminated. */
+    /** Whether some subscription of this node to the topic is ready and has neither failed nor been terminated. */
     boolean isReadyFor(String topic) {
         for (SubscribingApp app : apps.values()) {
             if (app.subscriber.covers(topic)

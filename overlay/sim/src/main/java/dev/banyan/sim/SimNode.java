@@ -155,7 +155,7 @@ public final class SimNode implements SimProcess {
         }
     }
 
-    /** Describes a violation in the node's live streams; empty if there is none. */
+    /** Describes a violation of the guarantees of the node's live streams; empty if there is none. */
     Optional<String> streamViolation() {
         return live == null ? Optional.empty() : live.violation();
     }
@@ -186,7 +186,7 @@ public final class SimNode implements SimProcess {
         return shell.index;
     }
 
-    /** Follows the stream as if {@code from} forwarded it. Returns whether the children need this call too. */
+    /** Follows the stream as if {@code from} forwarded it. Returns whether to repeat the call on the children. */
     boolean followHeartbeats(RootHeartbeatStream stream, SimNode from) {
         boolean changed = attachment()
                 .followHeartbeats(stream, from.id(), from.attachment().delayNanos());
@@ -270,7 +270,7 @@ public final class SimNode implements SimProcess {
         return mayHaveChangedTree;
     }
 
-    /** The most frequent kinds of event come first. */
+    /** Passes an event to its handler. The cases are tested in order, so the most frequent come first. */
     private void dispatch(SimEvent event) {
         switch (event) {
             case SimEvent.Datagram datagram -> received(datagram);

@@ -35,7 +35,7 @@ public final class SimOrigin {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Stops sending data to a member, without closing its connection. */
+    /** Stops sending data to a member, without closing its connection. Ends the silence of any other member. */
     public void silence(NodeId member) {
         silenced = member;
     }

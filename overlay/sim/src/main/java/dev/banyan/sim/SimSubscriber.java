@@ -31,7 +31,7 @@ public final class SimSubscriber {
         private long firstNumber;
         private boolean ended;
 
-        /** The number of the last message that was delivered completely or is covered by a gap. */
+        /** The number of the last message that was delivered completely, is covered by a gap, or was not requested. */
         public long lastNumber() {
             return lastNumber;
         }

@@ -80,7 +80,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private int availableChunks;
     /** At the source, a requested page of chunk digests whose chunks are not all available yet; -1 if none. */
     private int awaitedPage = -1;
-    /** Whether this node has finished looking for existing data of the file. */
+    /** Whether the file is open, so that it is known which existing data the disk has, or may have. */
     private boolean diskChecked;
     /** Whether a complete file exists at the destination, and its chunks compared so far match the incoming file. */
     private boolean comparing;
@@ -221,7 +221,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 || frame instanceof BulkFrame.Decline;
     }
 
-    /** Like {@link #batch}, but defers the decision until the next other call, at most {@link #GOSSIP_DELAY_NANOS}. */
+    /** Like {@link #batch}, but the decision waits for another kind of call, or at most {@link #GOSSIP_DELAY_NANOS}. */
     private void batchGossip(TransferCore.Call call) {
         long dueNanos = Math.min(nextWakeNanos(), shell.now() + GOSSIP_DELAY_NANOS);
         execute(core.batch(shell.now(), call));
@@ -522,7 +522,10 @@ public final class SimTransfer implements SimLinks.Owner {
             execute(core.holdBackChunks(shell.now(), Bitmap.none(core.header().chunkCount())));
         }
 
-        /** Reports chunks found on disk to the core, even those received since. Stops comparing if too few match. */
+        /**
+         * Reports the chunks found on disk to the core, including any that a peer has sent meanwhile. Stops comparing
+         * with the existing file unless all {@code comparedCount} chunks matched.
+         */
         private void reportFoundChunks(BitSet chunks, int comparedCount) {
             if (!(core.memberState() instanceof MemberState.Failed)) {
                 chunks.stream().filter(core::lacks).forEach(inFile::set);

@@ -226,7 +226,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         revisitChildrenOnNextBeacon();
     }
 
-    /** Handles a closed link, and returns whether it was a tree link. */
+    /** Handles a closed link, and returns whether it was a tree link or a pending request for one. */
     boolean closed(long linkId, String cause, boolean processGone) {
         TreeLink treeLink = find(linkId);
         if (treeLink == null) {
@@ -435,7 +435,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     private void refused(CoordinatorEffect.Refused effect) {
         node.transfers().fetches().onTransferRefused(effect.id(), effect.reason());
-        // Only downloads need to handle a refusal. A test that starts a transfer inspects its outcome.
+        // Only downloads need to be told of a refusal. A test that starts a transfer inspects its outcome instead.
     }
 
     @Override

@@ -19,7 +19,10 @@ public interface SimValues {
         public void forgotten(long nowNanos, NodeId member, Entry entry) {}
     };
 
-    /** Called when {@code member} sees an entry change, or its owner leave or rejoin (see {@code alive}). */
+    /**
+     * Called when {@code member} learns that an entry has changed, or that the entry's owner has left or rejoined.
+     * {@code alive} tells whether the owner is in the group.
+     */
     void changed(long nowNanos, NodeId member, Entry entry, boolean alive);
 
     /** Called when the member has discarded the entry of an owner that has left. */

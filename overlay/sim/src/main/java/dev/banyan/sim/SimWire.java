@@ -84,7 +84,7 @@ sealed interface SimWire {
         static final int BYTES = FRAME_BYTES + 8;
     }
 
-    /** A transfer coordinator's message, such as an announcement, on a tree link. Not a file system directory. */
+    /** A transfer coordinator's message, such as an announcement, on a tree link. */
     record Directory(TransferMessage message) implements SimWire {}
 
     /** A message about the tables that all members replicate, on a tree link. */

@@ -19,7 +19,7 @@ public interface WireSizes {
     /** The size of a control frame on a bulk link, which carries the chunks of a file. */
     int bulk(BulkFrame frame);
 
-    /** The size of a page of chunk digests with this many bytes of digests. */
+    /** The size of a page of chunk digests with this many bytes of digests and checksums. */
     int page(int digestBytes);
 
     /** The size of a chunk with this many bytes of file data. */

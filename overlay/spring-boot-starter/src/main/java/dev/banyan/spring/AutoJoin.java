@@ -31,7 +31,7 @@ final class AutoJoin {
         return timeout;
     }
 
-    /** Blocks until the node has joined; throws {@link NodeStartException} on timeout or if the node stops. */
+    /** Blocks until the node has joined; throws {@link NodeStartException} if the join fails or times out. */
     static Group join(Overlay node, String group, Duration timeout) {
         String messagePrefix = "node " + node.name() + " did not join group '" + group + "'";
         try {

@@ -46,7 +46,7 @@ public final class BanyanAutoConfiguration {
             return new SubscriptionDrain(context);
         }
 
-        /** The node closes after its dependent beans, the web server and all other lifecycle beans have stopped. */
+        /** The node closes only after the beans that use it, the web server and all other lifecycle beans stop. */
         @Bean(destroyMethod = "close")
         @Lazy(false)
         Overlay banyanOverlay(OverlaySettings settings) {

@@ -34,7 +34,10 @@ record NodeHealth(String status, Map<String, Object> details) {
         return healthCheck(node).get();
     }
 
-    /** Returns a reusable health check. It makes only one future from {@link Overlay#ended}, because the node retains each one. */
+    /**
+     * Returns a reusable health check. It calls {@link Overlay#ended} only once, because the node retains every future
+     * that is derived from the result.
+     */
     static Supplier<NodeHealth> healthCheck(Overlay node) {
         CompletableFuture<?> ended = node.ended().toCompletableFuture();
         return () -> of(node, ended);

@@ -25,7 +25,7 @@ final class SettingKeys {
         SECTION,
         /** A section whose keys the user chooses, such as the labels. */
         MAP,
-        /** A string in a {@link #MAP}. */
+        /** An entry of a {@link #MAP} whose value is a string. */
         ENTRY,
         /** A property of the starter, which the node must not see. */
         STARTER,
@@ -51,7 +51,7 @@ final class SettingKeys {
 
     private final Map<List<String>, SettingKey> byPath = new LinkedHashMap<>();
 
-    /** Environment variables do not distinguish dots from dashes, so this index ignores both. */
+    /** Keyed without dots and dashes, because the name of an environment variable cannot tell them apart. */
     private final Map<String, SettingKey> byFlattenedName = new LinkedHashMap<>();
 
     SettingKeys() {

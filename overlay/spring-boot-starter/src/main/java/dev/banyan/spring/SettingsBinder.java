@@ -91,7 +91,7 @@ final class SettingsBinder {
         }
         Optional<SettingKey> whole = key(elements, isEnvVariable);
         String last = elements.getLast();
-        // A final number is a list index, unless it is a map's key, as in banyan.mirror.ports.
+        // A number at the end of the name is a list index, unless it is a map's key, as in banyan.mirror.ports.
         if (INDEX.matcher(last).matches()
                 && whole.filter(key -> key.kind() == Kind.ENTRY).isEmpty()) {
             key(elements.subList(0, elements.size() - 1), isEnvVariable)
@@ -112,7 +112,7 @@ final class SettingsBinder {
     }
 
     private void put(SettingKey key, PropertySource<?> source, String name, int index, Object value) {
-        // The node accepts unknown system properties, because the launcher sets some that are not settings.
+        // Skip unknown system properties, as the node does: the launcher sets some that are not settings.
         boolean isSystem = source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
         if (key.kind() == Kind.STARTER || (key.kind() == Kind.UNKNOWN && isSystem)) {
             return;

@@ -10,7 +10,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 
-/** Drains the application's {@link Subscription} beans when the context closes, while the beans that their listeners use still work. */
+/** Drains {@link Subscription} beans when the context closes, before the beans that their listeners use stop. */
 final class SubscriptionDrain implements ApplicationListener<ContextClosedEvent> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -24,14 +24,14 @@ public final class BufferPools {
 
     /**
      * For publishers, stream logs, and links that carry no files. Each allocating thread keeps one chunk in memory, so
-     * this pool's chunks have 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
+     * this pool's chunks have 512 KiB instead of the usual 4 MiB. Larger buffers are not pooled.
      */
     public static final ByteBufAllocator MESSAGES =
             pool(PooledByteBufAllocator.defaultNumDirectArena(), MESSAGE_CHUNK_ORDER);
 
     /**
      * For file content and other large buffers. Netty frees a pool's chunk as soon as it is empty, and a new one must be mapped and
-     * zeroed. Empty chunks are rare if all threads share a few large ones.
+     * zeroed. To make that rare, all threads share one arena with large chunks.
      */
     public static final ByteBufAllocator FILES = pool(1, FILE_CHUNK_ORDER);
 

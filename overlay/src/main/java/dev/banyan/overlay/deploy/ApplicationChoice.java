@@ -30,12 +30,18 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         return ledger.applicationInScope(survey, selector);
     }
 
-    /** Chooses the application of a new build. Hooks or images that the options omit are inherited from the running version. */
+    /**
+     * Chooses the application of a new build. If the options leave the hooks or the images unset, those of the running
+     * version are inherited.
+     */
     Application ofBuild(DeployOptions options) {
         return requireUsable(override(runningApplication(), options));
     }
 
-    /** For a version promoted from another environment: keeps its tested hooks and images, and inherits none. */
+    /**
+     * Chooses the application of a version promoted from another environment. Its tested hooks and images are kept
+     * unless the options override them; nothing is inherited from the running version.
+     */
     Application ofPromoted(Application tested, DeployOptions options) {
         if (options.hooks().isEmpty()
                 && tested.hooks().isEmpty()
@@ -64,7 +70,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
                         .orElse(base.images()));
     }
 
-    /** The warnings for a version that {@link #ofBuild} has chosen. */
+    /** Returns notes that tell the user what the result of {@link #ofBuild} inherits or drops. */
     List<String> notes(Application chosen, DeployOptions options) {
         List<String> notes = new ArrayList<>();
         if (options.hooks().isEmpty() && !chosen.hooks().isEmpty()) {
@@ -160,8 +166,8 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
     }
 
     /**
-     * Checks that a rollback to a version is possible, and returns any warnings. The images of a version that is no longer retained may
-     * have expired.
+     * Checks that a rollback to a version is possible, and returns any warnings. A rollback is refused if an image of
+     * the version has expired, which can happen once the version is no longer retained.
      *
      * @param isConfirmed whether the user accepts switching the files even if no hook restarts the service
      */

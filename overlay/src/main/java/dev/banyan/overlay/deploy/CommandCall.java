@@ -61,7 +61,10 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
         return Selectors.implies(selector, limit) ? selector : Selectors.intersection(limit, selector);
     }
 
-    /** Checks that a generation concerns only permitted members. Otherwise, replacing it would change the desired state of other members. */
+    /**
+     * Checks that a generation concerns only permitted members. Replacing a generation that concerns other members
+     * would change their desired state too.
+     */
     void requireWithinLimit(Generation generation) {
         for (String selector :
                 List.of(generation.selector(), generation.intent().scope())) {

@@ -42,7 +42,8 @@ import java.util.stream.Collectors;
 /**
  * Implements {@link Deployments}: resolves names to environments, and delegates to the commands and queries. Thread-safe.
  *
- * @param chosenEnvironment the chosen environment, normalized; empty to use each deployment's only environment
+ * @param chosenEnvironment the chosen environment, normalized; empty if none was chosen, in which case {@link
+ *     #keyToChange}, {@link #keyToShow} or {@link #keyToDeploy} decides
  * @param requester the client on whose behalf commands run; empty for local commands
  */
 record DeploymentsView(
@@ -73,7 +74,7 @@ record DeploymentsView(
         return CommandCall.of(key, verb, requester);
     }
 
-    /** The environments in use or, if there are none, the removed ones. */
+    /** The environments in which the name is deployed or, if there are none, those from which it was removed. */
     private static List<String> liveOrElseRemoved(SortedMap<String, Ledger> ledgers) {
         return liveEnvironments(ledgers).isEmpty() ? List.copyOf(ledgers.keySet()) : liveEnvironments(ledgers);
     }
@@ -85,7 +86,7 @@ record DeploymentsView(
                 .toList();
     }
 
-    /** Prefers the trusted ledgers, so that an unauthorised author cannot make a name ambiguous. */
+    /** Ignores untrusted ledgers if a trusted one exists, so that an unauthorised author cannot cause ambiguity. */
     private List<String> knownEnvironments(String name) {
         SortedMap<String, Ledger> trusted = context.trusted(name);
         return liveOrElseRemoved(
@@ -117,7 +118,7 @@ record DeploymentsView(
                 + "); name one with --environment");
     }
 
-    /** Parses a name in the form of {@link DeploymentStatus#name}; empty if it has no valid environment. */
+    /** Parses a name in the form of {@link DeploymentStatus#name}; empty if it is invalid or names no environment. */
     private static Optional<DeploymentKey> parseQualified(String name) {
         try {
             return Optional.of(DeploymentKey.decode(name))
@@ -354,7 +355,7 @@ record DeploymentsView(
         return toApiStage(() -> query.get().thenApply(status -> withNotes(status, List.of())));
     }
 
-    /** Sets the notes, and adds a warning about the unreachable members that the status omits. */
+    /** Replaces the notes, and adds a warning about any unreachable members that the status does not list. */
     private DeploymentStatus withNotes(DeploymentStatus status, List<String> notes) {
         List<String> listed =
                 status.members().stream().map(DeploymentStatus.Member::name).toList();

@@ -68,7 +68,7 @@ final class FollowerRunner implements Follower.Actions {
 
     private DeploymentFile stateFile;
 
-    /** Whether the last write of {@link #stored} has failed. */
+    /** Whether the last write of {@link #stateFile} has failed. */
     private boolean writeFailed;
 
     private List<Content> retainedVersions = List.of();
@@ -143,7 +143,7 @@ final class FollowerRunner implements Follower.Actions {
                 && !writeFailed;
     }
 
-    /** Checks that the symbolic link is correct and that the versions are present. */
+    /** Retries a failed write of the state file, and starts a check of the symbolic link and the versions' presence. */
     void refresh() {
         if (writeFailed) {
             writeStateFile();
@@ -289,7 +289,7 @@ final class FollowerRunner implements Follower.Actions {
         });
     }
 
-    /** Whether the member has installed this version, or has installed another and the head reverts. */
+    /** Whether the member has installed this version, or has another while the head is a rollback or is aborted. */
     private boolean isFallback(Content content) {
         Follower.Stored state = follower.stored();
         return state.installed()
@@ -402,7 +402,7 @@ final class FollowerRunner implements Follower.Actions {
                 intent,
                 result -> submitInput(() -> {
                     long nowNanos = context.nowNanos();
-                    // Checks often fail while a service starts, and only the last failure is reported.
+                    // Checks often fail while a service starts, so collect output only for a failure that is reported.
                     if (!result.failure().isEmpty() && follower.wouldReportCheckFailure(nowNanos)) {
                         programs.addFailureOutput(installed, intent, result, report);
                     } else {

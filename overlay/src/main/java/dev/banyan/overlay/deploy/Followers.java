@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class Followers {
     private static final Logger LOG = LoggerFactory.getLogger(Followers.class);
 
-    /** Delays following, so that the neighbours have time to replace this member's outdated records. */
+    /** The wait before acting on stored records, so that the neighbours have time to replace outdated ones. */
     private static final Duration STARTUP_DELAY = Duration.ofSeconds(2);
 
     /** How often symbolic links and versions are checked for drift. File contents are verified only on request. */
@@ -64,7 +64,10 @@ final class Followers {
         context.storage().directories().reservations().add(reservedNames);
     }
 
-    /** Starts to follow when the member has a position in the tree, and its damaged records have been replaced. */
+    /**
+     * Starts to follow deployments: at once if there are no stored records, otherwise {@link #STARTUP_DELAY} after the
+     * member has a position in the tree and its damaged records have been replaced.
+     */
     void start(CompletionStage<?> attached) {
         context.records().listen(context.group(), recordListener);
         if (deployedNames().isEmpty()) {
@@ -197,7 +200,7 @@ final class Followers {
                     : Report.of(Report.State.REFUSED, "banyan.bulk.receive-directory is not set there; set it");
         }
         boolean followsAuthor = context.settings().follows(probe.author());
-        // Use one snapshot for both steps, so that a member never responds as a target without verifying.
+        // One snapshot decides both whether to verify and what to respond, so that no target responds unverified.
         FollowerSnapshot snapshot = snapshot(key.name());
         FollowerRunner runner = runners.get(key.name());
         if (probe.verify()
@@ -226,7 +229,7 @@ final class Followers {
                         Set.of());
     }
 
-    /** Returns whether this member also needs the version that a member has requested. */
+    /** Returns this member's own need for a version that another member has requested. */
     SupplyPlan.Demand demand(DeployMessages.Want want) {
         FollowerRunner runner = runners.get(want.name());
         SupplyPlan.Demand demand = runner == null ? SupplyPlan.Demand.NONE : runner.demand(want.content());

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Activates the versions of one deployment on this member, and runs their hooks and health check. The version or the
- * member's settings define these programs. Called on the {@link DeployThread}, without blocking it. Results arrive on
- * other threads, unless the node stops first.
+ * member's settings define these programs. Called on the {@link DeployThread}, without blocking it. Results usually
+ * arrive on other threads, and may never arrive if the node stops.
  */
 final class MemberPrograms {
     private static final Logger LOG = LoggerFactory.getLogger(MemberPrograms.class);
@@ -156,7 +156,7 @@ final class MemberPrograms {
         }
         inBackground("activate", done, () -> {
             Optional<StoredVersion> replaced = versions.current();
-            // Compute the note after the hook: it then does not delay the switch, and the application has stopped
+            // Compute the note after the hook. That way the switch is not delayed, and the application has stopped
             // writing to the replaced version.
             Consumer<Follower.Result> noteAndReport = result -> Callbacks.POOL.execute(() -> {
                 try {
@@ -251,7 +251,7 @@ final class MemberPrograms {
         });
     }
 
-    /** @param done receives the result, and false if the outcome is unknown (a signal, or no exit code) */
+    /** @param done receives the result, and whether it is certain: false after a signal, or without an exit code */
     void migrate(Intent intent, String previousVersion, BiConsumer<Follower.Result, Boolean> done) {
         Content version = intent.desired();
         Map<String, String> variables = variables(version, previousVersion, false);

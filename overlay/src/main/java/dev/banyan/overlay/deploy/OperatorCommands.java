@@ -162,7 +162,7 @@ final class OperatorCommands {
 
     private Generation checkAndPlanGeneration(Commands commands, Request request, Build build) {
         requireNoOverlap(commands, request.key(), request.selector());
-        // While the build was read, the push of another image may have expired one that this version needs.
+        // While the content was being read, a push may have expired an image that this version needs.
         applicationChoice(request).requireImagesPushed(build.content().application());
         commands.ledger().liveHead().ifPresent(request.call()::requireWithinLimit);
         DeployOptions options = request.options();
@@ -215,7 +215,7 @@ final class OperatorCommands {
         return notes;
     }
 
-    /** Checks a deployment before its content is read, which may take long. */
+    /** Makes the checks that do not need the content. They come first, because reading the content may take long. */
     private CompletableFuture<Request> checkedRequest(
             CommandCall call, DeployOptions options, Runnable requireNotBusy) {
         DeploymentKey key = call.key();
@@ -325,7 +325,7 @@ final class OperatorCommands {
                                         + ": this node has nowhere to keep the version; set banyan.state-directory or banyan.bulk.receive-directory"));
     }
 
-    /** Returns the origin of a promotion: a stable version of another environment, which members supply. */
+    /** Returns the origin of a promotion: another environment's stable version, whose content members supply. */
     Origin promotionOrigin(DeploymentKey from, Optional<String> version) {
         return (request, _) -> surveyHead(from).thenCompose(survey -> {
             Assignment tested = upToDateCommands(from, survey).versionToPromote(version);
@@ -468,7 +468,7 @@ final class OperatorCommands {
     }
 
     /**
-     * Surveys the members that match the selector, by default that of the head generation. Members that this
+     * Surveys the members that match the selector, by default that of the head generation. Members that the head
      * generation rolls back are always included, so that an unfinished rollback is noticed.
      */
     private CompletableFuture<Survey> surveyHead(DeploymentKey key, Optional<String> selector) {

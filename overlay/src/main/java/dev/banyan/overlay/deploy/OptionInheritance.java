@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Fills in the options that {@code given} omits from the last deployment in the ledger. */
+/** For each option that {@code given} omits, supplies the value of the last deployment in the ledger. */
 record OptionInheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
     /**
      * Returns the given selector, or else the last deployment's selector.
@@ -99,7 +99,7 @@ record OptionInheritance(DeploymentKey key, Ledger ledger, DeployOptions given) 
                         : last.map(Strategy::keepVersions).orElse(1));
     }
 
-    /** Names the inherited options that differ from the defaults; empty if there are none. */
+    /** Returns a note for the user that lists the inherited options that differ from the defaults, if any. */
     Optional<String> note(String selector) {
         List<String> inherited = new ArrayList<>();
         if (!given.isSet(Option.SELECTOR)

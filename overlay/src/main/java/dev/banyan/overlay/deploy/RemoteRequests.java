@@ -33,7 +33,7 @@ final class RemoteRequests {
         this.context = context;
     }
 
-    /** Executes a command, unless the same request is executing or has succeeded. */
+    /** Executes a command, unless it repeats a remote request that is executing or has succeeded. */
     CompletableFuture<OperatorCommands.Started> executeOnce(
             CommandCall call, Supplier<CompletableFuture<OperatorCommands.Started>> command) {
         if (!call.isRemote()) {
@@ -76,7 +76,10 @@ final class RemoteRequests {
         queues.values().removeIf(one -> one.isEmpty(context.nowNanos()));
     }
 
-    /** Throws {@link DeploymentBusyException} unless the deployment may start now. Call it only from a command passed to {@link #executeOnce}. */
+    /**
+     * Queues the request or renews its position. Throws {@link DeploymentBusyException} if a rollout is running or
+     * another request is ahead. Call it only from a command passed to {@link #executeOnce}, which dequeues the request.
+     */
     synchronized void requireTurn(CommandCall call) {
         DeploymentKey key = call.key();
         Optional<Generation> running =

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class Rollouts {
     private static final Logger LOG = LoggerFactory.getLogger(Rollouts.class);
 
-    /** Multiplies the survey interval while a rollout awaits manual promotion, which can last for days. */
+    /** Multiplies the survey interval while a rollout is held or paused, which can last for days. */
     private static final int AWAITING_PROMOTION_SLOWDOWN = 5;
 
     /** The number of takeovers that are kept for the event log. */
@@ -59,7 +59,7 @@ final class Rollouts {
 
     /**
      * Starts to watch for rollouts without a driver, once this node has attached to the tree and any damaged records on
-     * its disk have been replaced. May be called on any thread.
+     * its disk have been replaced (or the wait for that has timed out). May be called on any thread.
      */
     void watch(CompletionStage<?> attached) {
         context.records().listen(context.group(), recordsListener);
@@ -93,7 +93,7 @@ final class Rollouts {
         try {
             writeGeneration(key, generation);
         } catch (RuntimeException e) {
-            // The command has failed, so the rollout that it would have superseded continues.
+            // The generation was not recorded, so the rollout that it would have superseded, if any, continues.
             rollout.ifPresent(_ -> drivenRollouts.compute(key, (_, _) -> previous));
             throw e;
         }

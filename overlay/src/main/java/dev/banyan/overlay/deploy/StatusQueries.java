@@ -25,7 +25,7 @@ final class StatusQueries {
     /** The maximum number of deployments for which the time of the last change is remembered. */
     private static final int HEAD_CHANGES_MAX = 1000;
 
-    /** When this node first saw the head with this {@code Generation.token}. */
+    /** The {@code Generation.token} of a deployment's head, and when a status query on this node first saw it. */
     private record HeadChange(String token, long sinceNanos) {}
 
     private final DeployContext context;
@@ -131,7 +131,10 @@ final class StatusQueries {
                 .thenApply(survey -> view(key, survey.orElseThrow()).status());
     }
 
-    /** Surveys the members, and repeats the verification request for members that have missed it. Returns the survey if it is final. */
+    /**
+     * Surveys the members, and repeats the verification request for members that have missed it. Returns the survey if
+     * the verification has finished, and otherwise empty.
+     */
     private CompletableFuture<Optional<Survey>> advanceVerification(DeploymentKey key, Verification verification) {
         return surveys.ask(surveyRequest(key, false))
                 .thenCompose(survey -> surveys.awaitLateMembers(surveyRequest(key, false), survey))

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Deploys uploaded versions, and finds earlier versions whose chunks need not be uploaded again. Thread-safe; only {@link Base#open} blocks. */
 public final class UploadedDeployments {
-    /** The maximum number of {@link Base}s. Small, because finding missing chunks may read each one whole. */
+    /** The maximum number of {@link Base}s. Small, because the search for reusable chunks may read each base whole. */
     private static final int BASES_MAX = 3;
 
     /** An earlier version whose chunks an upload can reuse. It is read as the same byte stream that a transfer carries. */

@@ -1,8 +1,9 @@
 /**
  * Deployments: runs the state machines of {@code deploy.core} on a group.
  *
- * <p>This package writes the records of deployments, transfers and switches versions, and runs hooks and health checks. Only
- * signed records decide which version runs; queries, which any member can forge, affect only timing and reports.
+ * <p>This package writes deployment records, transfers versions, switches between them, and runs hooks and health
+ * checks. Only signed records decide which version runs; queries, which any member can forge, affect only timing and
+ * reports.
  *
  * <dl>
  *   <dt>Name, environment <dd>A deployment is identified by the name under which members store it, and by an
@@ -25,7 +26,7 @@
  *   <dt>Epoch <dd>A fencing token that increases with each command and each takeover.
  *   <dt>Survey <dd>A query to all members for their reports. A silent member is one that has not responded.
  *   <dt>Staging, activation <dd>A member stages a version by downloading it. It activates the version by draining
- *       its service, switching the link, running the hook and passing the health gate.
+ *       its service, pointing the file system link at the version, running the hook and passing the health gate.
  *   <dt>Permit <dd>A lease from the root of the tree, with which a member activates a version outside a wave.
  *   <dt>Holder, supply <dd>A holder is a member with an intact copy of a version. A supply is a holder's transfer of that
  *       version to the members that lack it.

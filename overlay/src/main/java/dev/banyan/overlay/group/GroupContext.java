@@ -39,12 +39,13 @@ public interface GroupContext {
      */
     boolean runOnLoop(Runnable task);
 
-    /** Runs a task on the event loop after a delay. On the event loop. */
+    /** Runs a task on the event loop after a delay. Call only on the event loop. */
     void runOnLoop(Duration delay, Runnable task);
 
     /**
-     * Runs an application's command on the event loop, in order with its other commands and with leaving. Unlike {@link #runOnLoop}, the command
-     * waits while the node is rejoining or replacing its ActorSystem. Any thread.
+     * Runs an application's command on the event loop, in order with the application's other commands and its request
+     * to leave the group. Unlike {@link #runOnLoop}, the command waits while the node is rejoining or replacing its
+     * ActorSystem. Any thread.
      */
     void enqueue(Runnable command);
 

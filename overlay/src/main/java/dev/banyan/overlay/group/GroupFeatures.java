@@ -9,7 +9,7 @@ public interface GroupFeatures {
     /** Creates the features anew each time the node joins the group. */
     @FunctionalInterface
     interface Factory<F extends GroupFeatures> {
-        /** The group is still being constructed: only its name, its host, {@code ended} and {@code enqueue} may be used yet. */
+        /** The group is still being constructed, so use only its name, its host, {@code ended} and {@code enqueue}. */
         F create(GroupContext group, StateLinks links);
     }
 

@@ -26,7 +26,8 @@ import java.util.function.LongSupplier;
  * @param giveUp stops the node, for the given reason; must not block
  * @param founder whether this node has no seeds and joins for the first time, so that no member can be older
  * @param seeded whether this node has a seed other than itself
- * @param starved tells whether this node, or a tree neighbour of a core node, is persistently short of CPU time
+ * @param starved tells whether this node is persistently short of CPU time; on a core node, also true if a tree
+ *     neighbour is
  */
 public record GroupHost(
         NodeId self,

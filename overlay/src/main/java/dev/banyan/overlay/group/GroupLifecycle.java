@@ -24,15 +24,15 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLifecycle.class);
     private static final Backoff REJOIN_BACKOFF = Backoff.of(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
-    /** A session that lasts this long is stable. By then it has learned of all transfers that it can still join. */
+    /** A session that lasts this long is stable. By then it has learned of all transfers that it can resume. */
     private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
 
     /** Notified when sessions fail and are replaced, so that it can update the state that outlives them. Must not block. */
     public interface Listener {
-        /** An internal error has ended the current session, which is not replaced yet. Runs on its event loop. */
+        /** An internal error has ended the current session, which is not replaced yet. Runs on that session's loop. */
         void failing();
 
-        /** Follows {@link #failing}. May call application code: an exception can no longer prevent the rejoin. */
+        /** Follows {@link #failing}. May call application code, which can throw: the rejoin is already scheduled. */
         void failed();
 
         /** A new session has become the current one. Called under the lifecycle's lock. */
@@ -71,7 +71,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private volatile boolean left;
     private volatile boolean leftByApplication;
 
-    /** Creates the first session, which waits for {@link #start}. */
+    /** Creates the first session, but does not start it; see {@link #start}. */
     public GroupLifecycle(Wiring<F> wiring, GroupHost host, ControlSystem system) {
         this.wiring = wiring;
         this.session = new GroupSession<>(wiring, host, system, new SessionOwner());
@@ -137,7 +137,8 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     }
 
     /**
-     * Leaves because the node is stopping. Partial copies stay for the next start, unless the application had already left.
+     * Leaves because the node is stopping. Partial copies are kept for the next start, unless {@link #leave} was called
+     * earlier.
      *
      * @return completes when all transfers have ended and their files are closed
      */
@@ -167,7 +168,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         }
     }
 
-    /** Ends the membership without waiting any longer, and fails the requests that are still pending. */
+    /** Ends the membership without waiting for its sessions to end, and fails the requests that are still pending. */
     public void abandon() {
         left = true;
         session.abandon();
@@ -193,7 +194,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         public void failed(String cause) {
             wiring.listener().failing();
             scheduleRejoin(cause);
-            // Last, because it calls the application's listeners, which may be what failed.
+            // Call this last: it runs the application's listeners, which may have caused the failure and throw again.
             wiring.listener().failed();
         }
 

@@ -217,7 +217,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         return answer;
     }
 
-    /** Runs a task; an exception fails the session. */
+    /** Runs a task in the calling thread; an exception fails the session. */
     void run(Runnable task) {
         try {
             task.run();
@@ -269,7 +269,10 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         }
     }
 
-    /** Ends the session after an internal error. Partial copies stay on disk for the next session. */
+    /**
+     * Ends the session after an internal error. Partial copies stay on disk for the next session, unless the node was
+     * leaving the group without stopping.
+     */
     void fail(String cause) {
         if (!over) {
             over = true;

@@ -76,7 +76,7 @@ public final class GroupSession<F extends GroupFeatures> {
     private final ReplaceableActorRef<GroupCommand> streaming;
     private final LastPlacement lastPlacement = new LastPlacement();
     private final CompletableFuture<String> endReason = new CompletableFuture<>();
-    /** Whether the session has started, or never will. */
+    /** Set once the session has started, or once it is certain that it never will. */
     private final AtomicBoolean startDecided = new AtomicBoolean();
 
     private volatile List<NodeId> knownMembers = List.of();
@@ -220,7 +220,10 @@ public final class GroupSession<F extends GroupFeatures> {
             }
         }
 
-        /** Stops the actors without waiting for a slow disk, so that other members stop counting this incarnation. */
+        /**
+         * Stops the actors before {@link #over}, which can wait for a slow disk, so that other members soon stop
+         * counting this incarnation.
+         */
         @Override
         public void failed(String cause) {
             failed = true;
@@ -250,7 +253,7 @@ public final class GroupSession<F extends GroupFeatures> {
         @Override
         public void mail(TreeMail mail) {
             if (mail.message() instanceof AttachMessage) {
-                // Bypasses the actor, whose mailbox would spread a burst of responses over several turns of the loop.
+                // Bypass the actor, whose mailbox would spread a burst of responses over several turns of the loop.
                 loop.runOnLoop(() -> loop.tellCore((core, now) -> core.mailReceived(now, mail.from(), mail.message())));
             } else {
                 tree.tell(mail);

@@ -84,8 +84,8 @@ public record GroupSettings(
                 live.duration("leave-timeout"),
                 bulk.optionalPath("receive-directory"),
                 banyan.intBetween(1, 1_000_000, "event-buffer"),
-                // 1.5 gossip intervals of Pekko's receptionist, through which members discover each other. A node then
-                // rarely forms a tree of its own that must be merged later.
+                // The default is 1.5 gossip intervals of Pekko's receptionist, through which members discover each
+                // other. A node then rarely forms a tree of its own that must be merged later.
                 membership.duration("settle", Duration.ofSeconds(3)),
                 membership.positiveDuration("survey-timeout", Duration.ofSeconds(2)),
                 // The default holds a few seconds of messages on a busy node.
@@ -93,7 +93,10 @@ public record GroupSettings(
                 controlBytesMax);
     }
 
-    /** The longest departure: a node awaits acknowledgements of messages and results, then its children's moves. */
+    /**
+     * The longest time that leaving takes. A node waits for its messages and transfer results to be acknowledged, and
+     * then for its children to move.
+     */
     public Duration longestLeave() {
         return leaveTimeout.plus(coordinator.leaveTimeout()).plus(attach.leaveTimeout());
     }

@@ -22,7 +22,7 @@ import scala.concurrent.duration.FiniteDuration;
 
 /** A Pekko dispatcher that runs actors on a Netty event loop, which outlives their ActorSystem. */
 final class LoopDispatcher extends MessageDispatcherConfigurator implements ExecutorServiceFactoryProvider {
-    /** The messages that an actor processes before it yields the loop to the sockets. */
+    /** The number of messages that an actor processes before it yields the loop to the sockets. */
     private static final int THROUGHPUT = 5;
 
     private static final FiniteDuration SHUTDOWN_TIMEOUT = FiniteDuration.create(1, TimeUnit.SECONDS);

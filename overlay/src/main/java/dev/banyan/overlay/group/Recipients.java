@@ -14,12 +14,12 @@ public final class Recipients {
     private Recipients() {}
 
     /**
-     * The members that have one of the names or labels, and that match the selector if there is one.
+     * The members that have one of the listed names or labels, if any are listed, and match the selector, if any.
      *
      * @param criteria member names, labels and any selector conditions; see {@link Selector#restrict}
      * @param labels the known labels of the live members, by member name
      * @return the member names; an empty list means all members, and is returned only if {@code criteria} is empty
-     * @throws OverlayException if no member has one of the labels, or none matches the selector
+     * @throws OverlayException if a listed label belongs to no member, or no member matches the selector
      */
     public static List<String> resolve(List<String> criteria, SortedMap<String, Map<String, String>> labels) {
         List<String> listed = Selector.namesAndLabels(criteria);
@@ -44,7 +44,7 @@ public final class Recipients {
     }
 
     /**
-     * Whether the criteria would select a member that is not in the group.
+     * Whether the criteria might select the given member, which is currently not in the group.
      *
      * @param labels the member's last known labels; if they are unknown, every label and selector is assumed to match
      */

@@ -13,7 +13,7 @@ public interface TransferFeature {
     /** Accepts or refuses a bulk link that a peer has dialled. */
     void offered(OfferedLink offered, String transferId);
 
-    /** Returns the message to send to a tree neighbour, with this node's trace context if it has one. */
+    /** Adds this node's trace context to an announcement of a traced transfer; returns other messages unchanged. */
     TransferMessage withTraceContext(TransferMessage message);
 
     /** Called when a tree neighbour has announced a transfer, before the group's state machine is told. */

@@ -71,7 +71,7 @@ final class TreeFrames {
         this.codecs = Codecs.of(bytesMax);
     }
 
-    /** Logs an error and returns empty if the frame is over the limit, which would make the peer close the link. */
+    /** Logs an error and returns empty for a frame over the limit, because it would make the peer close the link. */
     Optional<Encoded> encode(TreeMessage message) {
         return ifWithinLimit(message, new Encoded(TREE_MESSAGE, codecs.tree.encode(message)));
     }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One tree link, from its dial or acceptance until it closes. Frames that are sent before it opens wait in a small
- * queue, which suffices because the core sends only a few to a new child. Confined to the group's event loop.
+ * queue, and are dropped if that is full. The queue suffices because the core sends only a few frames to a new child.
+ * Confined to the group's event loop.
  */
 final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private static final int FRAMES_BEFORE_OPEN_MAX = 64;
@@ -221,7 +222,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
     }
 
-    /** A failed dial may be reported on another thread. */
+    /** Can be called outside the event loop, if a dial has failed. */
     @Override
     public void closed(LinkEnd end) {
         if (owner.loop().inEventLoop()) {

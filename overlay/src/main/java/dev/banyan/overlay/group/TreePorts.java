@@ -88,7 +88,10 @@ final class TreePorts {
         group.tellCore((core, now) -> core.linkOffered(now, peer, kind.reservation(), request));
     }
 
-    /** Ignores an unreadable slot request: the link is refused, and the peer asks again over the control channel. */
+    /**
+     * Returns empty for an unreadable slot request. The link is then refused, and the peer asks again over the control
+     * channel.
+     */
     private Optional<TreeMessage> decodeRequest(String request) {
         if (request.isEmpty()) {
             return Optional.empty();

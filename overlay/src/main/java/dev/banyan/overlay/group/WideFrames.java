@@ -18,7 +18,7 @@ final class WideFrames {
     /** Longer frames are dropped, which bounds the traffic that an unknown message can cause. */
     static final int BYTES_MAX = 16 * 1024;
 
-    /** The number of IDs that are kept to drop duplicates, because a tree can have a transient cycle. */
+    /** The number of IDs that are kept to detect duplicates, which arise while the tree has a transient cycle. */
     private static final int REMEMBERED_MAX = 1024;
 
     private final Set<Long> relayedIds = BoundedMap.newSet(REMEMBERED_MAX);

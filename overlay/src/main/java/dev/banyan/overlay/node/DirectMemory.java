@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reduces a node's buffer settings to fit the JVM's direct memory, which by default equals the heap limit, a quarter of
- * the host's memory. When direct memory runs out, socket reads fail and links close.
+ * Reduces a node's buffer settings to fit the JVM's direct memory, whose limit defaults to the heap limit, which
+ * defaults to a quarter of the host's memory. When direct memory runs out, socket reads fail and links close.
  */
 final class DirectMemory {
     private static final Logger LOG = LoggerFactory.getLogger(DirectMemory.class);

@@ -38,7 +38,7 @@ final class DiskSpace {
         if (!isMeasuring.compareAndSet(false, true)) {
             return CompletableFuture.completedStage(last);
         }
-        // Not on the common pool, which has a single thread on two processors.
+        // Not on the common pool: with two processors it has one thread, which a hung file system would block.
         return CompletableFuture.supplyAsync(this::read, ListenerThreads.POOL)
                 .completeOnTimeout(last, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }

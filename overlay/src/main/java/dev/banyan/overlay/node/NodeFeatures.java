@@ -127,7 +127,7 @@ final class NodeFeatures {
             services.disk().offer(() -> directories.pruneAndIdentifyAll(receiveDirectory.orElseThrow()));
         }
         if (hasFiles(inStateDirectory(settings, RECEIPTS_DIRECTORY))) {
-            // Start now; on first use, the records of received files would be read on an event loop.
+            // Start now, because a start on first use would read the records of received files on an event loop.
             services.transfers().start();
         }
         if (hasFiles(inStateDirectory(settings, HOOKS_DIRECTORY))) {

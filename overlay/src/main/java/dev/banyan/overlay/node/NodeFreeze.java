@@ -39,7 +39,7 @@ public final class NodeFreeze {
     }
 
     /**
-     * Freezes a node that was started with {@link #prepare}, and returns when its threads have stopped.
+     * Freezes a node whose settings came from {@link #prepare}. Waits up to {@link #STOP_TIMEOUT} for its threads.
      *
      * @throws IllegalStateException if the node shares its threads with other nodes
      */

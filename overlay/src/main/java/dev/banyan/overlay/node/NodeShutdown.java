@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /** Stops the components of a node once, in order. Thread-safe. The stop methods block, so event loops must not call them. */
 final class NodeShutdown {
-    /** The maximum wait for pending disk work. Files that are still open afterwards stay locked for later nodes in the same process. */
+    /** The maximum wait for pending disk work. Files left open stay locked against later nodes in this process. */
     static final Duration DISK_WORK_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(OverlayNode.class);
@@ -71,7 +71,7 @@ final class NodeShutdown {
     /**
      * Leaves the groups and the cluster. If another thread is stopping the node, waits for that thread.
      *
-     * @param failure the failure that {@link #finishedOnCallbackThread} reports; null if the application closes the node
+     * @param failure the failure that {@link #ended} reports; null if the application closes the node
      */
     void close(@Nullable OverlayException failure) {
         if (!begun.compareAndSet(false, true)) {
@@ -134,7 +134,8 @@ final class NodeShutdown {
 
     /**
      * Ends this node's use of the shared threads; idempotent. Runs before {@link #finished} completes, so that a second caller
-     * of {@link #close} also waits for the threads to end. It is called again in case the shutdown throws.
+     * of {@link #close} also waits for the threads to end. A {@code finally} block calls it again, in case the shutdown
+     * has thrown before that point.
      */
     private void releaseSharedThreads() {
         if (usesSharedThreads.getAndSet(false)) {

@@ -44,7 +44,7 @@ final class NodeStartup {
             Optional<EnrolmentPort> enrolment,
             Map<String, String> environment,
             UnaryOperator<EmulatedNetwork> network) {
-        // A temporary registration keeps the shared threads alive until NodeShutdown has made the node's own.
+        // Register temporarily, to keep the shared threads alive until NodeShutdown's constructor registers the node.
         LibraryThreads.nodeStarting();
         try {
             return acquire(configured, enrolment, environment, network);

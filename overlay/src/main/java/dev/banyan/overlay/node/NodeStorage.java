@@ -155,7 +155,7 @@ public final class NodeStorage {
     /** Measures the usage now, and caches it for {@link #recentUsage}. Blocking. */
     public StorageUsage usage() {
         long startNanos = System.nanoTime();
-        // The stores of durable topics may have a file system of their own.
+        // List the topics directory separately, because it might be on a file system of its own.
         StorageUsage usage = budget.usage(Stream.concat(
                         managedDirectories().stream(),
                         settings.stateDirectory().map(state -> state.resolve(TOPICS_DIRECTORY)).stream())
@@ -177,7 +177,7 @@ public final class NodeStorage {
 
     /**
      * Returns the last measured usage by kind, and starts a new measurement if one is due. Does not block. The map is empty if the
-     * first measurement exceeds {@link #FIRST_MEASUREMENT_WAIT}.
+     * first measurement has not finished within {@link #FIRST_MEASUREMENT_WAIT}.
      */
     CompletableFuture<SortedMap<String, Long>> recentUsage() {
         if (System.nanoTime() - nextMeasureNanos >= 0) {

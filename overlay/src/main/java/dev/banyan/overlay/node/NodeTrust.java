@@ -143,7 +143,7 @@ public final class NodeTrust {
                 .or(wiring.links()::revocationNotice);
     }
 
-    /** The state of renewal; empty if the node knows no issuer. */
+    /** The state of certificate renewal; empty if the node knows no issuer. */
     Optional<Renewal.Status> renewalStatus() {
         return renewal.status();
     }
@@ -171,7 +171,7 @@ public final class NodeTrust {
         exchange.visit(address);
     }
 
-    /** Reloads changed certificates, renews them, and pulls records, each only if due. Call periodically; does not block. */
+    /** Renews and reloads certificates and pulls records, each only if due. Call periodically; does not block. */
     void maintain(Executor blockingExecutor, MailService mail) {
         if (wiring.settings().edge().isEdge() && !stopped) {
             // Run as a separate task, so that this is not delayed by a renewal that waits for an unreachable issuer.

@@ -230,7 +230,8 @@ public final class OverlayNode implements Overlay {
 
     /**
      * Records and returns a new incarnation, the increasing number that distinguishes runs of this node. Without a
-     * state directory, the clock must not be set back by more than the downtime. Calls must not overlap.
+     * state directory, the number comes from the wall clock, which must not be set back by more than the downtime.
+     * Calls must not overlap.
      */
     private long nextIncarnation() {
         long next = StateDirectory.incarnationAfter(lastIncarnation, System.currentTimeMillis());

@@ -109,7 +109,7 @@ final class RecordExchange {
                 .collect(Collectors.toSet());
     }
 
-    /** Makes the next {@link #maintain} pull records. */
+    /** Makes a pull due, so that the next call of {@link #maintain} performs it. */
     void pullSoon() {
         pullDueNanos = System.nanoTime();
     }

@@ -99,8 +99,8 @@ public final class Revocations {
 
     /**
      * Delivers a new revocation directly to other nodes if the revoked node could block its replication along the tree.
-     * Only the revoked node's parent does this, and the sentinels: the members that {@link RevocationPaths} chooses to
-     * keep links outside the tree.
+     * This is done only by the revoked node's parent and by the sentinels, which are the members that {@link
+     * RevocationPaths} chooses to keep links outside the tree.
      */
     void deliverIfResponsible(DurableRecord record, Revocation revocation, boolean isParentOfRevoked) {
         List<RevocationPaths> sentinelGroups = wiring.revocationPaths()
@@ -125,7 +125,7 @@ public final class Revocations {
 
     /**
      * Whether the revocation names a member of the group. False if it only replaces a machine, because a whole fleet
-     * may be replaced at once, and each replacement would cause a delivery to all nodes.
+     * might be replaced at once, and each replacement would otherwise cause a delivery to all nodes.
      */
     private static boolean revokesMember(Revocation revocation, RevocationPaths group) {
         return !revocation.replaced()
@@ -175,7 +175,7 @@ public final class Revocations {
                 .forEach(core -> targets.putIfAbsent(core.name(), new Target(core.name(), Optional.empty(), true)));
         targets.remove(self);
         targets.remove(revocation.name());
-        // Members that were revoked earlier stay in the member list for a minute.
+        // Omit members that were revoked earlier; they stay in the member list for a minute.
         targets.values().removeIf(target -> isRevoked(target.name()));
         return targets.values();
     }

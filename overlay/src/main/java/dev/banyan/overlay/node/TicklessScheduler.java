@@ -32,7 +32,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     private final long tickNanos;
     private final ScheduledExecutorService timer;
 
-    /** The tasks that are scheduled or repeat. This set's monitor guards all mutable state, including the tasks'. */
+    /** The tasks with a run to come. This set's monitor guards all non-volatile state, including the tasks'. */
     private final Set<Task> pending = new HashSet<>();
 
     private boolean closed;

@@ -17,7 +17,7 @@ final class UnreachablePoll {
     private UnreachablePoll() {}
 
     /**
-     * Polls until the timer is shut down.
+     * Starts polling, which continues until the timer is shut down.
      *
      * @param groups a live view of the node's groups
      */

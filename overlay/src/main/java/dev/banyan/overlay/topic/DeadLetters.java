@@ -35,7 +35,7 @@ final class DeadLetters {
         this.topic = new LiveTopic<>(sourceWiring.forTopic(name, name), TopicCodec.bytes());
     }
 
-    /** Completes once a store has synced the message. Uses its own publisher, so an idle subscription holds none. */
+    /** Completes once a store has synced the message. Opens a publisher per call, so an idle subscription has none. */
     CompletionStage<Receipt> publish(Original original, int attempts) {
         try {
             Headers headers = headers(original, attempts);
@@ -48,7 +48,7 @@ final class DeadLetters {
         }
     }
 
-    /** Adds provenance headers only if they fit: an oversized dead letter would fail and block the subscription. */
+    /** Adds provenance headers only if they fit: a dead letter too large to publish would block the subscription. */
     private Headers headers(Original original, int attempts) {
         Headers provenance = Headers.of(DeliveryLimit.TOPIC, original.topic())
                 .with(DeliveryLimit.PUBLISHER, original.publisher().toString())

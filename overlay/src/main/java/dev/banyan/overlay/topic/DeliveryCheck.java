@@ -60,7 +60,8 @@ final class DeliveryCheck {
      * Evaluates the engine's report. If the publisher has selected recipients, they are asked in a survey whether they
      * subscribe; otherwise the stage is complete at once. The stage never fails.
      *
-     * @param newestNumber the highest message number with a report, so that all waiting checks share one survey
+     * @param newestNumber the highest message number with a report so far. A new survey is valid up to that number, so
+     *     the checks that are waiting share it
      */
     CompletionStage<Verdict> evaluate(LiveEffect.ReceiptReady report, long newestNumber) {
         if (recipients.isEverybody()) {
@@ -71,7 +72,7 @@ final class DeliveryCheck {
         List<Departed> departed = report.departed().stream()
                 .filter(gone -> selected.contains(gone.member().name())
                         || required.contains(gone.member().name())
-                        // The labels of a member that has gone are no longer known.
+                        // The labels of a member that has gone are unknown, so it may have been selected.
                         || (gone.cause() != Departed.Cause.DEMOTED && recipients.usesLabels()))
                 .toList();
         if (selected.isEmpty() || report.members() == 0) {
@@ -84,8 +85,9 @@ final class DeliveryCheck {
                             .filter(member -> departed.stream()
                                     .noneMatch(gone -> gone.member().name().equals(member)))
                             .collect(Collectors.toSet());
-                    // Nodes of release 0.3.0 cannot answer the survey, and are assumed to subscribe. If the survey thus
-                    // confirms more members than the report counts, all are listed as unconfirmed.
+                    // Nodes of release 0.3.0 cannot answer the survey, and are assumed to subscribe. If the survey
+                    // confirms more members than the report counts, it cannot be trusted, so all selected members are
+                    // listed as unconfirmed.
                     boolean trustsSurvey = confirmed.size() <= report.members();
                     return verdict(
                             report,

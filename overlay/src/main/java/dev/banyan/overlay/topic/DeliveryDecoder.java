@@ -97,7 +97,7 @@ final class DeliveryDecoder<T> {
         startTime = before;
     }
 
-    /** Sets the listener for messages that are addressed to other members. */
+    /** Sets the listener for messages that are addressed only to other members, and thus not delivered. */
     void onAddressedToOthers(ObjLongConsumer<PublisherId> listener) {
         addressedToOthersListener = listener;
     }
@@ -183,7 +183,10 @@ final class DeliveryDecoder<T> {
         return null;
     }
 
-    /** Skips a message from before the start time. A preceding gap is then also before the start time, and is not reported. */
+    /**
+     * Skips the message if it predates the start time, and drops the held gap, which is older still. Otherwise queues
+     * that gap and the message, and returns the first delivery.
+     */
     private @Nullable Delivery<T> messageIfSinceStart(StreamState state, MessageReader reader) {
         if (instant(reader.micros()).isBefore(startTime.orElseThrow())) {
             state.missingTo = 0;

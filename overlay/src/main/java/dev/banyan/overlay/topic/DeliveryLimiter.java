@@ -55,7 +55,7 @@ final class DeliveryLimiter<T> {
         this.wiring = wiring;
     }
 
-    /** Keeps the undecoded form of the message that is delivered next. */
+    /** Keeps the undecoded form of the message that is delivered next, in case it becomes a dead letter. */
     synchronized void keepOriginal(DeadLetters.Original message) {
         original = message;
     }
@@ -172,7 +172,7 @@ final class DeliveryLimiter<T> {
         }
     }
 
-    /** Delivers the message again after a pause, or moves it to the dead-letter topic. */
+    /** Delivers the held message again after a pause or, if no attempts remain, moves it to the dead-letter topic. */
     synchronized void retry() {
         state = State.WAITING;
         long pauseMillis = attempt >= limit.attempts()

@@ -31,7 +31,8 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     private final CompletableFuture<Done> completion = new CompletableFuture<>();
 
     /**
-     * Runs {@link #drain} on another thread: {@link #publisher} calls this under its lock, usually on the event loop.
+     * Runs {@link #drain} on another thread, because {@link #publisher} calls this under its lock, usually on the event
+     * loop.
      */
     private final Runnable drainLater;
 

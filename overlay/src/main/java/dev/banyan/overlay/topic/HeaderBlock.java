@@ -26,7 +26,8 @@ final class HeaderBlock {
         List<byte[]> fields = new ArrayList<>();
         int size = Short.BYTES;
         for (String name : headers.names()) {
-            // Skip a stale signature: older releases show this header to applications, which may republish it.
+            // Drop a signature copied from another message: older releases show this header to applications, which
+            // might republish it.
             if (name.equals(SignatureHeader.NAME)) {
                 continue;
             }

@@ -61,7 +61,7 @@ final class Inbox implements SubscriberListener {
         return events.poll();
     }
 
-    /** Requests a wake-up at the next event. Returns false if an event has arrived meanwhile. */
+    /** Requests a wake-up at the next event. Returns false, with no wake-up due, if the reader must poll again. */
     boolean trySleep() {
         asleep.set(true);
         return events.isEmpty() || !asleep.compareAndSet(true, false);

@@ -56,8 +56,8 @@ final class ListenerSubscription<T> implements Subscription {
     static <T> Subscription startInEventLoop(
             TopicWiring wiring, TopicCodec<T> codec, ListenOptions options, BiConsumer<String, Delivery<T>> listener) {
         ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, options, true, listener);
-        // Poll the still empty reader before opening it, so that it calls wake() for the first delivery and none is
-        // made on this thread. The lock keeps the event loop out until the reader is open.
+        // Poll the still empty reader before opening it, so that it calls wake() for the first delivery and the
+        // listener never runs on this thread. The lock keeps the event loop out until the reader is open.
         synchronized (subscription.reader) {
             subscription.deliverAvailable();
             subscription.reader.open(options);
@@ -118,7 +118,10 @@ final class ListenerSubscription<T> implements Subscription {
         return ended;
     }
 
-    /** Returns {@link #ended} to wait for; empty if called from this subscription's own listener. */
+    /**
+     * Prepares for the node to stop. Returns {@link #ended} to wait for; empty if called from this subscription's own
+     * listener, where the wait could never end.
+     */
     Optional<CompletableFuture<Done>> prepareShutdown() {
         if (reader.isDurable()) {
             // A durable subscription can read its undelivered messages from the stores later.

@@ -74,7 +74,7 @@ final class LivePattern<T> implements TopicPattern<T> {
         return ListenerSubscription.start(wiring, codec, checkStart(options), listener);
     }
 
-    /** Rejects a start number above 1: taken from one topic, it would silently skip messages of the others. */
+    /** Rejects a start number above 1. A number that suits one topic would silently skip messages of the others. */
     private ListenOptions checkStart(ListenOptions options) {
         if (options.basic().start() instanceof SubscribeOptions.Start.Number from && from.number() > 1) {
             throw new OverlayException("cannot subscribe to pattern '" + pattern() + "' from message " + from.number()

@@ -87,9 +87,10 @@ final class LivePublisher<T> implements Publisher<T> {
 
     private long lastBatchedEnd;
 
-    /** The highest message numbers for which a report of {@link Ack#ALL} has been requested, and has arrived. */
+    /** The highest message number for which a report of {@link Ack#ALL} has been requested. */
     private long requestedNumber;
 
+    /** The highest message number for which a report has arrived. */
     private volatile long reportedNumber;
 
     /** Null until an acknowledgement has required stored copies. */
@@ -323,7 +324,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** Writes the next batch if it is due. Under CPU load, may first linger so that more messages can join it. */
+    /** Writes the next batch if it is due. Under CPU load, it may be delayed to gather more messages. */
     private void gatherOrWriteBatch() {
         Duration gather = wiring.settings().gather();
         if (!gather.isZero() && outbox.tryBeginGathering()) {
@@ -353,7 +354,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** Called even if no receipt is pending: a departure is reported only while a report is outstanding. */
+    /** Called even if no receipt is pending, because the engine notes departures only while a report is outstanding. */
     private void requestReport() {
         if (ack == Ack.ALL && requestedNumber < lastBatchedNumber) {
             requestedNumber = lastBatchedNumber;
@@ -470,7 +471,10 @@ final class LivePublisher<T> implements Publisher<T> {
                         delivery.rootChanged()));
     }
 
-    /** Runs a cumulative acknowledgement, or withholds it while this node has met no member that could have the messages. Under the lock. */
+    /**
+     * Runs a cumulative acknowledgement, or withholds it while this node has met no member that could have the
+     * messages. Fails all pending receipts if the node has left the group without meeting one. Under the lock.
+     */
     private void acknowledge(Runnable acknowledgement) {
         GroupContact contact = wiring.resolver().contact();
         if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || !subscriberWaiters.hasNoSubscribers()) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the bytes of one stream into messages. A message that is contained in one buffer is not copied. A fragmented
- * one is reassembled in memory that grows with the bytes received, so a false length in a header allocates nothing. Not
- * thread-safe.
+ * one is reassembled in memory that grows with the bytes received, so a false length in a header cannot cause a large
+ * allocation. Not thread-safe.
  */
 final class MessageReader {
     enum Found {
@@ -202,7 +202,7 @@ final class MessageReader {
     private boolean readBody() {
         int remaining = inputEnd - position;
         if (bodyBytesRead == 0 && remaining >= bodyBytes) {
-            // The codec may have changed the view's byte order, position or limit.
+            // The codec that decoded the previous message may have changed the view's byte order, position or limit.
             bodyView = inputView
                     .clear()
                     .order(ByteOrder.BIG_ENDIAN)

@@ -12,7 +12,7 @@ final class MissedMessagesException extends OverlayException {
 
     private final boolean isPermanent;
 
-    /** Throws, unless the gap affects no message that was acknowledged as stored; then it only logs a warning. */
+    /** Logs a warning if the gap is known to spare all messages acknowledged as stored, and otherwise throws. */
     static void throwOrWarn(String topic, Delivery.Gap<?> gap) {
         if (!gap.sparesStoredMessages()) {
             throw new MissedMessagesException(topic, gap);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
 
     /**
-     * If the log takes longer than this to accept a batch, the CPUs are busy, and fewer wake-ups save more time than gathering
-     * costs. Accepting takes 15 to 70 us with idle CPUs, and 110 to 500 us with busy ones.
+     * If the log takes longer than this to accept a batch, the CPUs are busy, and gathering saves more time in wake-ups
+     * than its delay costs. Accepting takes 15 to 70 us with idle CPUs, and 110 to 500 us with busy ones.
      */
     private static final long BUSY_THRESHOLD_NANOS = 100_000;
     /** The smoothing divisor of {@link #averageWriteNanos}: roughly the number of batches that it covers. */
@@ -84,7 +84,7 @@ final class Outbox {
     void add(OutgoingMessage message, long publishedAtMicros) {
         ByteBuf into = batch;
         if (into == null) {
-            // A message that is sent at once needs no room for a batch.
+            // A message that is sent at once needs no room for further messages.
             int capacity = hasNoBatchInFlight() ? message.bytes() : Math.max(batchBytes, message.bytes());
             into = BufferPools.forMessage(capacity).directBuffer(capacity);
             batch = into;
@@ -99,7 +99,10 @@ final class Outbox {
         return writtenOffset >= takenOffset;
     }
 
-    /** Takes the batch if it is full, or if no batch is in flight. While gathering, takes a partial batch only if the buffer is over half full. */
+    /**
+     * Takes the batch if it is full, or if no batch is in flight. While gathering, a partial batch also requires that
+     * the outbox is over half full.
+     */
     Optional<ByteBuf> takeIfDue() {
         boolean mayWait = gathering && isHalfEmpty();
         boolean due = batch != null && ((hasNoBatchInFlight() && !mayWait) || batch.readableBytes() >= batchBytes);

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * An encoded message.
  *
  * @param headers the {@link HeaderBlock}; empty if there are no headers
- * @param bytes the total length in the stream
+ * @param bytes the total length that the message occupies in the stream
  */
 @SuppressWarnings("ArrayRecordComponent") // an internal carrier that is never compared; a copy would be wasted
 record OutgoingMessage(byte[] headers, ByteBuffer value, int bytes) {

@@ -32,7 +32,7 @@ final class PendingReceipts {
         return take(pending -> pending.number() <= number);
     }
 
-    /** Removes and returns the receipts of the messages that end at or below an offset. */
+    /** Removes the receipts of the messages that end at or below an offset, and returns those not timed out. */
     List<Pending> takeWritten(long offset) {
         return take(pending -> pending.end() <= offset);
     }

@@ -80,7 +80,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             }
         }
 
-        /** Emits the oldest receipt if it is complete and there is demand. Returns false if that receipt has failed the stage. */
+        /** Emits the oldest receipt if complete and in demand. If it failed, fails the stage and returns false. */
         private boolean emitReceipt() {
             CompletableFuture<Receipt> first = receipts.peek();
             if (first != null && first.isDone()) {

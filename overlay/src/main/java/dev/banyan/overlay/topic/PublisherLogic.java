@@ -65,7 +65,7 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
     /** Called when the stage fails, after the publisher has been closed. */
     abstract void onFailed(Throwable cause);
 
-    /** Runs {@link #advanceCallback} on the stream's thread. May be called from any thread. */
+    /** Schedules {@link #advance} on the stream's thread. May be called from any thread. */
     final void wake() {
         wakeTask.run();
     }

@@ -53,7 +53,7 @@ final class PublisherRecipients {
         return listedNames().size() < recipients.size();
     }
 
-    /** The recipients that must confirm even after they have gone: listed names, and selected members that failed. */
+    /** The recipients that must confirm even if they have gone: listed names, and selected members that failed. */
     List<String> required() {
         return Stream.concat(listedNames().stream(), resolved.failed().stream()).toList();
     }

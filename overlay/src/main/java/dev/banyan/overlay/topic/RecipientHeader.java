@@ -41,7 +41,7 @@ final class RecipientHeader {
         return headers.text(HEADER).isPresent();
     }
 
-    /** Returns the headers without the recipient header; empty if the message is addressed to other members. */
+    /** Returns the headers without the recipient header; empty if this member is not among the recipients. */
     static Optional<Headers> stripIfAddressed(Headers headers, RecipientResolver resolver) {
         if (Stream.of(headers.text(HEADER).orElseThrow().split(",", -1)).noneMatch(resolver::isThisMember)) {
             return Optional.empty();

@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.OverlayException;
 import java.util.List;
 
-/** Resolves the recipients of messages, which are member names or labels such as {@code role=web}. Thread-safe. */
+/** Resolves message recipients, which are given as member names or labels such as {@code role=web}. Thread-safe. */
 public interface RecipientResolver {
     /**
      * Resolves names, labels and a selector to member names.
@@ -12,12 +12,12 @@ public interface RecipientResolver {
      */
     List<String> resolve(List<String> namesAndLabels);
 
-    /** The members that have failed in the last 24 hours, and that match by their last known labels. */
+    /** The members that have failed in the last 24 hours, and that match by name or by their last known labels. */
     default List<String> failedMembers(List<String> namesAndLabels) {
         return List.of();
     }
 
-    /** Whether this member has that name or label now. */
+    /** Whether the local member currently has the given name or label. */
     boolean isThisMember(String nameOrLabel);
 
     /** Whether this node has met another member of its group yet. */

@@ -18,13 +18,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the selected recipients of a publisher whether they subscribe, and responds for this node. Acknowledgements travel up the tree as counts, which
- * do not say who subscribes. Any thread.
+ * Asks the selected recipients of a publisher whether they subscribe, and responds for this node. The query is needed
+ * because acknowledgements travel up the tree as counts, which do not say who subscribes. Any thread.
  */
 final class SubscriberSurvey {
     private static final String QUERY_TOPIC = QueryService.RESERVED_PREFIX + "subscribers";
 
-    /** Bounds {@code lastDelivered}. After an eviction, only an open subscription can confirm a delivery. */
+    /** Bounds {@code lastDelivered}. Once a publisher is dropped, only an open subscription confirms its messages. */
     private static final int PUBLISHERS_MAX = 1024;
 
     /** The topic or pattern key of each open subscription. */
@@ -76,7 +76,7 @@ final class SubscriberSurvey {
         }
     }
 
-    /** Whether a member subscribes or has delivered the message. Assumed for Banyan 0.3.0, which has no responder. */
+    /** Whether a member subscribes or has delivered the message. Also true if it has no responder (Banyan 0.3.0). */
     static boolean isConfirmedBy(GatheredAnswers<String> answers, String member, long number) {
         String last = answers.byMember().get(member);
         return last == null ? answers.without().contains(member) : Long.parseLong(last) >= number;

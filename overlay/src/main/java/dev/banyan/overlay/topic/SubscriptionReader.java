@@ -128,8 +128,8 @@ final class SubscriptionReader<T> {
     }
 
     /**
-     * Returns the next delivery. After a result of null, {@code wake} runs when there may be one, unless {@link
-     * #isClosed}.
+     * Returns the next delivery, or null if none is ready. After a result of null, {@code wake} runs when a delivery
+     * may be ready, unless {@link #isClosed} is true.
      *
      * @throws OverlayException if the subscription has failed
      */

@@ -59,7 +59,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
         return Pair.create(logic, logic);
     }
 
-    /** Applies the supervision strategy, as Pekko's own stages do for an exception in user code. */
+    /** Asks the supervision strategy whether to skip, as Pekko's own stages do after an exception in user code. */
     private static boolean skipsUndecodable(Attributes attributes, OverlayException undecodable) {
         return attributes
                 .getAttribute(ActorAttributes.SupervisionStrategy.class)

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * @param nanoClock monotonic
  * @param callbacks completes the stages that applications wait for. It must not be the event loop, because dependent
  *     stages may block
- * @param listeners runs each task at once, on a thread that the task may block indefinitely
+ * @param listeners starts each task without queuing it, on a thread that the task may block indefinitely
  */
 record TopicRuntime(
         LongSupplier microClock, LongSupplier nanoClock, Timer timer, Executor callbacks, Executor listeners) {

@@ -14,7 +14,8 @@ import java.time.Duration;
  * @param batchBytes the maximum size of a batch of several messages
  * @param gather how long a busy {@link Outbox} delays a batch to collect more messages; 0..100 ms, where 0 turns the delay off
  * @param receiptTimeout the default timeout of a receipt; positive
- * @param subscriberBufferBytes the credit of a subscription beyond the bytes that it has consumed; 4 KiB..1 GiB
+ * @param subscriberBufferBytes the credit that a subscription grants beyond the bytes that it has consumed; 4 KiB..1
+ *     GiB
  * @param slowGrantBytes the smallest credit that a slow subscription grants early, to avoid being demoted as stalled
  * @param slowGrantNanos the minimum interval between such small grants
  * @param unfinishedLimitBytes a subscription's memory for reassembling fragmented messages; at least {@code messageBytesMax}
@@ -45,7 +46,7 @@ public record TopicSettings(
     private static final int MIB = 1 << 20;
     private static final int GIB = 1 << 30;
     private static final Duration GATHER_MAX = Duration.ofMillis(100);
-    /** {@code banyan.live.window} holds at least this many messages, so that others can follow while one is in flight. */
+    /** The longest message fits this many times in {@code banyan.live.window}, so several can be in flight at once. */
     static final int MESSAGES_PER_WINDOW = 4;
 
     /** A reader that is just fast enough to avoid demotion grants credit this many times per {@code slow-grace}. */

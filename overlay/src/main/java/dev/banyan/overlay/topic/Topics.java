@@ -60,7 +60,10 @@ public final class Topics {
                 durable);
     }
 
-    /** Call before the node leaves. Completes when the node has left and the listeners have handled all received messages. */
+    /**
+     * Call before the node leaves. Completes when the listeners have finished. Durable subscriptions are cancelled; the
+     * other listeners finish once the node has left and they have handled all received messages.
+     */
     public CompletableFuture<?> finishListeners() {
         return CompletableFuture.allOf(wiring.listeners().stream()
                         .flatMap(listener -> listener.prepareShutdown().stream())

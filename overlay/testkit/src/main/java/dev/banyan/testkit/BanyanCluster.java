@@ -134,7 +134,7 @@ public final class BanyanCluster
     }
 
     /**
-     * Sets how long {@link #awaitConvergence} waits, including the wait after nodes start; one minute by default.
+     * Sets how long {@link #awaitConvergence} waits, also when {@code start} calls it; one minute by default.
      *
      * @return this cluster
      * @throws IllegalArgumentException unless the timeout is positive
@@ -298,8 +298,9 @@ public final class BanyanCluster
     }
 
     /**
-     * Waits until the group has adapted to all faults: every running node that is not frozen lists as members exactly the nodes that it can
-     * reach. Other methods of this object block meanwhile.
+     * Waits until the group has adapted to all faults: every running node that is not frozen lists as members exactly
+     * the nodes that it can reach, and each such core node sees exactly the reachable core nodes in its cluster. Other
+     * methods of this object block meanwhile.
      *
      * @throws AssertionError after the {@linkplain #withTimeout timeout}, or if the thread is interrupted; the message states what the nodes
      *     list

@@ -95,7 +95,7 @@ final class TestNode {
     }
 
     void kill(FaultInjector faults) {
-        // Stopping needs the node's threads.
+        // A frozen node cannot stop, because stopping needs its threads.
         thaw();
         faults.kill(overlay);
     }

@@ -120,7 +120,8 @@ public final class CborCodec<T> {
     /**
      * Decodes a message. Unknown trailing components of a record are skipped; missing ones must be optional.
      *
-     * @throws UnknownKindException if the message, or a value in it, has a type name that the schema does not list
+     * @throws UnknownKindException if the message, or a value in it, has a type name that the schema does not list for
+     *     the expected type
      * @throws IOException if the bytes are not a valid message
      */
     public T decode(byte[] bytes) throws IOException {

@@ -14,8 +14,8 @@ import java.util.Optional;
 final class Admission {
     /**
      * The delay that a member on a metered connection adds to its advertised delay, unless it is the root. It is half
-     * the penalty for a parent in another site. Others thus prefer an unmetered parent, unless its site is more
-     * distant.
+     * the penalty for a parent in another site. Other nodes thus prefer an unmetered parent, unless it is in a more
+     * distant site than the metered one.
      */
     private static final long METERED_DELAY_NANOS = ParentCost.SITE_STEP_NANOS / 2;
 
@@ -111,7 +111,10 @@ final class Admission {
                 : Optional.empty();
     }
 
-    /** Responds once a displaced child has vacated its slot ({@link Handover}). The requester may then take a slot kept for orphans. */
+    /**
+     * Responds once a displaced child has vacated its slot ({@link Handover}). The requester is then allowed to take
+     * even a slot that is kept for orphans.
+     */
     void respondAfterHandover(NodeId from, AttachRequest request) {
         if (refusal(from, request).isEmpty() && children.freeOrphanSlots() > 0) {
             accept(from, request);

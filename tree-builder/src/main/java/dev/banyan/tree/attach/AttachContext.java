@@ -23,7 +23,7 @@ final class AttachContext {
     final AttachSettings settings;
     final RandomGenerator random;
 
-    /** Turns signs of overload, such as late responses and timers, into the factor for {@link #extendedNanos}. */
+    /** Turns signs of overload, such as late responses and late timers, into the factor for {@link #extendedNanos}. */
     final FalseAlarms overload = new FalseAlarms();
 
     /** Whether this node is short of CPU time. It then probes only a few peers, and takes the first free slot that it finds. */

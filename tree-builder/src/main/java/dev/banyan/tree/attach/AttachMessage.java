@@ -142,7 +142,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** Responds that the sender has no free slot, and lists its children, nearest first. */
+    /** Responds that the sender has no free slot, and lists its children, those nearest to the sender first. */
     record AttachRedirected(long sequence, Position position, List<ChildHint> children) implements AttachMessage {
         public AttachRedirected {
             children = List.copyOf(children);
@@ -241,7 +241,7 @@ public sealed interface AttachMessage extends TreeMessage {
      * Announces that the sender or one of its ancestors has lost its path to the root and is searching for a parent.
      *
      * @param lost the parent that the searching member has lost. While the member redials that parent, it names
-     *     itself instead. Otherwise, if the parent is the root, descendants would conclude that the root has failed
+     *     itself instead, because naming a parent that is the root would make descendants assume that it has failed
      * @param gone whether the process of the lost parent is known to be dead
      * @param searchingNanos the duration of the search so far
      */
@@ -314,7 +314,10 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** The sender is leaving the group; {@code root} if it is the root. Children follow the failover plan at once. */
+    /**
+     * The sender is leaving the group, so its children follow the failover plan at once. {@code root} says whether the
+     * sender is the root.
+     */
     record Leaving(boolean root) implements AttachMessage {
         @Override
         public int wireBytes() {

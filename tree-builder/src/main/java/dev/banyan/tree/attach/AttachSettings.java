@@ -77,7 +77,7 @@ public record AttachSettings(
      */
     static final int CANDIDATE_LIMIT = 96;
 
-    /** Zero, as each such slot lowers the fan-out by one (6 % more delay at fan-out 4) and hardly speeds up repair. */
+    /** Zero: each orphan slot lowers the fan-out by one (6 % more delay at fan-out 4) and hardly speeds up repair. */
     private static final int ORPHAN_SLOTS = 0;
 
     private static final int BEACONS_PER_TIMEOUT_MIN = 4;

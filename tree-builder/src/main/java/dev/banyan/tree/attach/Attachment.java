@@ -132,7 +132,7 @@ public final class Attachment implements TreeProtocol {
         parts.probes.restartTiming(nowNanos, peer);
     }
 
-    /** The parent; empty at the root and while searching. */
+    /** The parent; empty at the root, and while this node has not found a parent or has lost it. */
     public Optional<NodeId> parent() {
         return Optional.ofNullable(parts.place.parent());
     }

@@ -44,7 +44,7 @@ final class CandidateTable {
             return rttNanos != 0;
         }
 
-        /** Whether a search for a better parent recently listed this peer's children, and so skips it while full. */
+        /** Whether this peer recently listed its children to a look. If so, looks skip the peer while it is full. */
         boolean wasExplored(long nowNanos) {
             return nowNanos < exploredUntilNanos;
         }

@@ -7,7 +7,7 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.Optional;
 
 /**
- * Describes one child of a full node, which redirects an attach request by offering its children as candidate parents.
+ * Describes one child of a full node. A full node redirects attach requests to its children as candidate parents.
  *
  * @param rttNanos the round-trip time between the redirecting node and the child
  * @param freeSlots the child's free slots; this value and {@code coordinate} are from the child's last report

@@ -41,7 +41,7 @@ final class Children {
         /** The time at which the child was last sent a heartbeat. */
         long heartbeatAtNanos = Long.MIN_VALUE;
 
-        /** Until this time, heartbeats use the full rate because the child's subtree sends or receives data. */
+        /** Until this time, heartbeats use the full rate because the child's subtree recently sent or received data. */
         long activeUntilNanos = Long.MIN_VALUE;
 
         /** The child's attach number. It can increase while the child keeps this parent, for example after a failed move. */

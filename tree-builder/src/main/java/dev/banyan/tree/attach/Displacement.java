@@ -38,7 +38,7 @@ final class Displacement {
      * One option for displacing a child.
      *
      * @param costChange the change in the total cost of both subtrees; negative for a gain, 0 if no displacement is worthwhile
-     * @param newParentOfChild the child's new parent in an exchange; empty if the child moves below this node
+     * @param newParentOfChild the child's new parent in an exchange; otherwise empty, and this node adopts the child
      */
     private record Option(long costChange, Optional<NodeId> newParentOfChild) {
         static final Option NONE = new Option(0, Optional.empty());
@@ -150,7 +150,7 @@ final class Displacement {
             return 0;
         }
         if (searcher.foundNoFreeSlot() && hint.slots() == 0) {
-            // No slot is free anywhere, and this child prevents the tree from growing. Always displace it.
+            // No free slot was found, and this child offers none, so it stops the tree from growing. Displace it.
             return Long.MIN_VALUE / 2;
         }
         return costChangeIfAdopted(searcher, parent, parentPosition, hint, child.rttNanos);

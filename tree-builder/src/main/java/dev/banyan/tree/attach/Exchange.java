@@ -73,8 +73,8 @@ final class Exchange {
     }
 
     /**
-     * Returns the cost that the searching node saves below {@code parent}, compared with its best position without an
-     * exchange; 0 if the saving does not exceed the {@link MoveMargin}.
+     * Returns the cost that the searching node would save as a child of {@code parent}, compared with its best position
+     * without an exchange; 0 if the saving does not exceed the {@link MoveMargin}.
      */
     private long savingNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position) {
         long savedNanos =

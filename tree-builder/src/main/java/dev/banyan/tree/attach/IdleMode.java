@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Reduces the rate of root heartbeats on idle links. Members report activity towards the root, and each parent
- * announces the rate of a link to its child with a {@link Pace}. No link has a higher rate than the link above it. The
- * last two of the following rules override the first two.
+ * Reduces the rate of root heartbeats on idle links. Members report activity towards the root, and a parent tells each
+ * child the rate of their link in a {@link Pace}. No link has a higher rate than the link above it. The last two of the
+ * following rules override the first two.
  * <ul>
  *   <li>A join, departure or repair restores the full rate on all links, because all tree builders must then run.
  *   <li>Data restores the full rate only on the links between the root and the members that send or receive the data.
@@ -169,7 +169,7 @@ final class IdleMode {
     }
 
     /**
-     * Forwards a heartbeat that has just arrived to the children for which one is due.
+     * Forwards a newly received heartbeat to the children for which one is due.
      *
      * @param wasCutOff whether this node was cut off from the root until this heartbeat; its children may be cut off
      *     too, so all of them get the heartbeat

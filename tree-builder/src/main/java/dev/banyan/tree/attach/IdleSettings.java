@@ -24,8 +24,8 @@ public record IdleSettings(Duration after, Duration beaconInterval) {
     static final Duration METERED_INTERVAL = Duration.ofSeconds(50);
 
     /**
-     * The minimum of {@link #after}. Members report activity at most once a second, so with a shorter time an active
-     * link could become idle between two reports.
+     * The minimum of {@link #after}. Members report activity at most once a second, so with a much shorter time an
+     * active link could become idle between two reports.
      */
     private static final Duration AFTER_MIN = Duration.ofSeconds(5);
 

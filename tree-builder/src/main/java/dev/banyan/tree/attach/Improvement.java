@@ -45,6 +45,7 @@ final class Improvement {
     private final AttachParts parts;
     private final AttachContext context;
 
+    /** Counted since the last change of parent. Starts below zero to allow the {@link #EXTRA_LOOKS_BEHIND_NAT}. */
     private int failedLooks;
 
     /** The number of looks that have become due on an idle link while the interval was at its maximum. */
@@ -59,7 +60,7 @@ final class Improvement {
         this.context = parts.context;
     }
 
-    /** Suspends or resumes voluntary moves. Suspending cancels a running look, unless {@link #areMovesSuspended} exempts it. */
+    /** Suspends or resumes voluntary moves. A running look is cancelled if {@link #areMovesSuspended} then holds. */
     void setMovesSuspended(boolean suspended) {
         context.movesHeld = suspended;
         boolean voluntary =
@@ -208,8 +209,9 @@ final class Improvement {
     }
 
     /**
-     * If a child occupies a slot that is kept for orphans, asks the child with the smallest subtree to move below the
-     * nearest sibling that has two free slots and is not in a more distant site.
+     * If a child occupies a slot that is kept for orphans, asks the child with the smallest subtree to move below a
+     * sibling. The sibling needs at least two free slots, and its site must be no farther from the child's than this
+     * node's is. Of those, the one nearest to this node is chosen.
      */
     private void vacateOrphanSlot() {
         if (!parts.children.isOvercommitted()) {

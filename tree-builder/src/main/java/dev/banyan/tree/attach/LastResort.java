@@ -11,8 +11,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds a parent for a node that cannot connect to any member with a free slot: after a delay, the node asks a full member
- * for an outbound slot. Only edge nodes can be unreachable, so a group without edge nodes never uses this class.
+ * Finds a parent for a node that cannot connect to any member with a free slot. After a delay, the node asks a full
+ * member for one of its outbound slots, which are extra slots meant for children that accept no connections. Only
+ * unreachable edge nodes trigger this, so a group without edge nodes never uses this class.
  */
 final class LastResort {
     private final AttachContext context;

@@ -61,7 +61,7 @@ final class LinkSurvey {
     private long nextReportNanos;
     private long measureEndsNanos = Long.MAX_VALUE;
 
-    /** The number of the last probe. It counts down from 0, because the parent search uses positive numbers. */
+    /** The number of the last probe. It counts down from 0, because the parent search's probes use positive numbers. */
     private long sequence;
 
     LinkSurvey(AttachParts parts) {

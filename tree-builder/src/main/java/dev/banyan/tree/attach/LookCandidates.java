@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * coordinates. The predictions are deliberately low, so that an inaccurate one wastes a probe rather than hiding a better parent.
  */
 final class LookCandidates {
-    /** The number of peers that a look probes first because their known positions promise an improvement. */
+    /** The maximum number of peers that a look probes because their recent positions promise an improvement. */
     private static final int FRESH_PEERS_MAX = 8;
 
     /**
-     * The number of peers that a look probes because their positions are outdated and may have improved. Without such
-     * probes, a member discovers changes elsewhere only through random probes. In
-     * simulations with members in 242 cities and fan-out 4, the maximum delay is 1.08 times that of the centralized
-     * Compact Tree algorithm if a look probes 6 outdated and 6 random peers, and 1.16 times with 3 of each.
+     * The maximum number of peers that a look probes because their positions are outdated and may have improved.
+     * Without such probes, a member discovers changes elsewhere only through random probes. In simulations with members
+     * in 242 cities and fan-out 4, the maximum delay is 1.08 times that of the centralized Compact Tree algorithm if a
+     * look probes 6 outdated and 6 random peers, and 1.16 times with 3 of each.
      */
     private static final int STALE_PEERS_MAX = 6;
 
@@ -43,9 +43,9 @@ final class LookCandidates {
 
     /**
      * Returns a limited number of peers whose cost might be below {@code boundNanos}. Attached peers with a recent
-     * position come first, cheapest first, unless they have no free slot and were {@linkplain KnownPeer#wasExplored
-     * explored} (their children were recently listed). Peers with an outdated position follow, oldest first, because
-     * their position may have improved.
+     * position come first, cheapest first; such peers are omitted if they have no free slot and were {@linkplain
+     * KnownPeer#wasExplored explored} (their children were recently listed). Peers with an outdated position follow,
+     * oldest first, because their position may have improved.
      *
      * @param staleNanos the age after which a position counts as outdated
      */

@@ -41,7 +41,7 @@ final class NatMembers {
     }
 
     /**
-     * Returns the first indexed member of each site that shares a network with the given site, skipping the asker
+     * Returns the first indexed member of each site that has the same network key as the given site, skipping the asker
      * itself. If there are more than {@link #LOCAL_PEERS_MAX} such sites, each call returns a different selection of that
      * size.
      */

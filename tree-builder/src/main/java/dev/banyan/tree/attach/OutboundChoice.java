@@ -20,13 +20,13 @@ import java.util.function.Predicate;
 final class OutboundChoice {
     /**
      * A parent is near if its cost exceeds the least cost by at most {@link #FIXED_ALLOWANCE_NANOS} plus the smaller of the least cost
-     * and this constant. This allowance is less than the penalty for another site, so a parent in a more distant site is not
-     * near.
+     * and this constant. The total allowance is less than {@link ParentCost#SITE_STEP_NANOS}, so a parent in a more
+     * distant site than the cheapest parent is not near.
      */
     private static final long PROPORTIONAL_ALLOWANCE_NANOS_MAX = ParentCost.SITE_STEP_NANOS / 2;
 
     private static final long FIXED_ALLOWANCE_NANOS = 25_000_000;
-    /** The smallest difference in free slots for which a child moves. The move reduces the difference by 2. */
+    /** The smallest difference in two parents' free slots for which a child moves. A move reduces it by 2. */
     private static final int IMBALANCE_MIN = 4;
 
     private record Option(NodeId node, long costNanos, int freeSlots) {}
@@ -42,7 +42,10 @@ final class OutboundChoice {
         this.cost = cost;
     }
 
-    /** Whether {@link #chooseMove} last saw a near parent with {@link #IMBALANCE_MIN} more free slots than the current one. Resets the flag. */
+    /**
+     * Whether {@link #chooseMove} last saw a near parent with at least {@link #IMBALANCE_MIN} more free slots than the
+     * current one. Resets the flag.
+     */
     boolean takeImbalance() {
         boolean seen = imbalanceSeen;
         imbalanceSeen = false;
@@ -52,7 +55,7 @@ final class OutboundChoice {
     /**
      * Selects a peer to ask for a slot or, if all are full, for its children. If the move is voluntary, {@link #chooseMove} decides.
      *
-     * @param redirected the full members that have already listed their children in this round
+     * @param redirected the full peers that have already listed their children in this round
      */
     Optional<Choice> best(
             Goal goal, Collection<NodeId> answered, Predicate<NodeId> isUsable, Set<NodeId> redirected, Place place) {
@@ -116,8 +119,8 @@ final class OutboundChoice {
     }
 
     /**
-     * Returns the lowest cost among all recently measured peers; behind NAT, local peers are ignored. If nearness
-     * depended only on the current search, a node could keep moving between the same parents.
+     * Returns the lowest cost among all recently measured peers; if this node is behind NAT, peers on its local network
+     * are ignored. If nearness depended only on the current search, a node could keep moving between the same parents.
      */
     private long leastKnownCostNanos() {
         long least = Long.MAX_VALUE;

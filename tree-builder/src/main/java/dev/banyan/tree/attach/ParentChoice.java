@@ -56,7 +56,7 @@ final class ParentChoice {
         this.outbound = new OutboundChoice(context, table, cost);
     }
 
-    /** Whether a parent with many more free slots was last seen; see {@link OutboundChoice#takeImbalance}. */
+    /** Returns and resets the flag that {@link OutboundChoice#takeImbalance} describes. */
     boolean takeImbalance() {
         return outbound.takeImbalance();
     }

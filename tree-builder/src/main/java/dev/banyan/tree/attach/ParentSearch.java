@@ -76,9 +76,9 @@ final class ParentSearch {
     private static final long BLOCK_DURATION_IN_REQUEST_TIMEOUTS = 5;
     /**
      * After this many redirects in a round, a search tries only one child of each full peer, because probing all would
-     * visit the whole tree. A starved node does so from the start. Once the excess reaches {@link
-     * AttachSettings#LOOK_REDIRECTS_MAX}, no child is tried. Looks, and searches for an outbound or NAT slot, are
-     * exempt.
+     * visit the whole tree. A starved node does so from the start. After a further {@link
+     * AttachSettings#LOOK_REDIRECTS_MAX} redirects, no child is tried. Looks, and searches for an outbound or NAT slot,
+     * are exempt.
      */
     private static final int FULL_PROBING_REDIRECTS = 32;
     /** The number of consecutive unanswered probes after which a node that has responded counts as unresponsive. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * other.
  */
 final class Place {
-    /** Multiplies the heartbeat timeout of a node that is short of CPU time, to about its timeout for a silent link. */
+    /** Multiplies a starved node's heartbeat timeout, which then roughly equals its timeout for a silent link. */
     private static final int STARVED_TIMEOUT_FACTOR = 12;
 
     private final AttachContext context;
@@ -356,9 +356,9 @@ final class Place {
     }
 
     /**
-     * Reads heartbeats from the given stream from now on. The call is ignored if the stream is not the current one and
-     * its latest heartbeat is not newer than this node's. Returns whether the stream or the delay from the root to the
-     * parent has changed.
+     * Reads heartbeats from the given stream from now on. Switches to a different stream only if its latest heartbeat
+     * is newer than this node's, and otherwise does nothing. Returns whether the stream or the delay from the root to
+     * the parent has changed.
      */
     boolean followHeartbeats(RootHeartbeatStream newStream, long newParentDelayNanos) {
         if (stream != newStream && newStream.number() <= beaconNumber()) {

@@ -197,7 +197,7 @@ final class PlaceChanges {
 
     /** Handles a change of this node's rank, fan-out, site or connectivity. */
     void ownDescriptionChanged(String reason) {
-        // An attach request in flight carries the old description. A persistent search is restarted below.
+        // Cancel the search, as its attach request carries the old description. A persistent one is restarted below.
         Optional<Goal> persistentGoal = parts.search.goal().filter(Goal::persistent);
         parts.search.cancel(reason);
         if (place.isRoot()) {

@@ -78,7 +78,7 @@ final class PlaceReasons {
         return option.verdict() == Verdict.NOT_ATTACHED || option.verdict() == Verdict.WORSE_ROOT;
     }
 
-    /** Replaces COSTS_MORE if the peer was in fact unusable: in this node's subtree, or recently refusing. */
+    /** Replaces COSTS_MORE if the peer was unusable, because it is in this node's subtree or has recently refused. */
     private static PlaceReason.Option withCorrectedVerdict(
             PlaceReason.Option option, Predicate<NodeId> isUsable, Predicate<NodeId> isExcluded) {
         if (option.verdict() != Verdict.COSTS_MORE || isUsable.test(option.node())) {

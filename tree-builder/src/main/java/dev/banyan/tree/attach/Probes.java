@@ -13,7 +13,7 @@ import java.util.Optional;
 final class Probes {
     private record Probe(NodeId node, long sentNanos) {}
 
-    /** {@link #unanswered} holds this many times the maximum number of parallel probes. */
+    /** {@link #unanswered} holds at most this many times the maximum number of parallel probes. */
     private static final int REMEMBERED_BATCHES = 4;
 
     private final AttachContext context;
@@ -70,7 +70,7 @@ final class Probes {
         return awaitedCount() > 0;
     }
 
-    /** Limits the remaining wait, because this node is an orphan and a probed peer has room for it. */
+    /** Limits the remaining wait to {@code nanos}. Called when this node is an orphan and a peer has room for it. */
     void limitWait(long nanos) {
         deadlineNanos = Math.min(deadlineNanos, context.now() + nanos);
     }

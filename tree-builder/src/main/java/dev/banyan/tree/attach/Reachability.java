@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An edge node may advertise a port that others cannot reach. It still receives attach requests over the connections
  * that it has opened, and reserves slots for children that never dial. As the root, it heads a tree that no node can
- * join. Nor can it displace a child, because that child must dial it. After {@link #MISSED_DIALS_MAX} such failures, the node
- * gives up its slots and its rank until it restarts or rejoins, and its parents give it a slot for children that only
- * dial out. Failures are not counted behind NAT, or once another node has connected to it.
+ * join. Nor can it displace a child, because that child must dial it. After {@link #MISSED_DIALS_MAX} expected dials
+ * have not arrived, the node gives up its slots and its rank until it restarts or rejoins, and its parents give it a
+ * slot for children that only dial out. Failures are not counted behind NAT, or once another node has connected to it.
  */
 final class Reachability {
-    /** The failed dials after which this node considers itself unreachable. A single failure may only mean that a child died. */
+    /** Missed incoming dials after which this node deems itself unreachable. One might only mean that a child died. */
     private static final int MISSED_DIALS_MAX = 3;
 
     private static final int STEPPED_DOWN_PREFERENCE = Integer.MIN_VALUE;
@@ -39,8 +39,8 @@ final class Reachability {
     private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(12);
 
     /**
-     * The time after which {@link #outsider} is replaced by the next member that this root hears of. It is longer than
-     * {@link #MERGE_TIMEOUT}, even when that timeout is extended under overload.
+     * The time after which {@link #outsider} is replaced by the next member of another tree that this root hears of. It
+     * is longer than {@link #MERGE_TIMEOUT}, even when that timeout is extended under overload.
      */
     private static final Duration FORGET_OUTSIDER_AFTER = Duration.ofMinutes(1);
 

@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
  * Dials the parent again if its link has closed although the parent may still be running. That happens, for example,
  * when a node closes its connections because a certificate authority is no longer trusted.
  *
- * <p>The two alternatives can take so long that the root evicts this node: the failover plan works only if the parent
- * has really failed, and a search for a new parent sends control messages over connections that may be closed too.
+ * <p>The two alternatives to redialling can take so long that the root evicts this node: the failover plan works only
+ * if the parent has really failed, and a search for a new parent sends control messages over connections that may be
+ * closed too.
  */
 final class Reconnect {
-    /** If the link closes again within this time, the fault is probably permanent, so another parent is sought. */
+    /** If the link closes this soon after a redial, the fault is probably permanent, so another parent is sought. */
     static final Duration INTERVAL_MIN = Duration.ofSeconds(10);
 
     private final AttachParts parts;
@@ -40,7 +41,7 @@ final class Reconnect {
         return node.equals(target);
     }
 
-    /** Ends the attempt once the dial is over. If the dial failed and its target was the root, reports that loss. */
+    /** Ends the attempt once the dial is over. If a dial to the root has failed, reports the root as lost. */
     void tick() {
         NodeId dialled = target;
         if (dialled == null || parts.search.isConnectingTo(dialled)) {

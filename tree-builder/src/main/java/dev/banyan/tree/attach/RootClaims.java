@@ -26,9 +26,9 @@ final class RootClaims {
     private @Nullable Member probedRoot;
 
     private long heartbeatAtProbe;
-    /** The last root whose process was reported dead. Members that have not detected this yet still name it. */
+    /** The last root whose process was reported dead. Ignored when members that do not know this name it as root. */
     private @Nullable NodeId deadRoot;
-    /** The leaving root that this node has replaced. It still ranks higher, and some members continue to name it. */
+    /** The leaving root that this node has replaced. Ignored when members name it as root, although it ranks higher. */
     private @Nullable NodeId abdicatedRoot;
     /** The higher-ranked root that this node last reported to its own root. Until {@link #nextReportNanos}, only a still better one is reported. */
     private @Nullable Member reportedRoot;
@@ -117,8 +117,8 @@ final class RootClaims {
     }
 
     /**
-     * Takes over from a leaving root, unless this node is leaving too. The root notifies only its successor, so this
-     * node acts even if the ancestor path does not name it as the successor yet.
+     * Takes over from a leaving root, unless this node is leaving too. The root sends this notice only to its
+     * successor, so this node acts on it even if the ancestor path does not name it as the successor yet.
      */
     void rootAbdicated(NodeId from) {
         Member root = place.root();
@@ -129,8 +129,9 @@ final class RootClaims {
     }
 
     /**
-     * Handles the root that a peer has named as its own. A node that outranks that root may replace it. Otherwise, a
-     * root tries to join the named root's tree, and any other member notifies its own root if the named root ranks higher.
+     * Handles the root that a peer has named as its own. If this node outranks that root, it may replace it. Otherwise,
+     * if this node is a root, it tries to join the named root's tree. If it is not, and the named root outranks its own
+     * root, it notifies its own root; an edge node also schedules a move to the other tree.
      */
     void heardOfRoot(Member root, NodeId from) {
         if (from.equals(deadRoot)) {

@@ -106,7 +106,7 @@ final class RootDuty {
      * Sends a heartbeat to the children for which one is due. A child whose link has a longer interval than this node's
      * receives only some of the heartbeats.
      *
-     * @param intervalNanos the interval of this node's own heartbeats; 0 at the full rate
+     * @param intervalNanos the interval at which this node creates or receives heartbeats; 0 at the full rate
      */
     void passOnHeartbeat(AttachMessage.RootHeartbeat heartbeat, long intervalNanos) {
         for (Child child : children.all()) {
@@ -168,7 +168,8 @@ final class RootDuty {
 
     /**
      * Asks up to three members which root they follow: the member given to {@link #addToNextPoll}, the oldest contact other
-     * than this node, and one more contact in round-robin order. Members of this tree are skipped.
+     * than this node, and one more contact in round-robin order. Members that are already in this node's tree are not
+     * asked.
      */
     private void pollForOtherRoots() {
         if (extraPollTarget != null && !roster.contains(extraPollTarget)) {

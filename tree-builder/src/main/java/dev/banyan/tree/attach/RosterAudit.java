@@ -14,7 +14,7 @@ final class RosterAudit {
      */
     private static final int GRACE_PERIODS = 2;
 
-    /** Bounds the back-off if full reports do not end the disagreement, for example because the roster is full. */
+    /** Bounds the back-off that applies while full reports do not end the disagreement, as when the roster is full. */
     private static final int DOUBLINGS_MAX = 6;
 
     /**

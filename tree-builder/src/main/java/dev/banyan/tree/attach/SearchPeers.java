@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Chooses the peers that a {@link ParentSearch} probes and excludes. */
+/** Chooses which peers a {@link ParentSearch} probes, and which it excludes. */
 final class SearchPeers {
     /** The number of random contacts probed in a look, which is a voluntary search for a better parent. */
     private static final int LOOK_CONTACTS = 6;

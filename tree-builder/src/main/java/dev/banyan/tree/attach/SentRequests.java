@@ -16,7 +16,7 @@ final class SentRequests {
      * @param reason why the node was chosen
      */
     record Request(NodeId node, long sentNanos, long knownRttNanos, PlaceReason reason) {
-        /** Returns the known round-trip time, or else the response time, which a handover can inflate. */
+        /** Returns the known round-trip time. The response time is only a fallback, as a handover can inflate it. */
         long rttNanos(long answeredNanos) {
             return knownRttNanos != 0 ? knownRttNanos : Math.max(1, answeredNanos - sentNanos);
         }

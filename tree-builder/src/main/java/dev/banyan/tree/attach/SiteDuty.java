@@ -24,7 +24,7 @@ final class SiteDuty {
     /** The shortest interval between rounds. It leaves enough time for the measurements that a round requests. */
     private static final long INTERVAL_MIN_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** A round visits all members, so the interval is multiplied by the tree's size divided by this, if above 1. */
+    /** A round visits all members, so the shortest interval is scaled by {@code max(1, members / this value)}. */
     private static final int MEMBERS_PER_STEP = 5000;
 
     /** The number of rounds in an unchanged tree after which the interval between rounds starts to double. */
@@ -70,7 +70,7 @@ final class SiteDuty {
 
     /**
      * Returns the site that this node has without a label. A node behind NAT whose parent is also behind NAT joins the
-     * parent's site, because it could only connect to that parent within the same local network. Any other node behind
+     * parent's site, because it can have reached that parent only within one local network. Any other node behind
      * NAT forms its own site. The remaining nodes have no site.
      */
     private Site unlabelledSite() {
@@ -124,7 +124,7 @@ final class SiteDuty {
         handle(message, parts.place.hasParent(from), parts.children.get(from));
     }
 
-    /** Handles a message from above or from {@code child}, and ignores it if it comes from the wrong direction. */
+    /** Handles a message from the parent, this node or {@code child}. Ignores one from the wrong direction. */
     private void handle(SiteMessage message, boolean fromParentOrSelf, Children.@Nullable Child child) {
         switch (message) {
             case SiteMessage.ParentSite parent -> onParentSite(fromParentOrSelf, parent.site());

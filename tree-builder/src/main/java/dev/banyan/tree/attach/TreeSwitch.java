@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * joins that tree, but a firewall may allow only this node, and not its root, to connect to that tree.
  */
 final class TreeSwitch {
-    /** The time to wait before moving. If this node's root can reach the other tree, it merges within this time. */
+    /** The time to wait before moving. If this node's root can reach the other tree, the trees merge meanwhile. */
     private static final Duration MOVE_DELAY = Duration.ofSeconds(8);
 
     private static final int PROBED_MEMBERS_MAX = 3;

@@ -10,7 +10,7 @@
  *   <dt>Cost <dd>The measure by which parents are compared: the delay from the root, plus a fraction of the delay of
  *       the link to the parent, plus a penalty if the parent is in another site; see {@code ParentCost}.
  *   <dt>Attach request, redirect <dd>A request to become the receiver's child. The receiver reserves a slot, refuses,
- *       or, if it is full, redirects the requester by listing its children.
+ *       or, if it is full, redirects the requester to the receiver's own children.
  *   <dt>Search, round, look <dd>A search for a parent proceeds in rounds, each of which ends when no peer is left to
  *       ask. A look is a voluntary search, by a member that has a parent and wants a better one. To move is to change
  *       one's parent.

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * sees neither the application nor this library if they run from nested jars, as with Spring Boot.
  */
 public final class ApplicationLoader {
-    /** Shared by all nodes, because Typesafe Config parses all defaults again for each different loader. */
+    /** One instance for all nodes of the JVM, because Typesafe Config parses all defaults again for each loader. */
     private static final ClassLoader LIBRARY_LOADER =
             new ResourceFilteringLoader(ApplicationLoader.class.getClassLoader());
 

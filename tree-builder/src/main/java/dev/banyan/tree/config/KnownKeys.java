@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * that section's defaults.
  */
 public final class KnownKeys {
-    /** The maximum edit distance of a suggestion. Most typos add, omit or swap letters. */
+    /** The maximum edit distance of a suggestion. Most typos add or omit a letter (1 edit), or swap two (2 edits). */
     private static final int EDIT_DISTANCE_MAX = 2;
 
     private final String root;

@@ -199,7 +199,7 @@ public final class Section {
         return withDefault(key, fallback).optionalPath(key);
     }
 
-    /** Reads a list of strings, which may be empty. */
+    /** Reads a list of strings. The list may be empty. */
     public List<String> texts(String key) {
         return List.copyOf(read(
                 key,
@@ -229,7 +229,7 @@ public final class Section {
 
     /**
      * Reads a section that maps names to lists of strings, and returns its entries sorted by name. The section and the
-     * lists may be empty. A single string counts as a list. A name may contain dots without being quoted.
+     * lists may be empty. A single string counts as a list of one. A name may contain dots without being quoted.
      */
     public SortedMap<String, List<String>> listsByName(String key) {
         ConfigObject named = read(

@@ -4,8 +4,8 @@ import com.typesafe.config.ConfigException;
 
 /**
  * Signals that a setting names something that is currently unusable: a host that does not resolve, a missing file, or a
- * certificate that is not yet valid. Unlike other configuration errors, it may resolve without a change to the
- * configuration, so the start is worth retrying.
+ * certificate that is not yet valid. Unlike other configuration errors, it may go away without a change to the
+ * configuration, so starting the node again is worthwhile.
  */
 public final class UnavailableSettingException extends ConfigException.Generic {
     private static final long serialVersionUID = 1L;

@@ -10,7 +10,7 @@ import java.net.URLStreamHandler;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Serves a HOCON file without its comment lines, blank lines and indentation. This speeds up parsing, because the
+ * Serves a HOCON file without its '#' comment lines, blank lines and indentation. This speeds up parsing, because the
  * parser would create tokens for them. Line numbers differ from those of the original file.
  */
 final class UncommentedFile extends URLStreamHandler {

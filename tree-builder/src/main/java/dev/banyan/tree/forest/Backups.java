@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * Chooses, for each member of a {@link Stripe}, the backup that adopts it if its parent fails. Siblings lose their parent together, so
- * they compete for the spare slots, including the one that the failure frees at the grandparent. Siblings with larger subtrees choose
- * first. If no candidate has a spare slot, the child limits are ignored.
+ * they compete for the free slots, including the one that the failure frees at the grandparent. Siblings with larger
+ * subtrees choose first. If no candidate has a free slot, the child limits are ignored.
  */
 final class Backups {
     private static final int NONE = Forest.NONE;

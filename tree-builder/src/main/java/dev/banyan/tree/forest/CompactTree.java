@@ -1,10 +1,10 @@
 package dev.banyan.tree.forest;
 
 /**
- * A degree-bounded tree, built greedily with all delays known. Each step attaches the node that can be reached soonest
- * through any tree node with room for a child. This is Shi, Turner and Waldvogel's Compact Tree (Routing in overlay
- * multicast networks, INFOCOM 2002). Finding the optimum is NP-hard, and this heuristic is the usual baseline for trees
- * with a bounded fan-out.
+ * A degree-bounded tree, built greedily with all delays known. Each step attaches the node that the source can reach
+ * soonest through any tree node with room for a child. This is Shi, Turner and Waldvogel's Compact Tree (Routing in
+ * overlay multicast networks, INFOCOM 2002). Finding the optimum is NP-hard, and this heuristic is the usual baseline
+ * for trees with a bounded fan-out.
  *
  * <p>Deviations: the paper minimises the longest path between any two nodes and bounds the total degree of a node. Here
  * paths are measured from the source, and the fan-out bounds only the children. Ties between nodes or parents go to the
@@ -27,8 +27,8 @@ public final class CompactTree {
 
     /**
      * Builds the tree. For n nodes this takes about n² delay lookups. It takes more if many nodes prefer the same few
-     * parents, because each must choose again when its parent is full: at most n² log n for real networks, and n³ in
-     * the worst case.
+     * parents, because each must choose again when its preferred parent becomes full: at most n² log n for real
+     * networks, and n³ in the worst case.
      *
      * @param nodes the number of nodes, including the source; at least 1
      * @param source the root, 0 to {@code nodes - 1}

@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 
 /**
  * Several trees, called stripes, that each carry a part of the data from one source to all members. Each member except the source has
- * children in only one stripe, its home, so its failure breaks only that stripe, and its upload is bounded across all stripes. Each
- * member also has a backup parent in each stripe.
+ * children in only one stripe, its home, so its failure breaks only that stripe, and its child limit bounds its total
+ * upload. Where possible, a member also has a backup parent in each stripe.
  *
  * <p>Planning first assigns the homes, spreading nearby members over different stripes. Each stripe then grows like a
  * {@link CompactTree}, attaching members with free slots first. Finally, subtrees are moved and swapped as long as that

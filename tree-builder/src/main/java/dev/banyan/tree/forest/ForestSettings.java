@@ -4,7 +4,7 @@ package dev.banyan.tree.forest;
  * Settings of the {@link Forest} planner.
  *
  * @param stripes the number of trees in a forest; 1..{@value #STRIPES_MAX}
- * @param improvementRounds the maximum number of optimisation passes over a tree, each of which tries to move every
+ * @param improvementRounds the maximum number of optimisation rounds for a tree, each of which tries to move every
  *     member to a better parent; 0..1000
  * @param changeShare the fraction of the edges that may be changed for optimisation when a plan is derived from the
  *     previous plan; 0..1

@@ -116,7 +116,10 @@ final class Homes {
         return group;
     }
 
-    /** Gives each member a different stripe, fewest slots first. Ties go in rotation from the given stripe. */
+    /**
+     * Gives each member a different home, in order, starting with the stripe that has the fewest slots. Stripes with
+     * equally many slots are taken cyclically from {@code firstStripe}.
+     */
     private void assignGroup(List<Integer> group, int firstStripe) {
         List<Integer> stripeOrder = new ArrayList<>();
         for (int i = 0; i < stripeCount; i++) {

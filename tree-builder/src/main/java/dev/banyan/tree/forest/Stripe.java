@@ -204,8 +204,8 @@ final class Stripe {
     }
 
     /**
-     * Copies the edges of this tree's previous plan, provided that both ends are still members and the parent has room
-     * for the child.
+     * Copies each edge of this tree's previous plan whose ends are both still members and whose parent has room for the
+     * child. Children with larger subtrees take precedence.
      *
      * @return the members left without a parent, except the source
      */

@@ -8,8 +8,8 @@ import java.util.List;
  * Attaches the pieces (detached subtrees) of a {@link Stripe} to the source's tree, greedily, by lowest delay from the source. Pieces with
  * free slots are attached in a first phase and the others in a second, so that the tree does not run out of slots early.
  *
- * <p>The best parent and the delay of each piece are cached. Once that parent is full, the cached delay is only a lower
- * bound, and is recomputed only when it is the lowest of all.
+ * <p>The best parent and the delay of each piece are cached. Once that parent is full, the cached delay is still a
+ * lower bound, so it is not recomputed until it is the lowest of all pieces' delays.
  */
 final class StripeGrowth {
     private static final int NONE = Forest.NONE;
@@ -111,7 +111,7 @@ final class StripeGrowth {
 
     /**
      * Frees a slot when all attached members are full: a leaf yields its position to a piece with free slots, and is
-     * reattached in the second phase. The piece gets the lowest possible delay, so that it is attached next.
+     * reattached in the second phase. The piece's cached delay is set to the minimum, so that it is attached next.
      */
     private void makeRoom(int pieceRoot) {
         int bestLeaf = NONE;

@@ -1,7 +1,7 @@
 /**
- * Plans trees centrally, with all delays known. A single tree is the baseline against which the distributed protocols
- * are measured. Members are identified by index. This package must not use messages, node identities, clocks or
- * randomness.
+ * Plans trees centrally, with all delays known. A single tree planned in this way is the baseline against which the
+ * distributed protocols are measured. Members are identified by index. This package must not use messages, node
+ * identities, clocks or randomness.
  *
  * <h2>Glossary</h2>
  * <dl>

@@ -11,7 +11,8 @@ import java.util.List;
  *
  * @param seconds the Euclidean part of the position: one component per dimension, in seconds
  * @param heightSeconds the delay that the node's access link adds to every round trip
- * @param adjustmentSeconds half the mean of the recent residuals (measured minus predicted time); may be negative
+ * @param adjustmentSeconds a correction that is added to each prediction: half the mean of the recent residuals
+ *     (measured time minus unadjusted prediction); may be negative
  * @param error the node's own estimate of its relative error; 0 means exact
  */
 public record Coordinate(List<Float> seconds, float heightSeconds, float adjustmentSeconds, float error) {
@@ -53,7 +54,7 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
         return Math.round(rttSeconds(other) * NANOS_PER_SECOND);
     }
 
-    /** Returns the predicted round-trip time, including both adjustments if the result stays positive. */
+    /** Returns the predicted round-trip time, with the adjustments of both coordinates if the sum is positive. */
     double rttSeconds(Coordinate other) {
         double raw = unadjustedRttSeconds(other);
         double adjusted = raw + adjustmentSeconds + other.adjustmentSeconds;

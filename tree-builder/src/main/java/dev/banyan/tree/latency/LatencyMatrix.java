@@ -31,7 +31,7 @@ public final class LatencyMatrix {
     /**
      * Creates a matrix from measured round-trip times. The two directions of a pair are averaged. If one direction is
      * missing, the other is used. If both are missing, the shortest detour through one other point is used, or else the
-     * median of all pairs. The diagonal is ignored.
+     * median of the measured pairs. The diagonal is ignored.
      *
      * @param names the unique names of the points
      * @param measured the round-trip times as measured from each point, in nanoseconds and row-major order, or {@link

@@ -25,7 +25,7 @@ final class MatrixGaps {
         return symmetric;
     }
 
-    /** Fills each gap with the shortest two-hop path, or else the median of all pairs. Returns the number of gaps. */
+    /** Fills each gap with the shortest two-hop path, or else the median measurement. Returns the number of gaps. */
     static int fill(long[] symmetric, int size) {
         long[] original = symmetric.clone();
         int filledCount = 0;

@@ -13,7 +13,8 @@ import java.util.random.RandomGenerator;
  * peer's. Each node also estimates the relative error of its own coordinate. The step is larger if this node's error is
  * high and the peer's is low. As in HashiCorp Serf, a median filter smooths the samples, an adjustment term corrects
  * the remaining error, and a pull towards the origin (gravity) prevents drift. The result separates near peers from
- * distant peers, but cannot reliably rank two near peers. The constants are Serf's, except for {@link #DIMENSIONS}.
+ * distant peers, but cannot reliably rank two near peers. The algorithm's parameters are Serf's, except for {@link
+ * #DIMENSIONS}.
  *
  * <p>Not thread-safe. Deterministic except for the supplied generator, which only chooses a direction when two nodes
  * are at the same point.
@@ -45,8 +46,8 @@ public final class Vivaldi {
     private static final int FILTER_SIZE = 3;
 
     /**
-     * Scales the pull towards the origin that prevents drift: each sample moves a coordinate that is d seconds from the
-     * origin by (d / GRAVITY_RHO)² seconds.
+     * Scales the pull towards the origin that prevents drift: if a coordinate is d seconds from the origin, each
+     * sample moves it (d / GRAVITY_RHO)² seconds closer.
      */
     private static final double GRAVITY_RHO = 150.0;
 

@@ -30,7 +30,7 @@ public record BuilderSettings(
     }
 
     /**
-     * Creates a builder. It does nothing for a member that accepts no connections or is on a metered network.
+     * Creates a builder. The builder does nothing if the member accepts no connections or is on a metered network.
      *
      * @param random the builder's only source of randomness
      */

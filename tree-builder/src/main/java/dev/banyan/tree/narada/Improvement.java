@@ -47,7 +47,7 @@ final class Improvement {
         dropLeastUsefulLink();
     }
 
-    /** Requests a link to {@code member} if the route costs in its probe reply give the link enough utility. */
+    /** Requests a link to {@code member} if the route costs in its probe reply show that a link is useful enough. */
     void onRouteCosts(KnownMember member, MeshMessage.ProbeReply reply) {
         KnownMember[] destinations = destinations(reply);
         if (destinations == null || reply.costs().isEmpty() || state.neighbour(member) != null || !member.isLiving()) {
@@ -97,7 +97,10 @@ final class Improvement {
         return utility;
     }
 
-    /** Returns the destinations of the reply's costs; null if it omits them and its digest differs from ours. */
+    /**
+     * Returns the members to which the reply's costs refer. A reply omits them if its sender has the same member list
+     * as this member; returns null if that is no longer so.
+     */
     private KnownMember @Nullable [] destinations(MeshMessage.ProbeReply reply) {
         if (reply.members().isEmpty()) {
             KnownMember[] own = state.members.listed();

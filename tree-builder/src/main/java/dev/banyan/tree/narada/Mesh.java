@@ -128,7 +128,7 @@ final class Mesh {
         state.send(member.id, new MeshMessage.LinkRequest(purpose));
     }
 
-    /** Only a REPAIR request is retried. If no attempt is answered, the member is declared dead. */
+    /** Retries only a REPAIR request, and declares the member dead if it answers no attempt of such a request. */
     private void onRequestTimeout(KnownMember member) {
         member.requestsUnanswered++;
         if (member.requestPurpose != MeshMessage.Purpose.REPAIR) {
@@ -204,7 +204,7 @@ final class Mesh {
                     : NaradaSettings.ADD_THRESHOLD * state.members.livingCount();
             if (state.degree() >= NaradaSettings.MAX_DEGREE && !makeRoom(purpose, utility)) {
                 if (!member.rtt.isKnown()) {
-                    // If the requester turns out to be among the nearest members, its next request may replace a link.
+                    // Measure the requester: if it is among the nearest members, its next request can replace a link.
                     state.probe(member, false);
                 }
                 return MeshMessage.Answer.NO_ROOM;

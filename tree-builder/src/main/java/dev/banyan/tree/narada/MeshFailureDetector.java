@@ -12,7 +12,7 @@ final class MeshFailureDetector {
         this.mesh = mesh;
     }
 
-    /** Probes silent neighbours, and removes leaving ones after {@link NaradaSettings#LEAVE_LINGER}. */
+    /** Probes silent neighbours or declares them dead. Removes leaving neighbours that no longer linger. */
     void tick() {
         for (Neighbour neighbour : new ArrayList<>(state.neighbours.values())) {
             if (neighbour.leaving) {
@@ -34,7 +34,7 @@ final class MeshFailureDetector {
         return wake;
     }
 
-    /** Records that a member, which need not be a neighbour, has responded. */
+    /** Records a refresh or a probe reply from a member, which need not be a neighbour. */
     void onAlive(KnownMember member) {
         member.livenessProbed = false;
         member.probesUnanswered = 0;

@@ -98,7 +98,10 @@ final class MeshMembers {
         return member;
     }
 
-    /** Returns the entry of a member that requests or accepts a link. Revives a tombstone if there is room. */
+    /**
+     * Returns the entry of a member that requests or accepts a link. If it is a tombstone, discards any old link to the
+     * member, and revives the member if there is room.
+     */
     KnownMember getOrRevive(NodeId id) {
         KnownMember member = getOrAdd(id);
         if (member.isGone()) {
@@ -126,8 +129,8 @@ final class MeshMembers {
     void onGone(MeshMessage.Gone report) {
         KnownMember member = known.get(report.member());
         if (member == self) {
-            // Refute the report with a higher sequence number. Sequence numbers are clock times in milliseconds, so
-            // adopt the reported number only up to the current time.
+            // Adopt the reported sequence number, so that the next refresh exceeds it and refutes the report.
+            // Sequence numbers are clock times in milliseconds, so cap the number at the current time.
             self.sequence = Math.max(self.sequence, Math.min(report.sequence(), state.now / 1_000_000));
             state.refreshSoon();
         } else if (member == null) {
@@ -157,7 +160,9 @@ final class MeshMembers {
                         && !state.neighbours.containsKey(member.id));
     }
 
-    /** Whether the member left less than {@link NaradaSettings#LEAVE_LINGER} ago, so that routes may still use it. */
+    /**
+     * Whether the member left less than {@link NaradaSettings#LEAVE_LINGER} ago. Routes may still use such a member.
+     */
     boolean isLingering(KnownMember member) {
         return member.status == KnownMember.Status.LEFT
                 && state.now - member.goneNanos < NaradaSettings.LEAVE_LINGER.toNanos();
@@ -175,7 +180,7 @@ final class MeshMembers {
         }
     }
 
-    /** Allows the next event about the member limit, because an accepted link request shows that there is room. */
+    /** Re-enables the member limit event. Called when a peer accepts a link, which shows that the group has room. */
     void resetLimitReported() {
         limitReported = false;
     }

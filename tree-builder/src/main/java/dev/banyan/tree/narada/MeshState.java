@@ -14,10 +14,10 @@ final class MeshState extends BuilderState {
 
     /**
      * A member seeks links to this many of its nearest members, even if the links shorten no routes. Links to the
-     * nearest members connect the members at one location to each other. Otherwise, all their mesh links would cross
-     * the location's physical access link. In the simulation described at {@link NaradaSettings#MAX_DEGREE}, a value of
-     * 0 put 11 copies of a packet on the busiest physical link, with 4,150 bytes/s of control traffic per member. A
-     * value of 2 gave 11 copies and 5,190 bytes/s, and 3 gave 9 copies and 5,670 bytes/s.
+     * nearest members connect the members at one location to each other. Without such links, all their mesh links would
+     * cross the location's physical access link. In the simulation described at {@link NaradaSettings#MAX_DEGREE}, a
+     * value of 0 put 11 copies of a packet on the busiest physical link, with 4,150 bytes/s of control traffic per
+     * member. A value of 2 gave 11 copies and 5,190 bytes/s, and 3 gave 9 copies and 5,670 bytes/s.
      */
     private static final int NEAR_LINKS = 3;
 
@@ -75,7 +75,7 @@ final class MeshState extends BuilderState {
         return degree;
     }
 
-    /** Links created by this time are old enough to be dropped; see {@link NaradaSettings#TRIAL_REFRESHES}. */
+    /** Links created no later than this are old enough to drop; see {@link NaradaSettings#TRIAL_REFRESHES}. */
     long trialCutoffNanos() {
         return now - NaradaSettings.TRIAL_REFRESHES * settings.refreshNanos();
     }

@@ -102,7 +102,7 @@ public final class Narada implements TreeProtocol {
                 c.malformed, c.outdated, c.beyondLimit, c.linksAdded, c.linksDropped, c.deaths, c.repairs);
     }
 
-    /** Offers the neighbours and then the nearest other members as candidate parents. */
+    /** Offers the neighbours and then the other members as candidate parents, each group nearest first. */
     private void offerCandidates() {
         state.offersDue = false;
         List<KnownMember> candidates = new ArrayList<>();

@@ -10,7 +10,9 @@ final class Neighbour {
     /** The arrival time of the last message. */
     long heardNanos;
 
-    /** The sequence number (0 if none) of the last refresh; the next field is its arrival time. */
+    /**
+     * The sequence number of the last refresh received (0 if none); {@link #sequenceHeardNanos} is its arrival time.
+     */
     long sequenceHeard;
 
     long sequenceHeardNanos;

@@ -11,7 +11,7 @@ final class PathVector {
     final KnownMember[] members;
     final int[] delaysMicros;
     final int[] costs;
-    /** For each destination, the indices in {@link #members} of the hops between the neighbour and the destination. */
+    /** For each destination, the indices in {@link #members} of the intermediate hops, next hop first. */
     final int[][] hops;
 
     private PathVector(int digest, KnownMember[] members, int[] delaysMicros, int[] costs, int[][] hops) {

@@ -36,7 +36,7 @@ final class Repair {
         checkUnknownContacts();
     }
 
-    /** Restarts all failure timeouts after this member's process has stalled, since silence then proves nothing. */
+    /** Restarts all failure timeouts after this process has stalled, because it could not hear others meanwhile. */
     void restartTimeouts() {
         for (KnownMember member : state.members.all()) {
             member.lastAliveNanos = state.now;

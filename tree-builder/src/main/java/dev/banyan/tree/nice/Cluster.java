@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This member's view of one of its {@link Nice} clusters: the members in ascending order, the distances (round-trip times) that they
- * reported, and their last heartbeats. Memory use is quadratic in the size, which {@link NiceSettings#MAX_CLUSTER_SIZE} bounds.
+ * reported, and the times of their last heartbeats. Memory use is quadratic in the cluster's size, which {@link
+ * NiceSettings#MAX_CLUSTER_SIZE} bounds.
  */
 final class Cluster {
     /** The substitute for an unknown distance, larger than any real distance. */
@@ -52,7 +53,7 @@ final class Cluster {
     long takeoverAtNanos = NiceState.NEVER;
     /** The time at which this member requests admission again, after a {@link NiceMessage.NotMember}. */
     long readmitAtNanos = NiceState.NEVER;
-    /** The beats until this leader may next ask to merge this undersized cluster. */
+    /** The heartbeat intervals until this member, as the leader, may again ask to merge this undersized cluster. */
     int mergePauseBeats;
 
     int mergeAttempts;

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintains the soft state of clusters through heartbeats. A heartbeat echoes the receiver's last sequence number and
- * the time since that number arrived, from which the receiver computes the round-trip time. Member lists and distances
- * are sent when they have changed, and also periodically, in <em>full</em> heartbeats.
+ * Maintains the soft state of clusters through heartbeats. A heartbeat echoes the last sequence number heard from the
+ * receiver, and states how long ago that number arrived. From these, the receiver computes the round-trip time. Member
+ * lists and distances are sent when they have changed, and also periodically, in <em>full</em> heartbeats.
  *
  * <p>Deviation from the NICE paper: a non-leader's heartbeat without distances goes only to the leader. A non-leader needs
  * its peers' state only when the leader fails, and the peers' less frequent full heartbeats suffice for that. In a cluster of n
  * members, a round then costs 2(n - 1) messages instead of n(n - 1).
  */
 final class HeartBeats {
-    /** A distance is sent before the next full heartbeat if it has changed by more than a tenth. */
+    /** The distances are sent before the next full heartbeat if one of them has changed by more than a tenth. */
     private static final int CHANGE_DIVISOR = 10;
 
     private final NiceState state;
@@ -44,7 +44,7 @@ final class HeartBeats {
         beats = 0;
         for (Cluster cluster : state.layers) {
             for (int i = 0; i < cluster.size(); i++) {
-                // Do not echo the old sequence number: after a long pause, clock drift would distort the time.
+                // Do not echo the old number: clock drift during a long pause would distort the round-trip time.
                 cluster.peer(i).sequenceHeard = -1;
             }
         }

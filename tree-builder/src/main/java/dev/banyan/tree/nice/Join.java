@@ -173,7 +173,7 @@ final class Join {
         }
     }
 
-    /** Whether this member is not yet in the target layer, and leads a cluster in the layer below, if any. */
+    /** Whether this member is not yet in the target layer and, unless that is layer 0, leads a cluster just below. */
     private boolean isNeeded() {
         return state.layers.size() == layer && (layer == 0 || state.leads(layer - 1));
     }
@@ -188,8 +188,9 @@ final class Join {
     private void tryNextHintOrWalk() {
         hops = 0;
         if (state.idle) {
-            // In an idle tree, leaders do not check their cluster sizes, so a cluster that admitted members would never
-            // split. A node that is short of CPU time also counts as idle, and a walk would add to its load.
+            // Wait until the tree is no longer idle. Leaders do not check their cluster sizes meanwhile, so a cluster
+            // that admitted members would never split. A node that is short of CPU time also counts as idle, and a walk
+            // would add to its load.
             step = Step.PAUSED;
             deadlineNanos = state.now;
         } else if (hints.isEmpty()) {

@@ -39,7 +39,7 @@ final class Leadership {
         }
     }
 
-    /** Handles a leader's heartbeat. Returns true if the leader is the known one, so that timers are unchanged. */
+    /** Handles a leader's heartbeat. Returns true if it is from the current leader, and so has changed no timer. */
     boolean onLeaderHeartBeat(NodeId from, NiceMessage.LeaderHeartBeat beat) {
         int layer = beat.pulse().layer();
         boolean includesSelf = beat.members().contains(state.self);
@@ -199,7 +199,7 @@ final class Leadership {
     }
 
     /**
-     * Gives the leadership of a layer and this member's place in all layers above to a member of that layer.
+     * Gives the leadership of this member's cluster in a layer, and its place in all layers above, to a successor.
      *
      * @param stay whether this member stays in the cluster of that layer as an ordinary member
      */

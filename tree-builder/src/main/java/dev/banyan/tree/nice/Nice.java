@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 public final class Nice implements TreeProtocol {
     private static final int JOIN_FAILURES_BEFORE_FOUNDING = 3;
 
-    /** After idling, joins are spread over this multiple of the heartbeats' spread, as they open many connections. */
+    /** After idling, joins are spread over this many times as long as heartbeats, as a join opens many connections. */
     private static final int JOIN_SPREAD_FACTOR = 10;
 
     private final NiceState state;
@@ -169,7 +169,7 @@ public final class Nice implements TreeProtocol {
         failureDetector.checkTimeouts();
         resize.checkSizes();
         if (state.overload.factor() == 1) {
-            // Under overload, round-trip times measure queues instead of distances, and these changes would add load.
+            // Under overload, round-trip times measure queues instead of distances, and restructuring would add load.
             leadership.transferIfWorthwhile();
             refinement.seekNearerLeader();
         }

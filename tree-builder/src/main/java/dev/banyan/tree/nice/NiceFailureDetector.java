@@ -97,7 +97,7 @@ final class NiceFailureDetector {
             } else {
                 cluster.markDead(cluster.indexOf(from));
                 if (cluster.leader.equals(from) && cluster.takeoverAtNanos == NiceState.NEVER) {
-                    // The leader has handed over. Give the new leader one beat to announce itself.
+                    // The leader has handed over. Give the new leader one heartbeat interval to announce itself.
                     scheduleTakeover(cluster, 1);
                 }
             }

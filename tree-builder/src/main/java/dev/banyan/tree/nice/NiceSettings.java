@@ -61,7 +61,7 @@ public record NiceSettings(
         return beatNanos() * peerTimeoutBeats + beatNanos() / 2;
     }
 
-    /** Returns the peer timeout between two non-leaders, which may send each other only full heartbeats. */
+    /** Returns the peer timeout between two non-leaders, which might skip all but the full heartbeats to each other. */
     long nonLeaderTimeoutNanos() {
         return peerTimeoutNanos() + (FULL_BEAT_EVERY - 1) * beatNanos();
     }

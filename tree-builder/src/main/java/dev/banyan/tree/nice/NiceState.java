@@ -13,7 +13,10 @@ final class NiceState extends BuilderState {
     /** The number of recent samples whose minimum is the round-trip time. */
     private static final int RTT_SAMPLES = 8;
 
-    /** The heartbeat send times kept to time echoes. A round uses one per layer, and an echo may be rounds late. */
+    /**
+     * The number of heartbeat send times that are kept, to measure the round-trip time when a heartbeat is echoed. Each
+     * round of heartbeats uses one per layer, and an echo can arrive several rounds later.
+     */
     private static final int SEQUENCES_KEPT = 64;
 
     final NiceSettings settings;

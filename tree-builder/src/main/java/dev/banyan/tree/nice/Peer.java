@@ -19,7 +19,7 @@ final class Peer extends BuilderPeer {
     boolean gone;
     /** The heartbeat round in which this entry was last used; see {@link PeerTable}. */
     long usedBeat;
-    /** The last pass of {@link Offers} that collected this peer, so that a peer in several clusters counts once. */
+    /** The last pass of {@link Offers} that gathered this peer. Ensures that a peer in several clusters counts once. */
     long collectedInPass;
 
     Peer(NodeId id, int rttSamples) {

@@ -10,8 +10,9 @@ import java.util.List;
  * leader's hierarchy with all its clusters. The order is total, so two leaders never yield to each other. While the rendezvous does not
  * respond, the next oldest member stands in. This class implements both roles.
  *
- * <p>A member that is asked for the top cluster redirects the query to the registered top leader. If it knows of no such leader, it
- * answers as a top leader or redirects to its own topmost leader. A new rendezvous therefore needs no prior state.
+ * <p>A member that is asked for the top cluster redirects the query to the registered top leader. If it knows of no
+ * such leader, it answers if it is a top leader itself, and otherwise redirects to the leader of its own highest
+ * cluster. A new rendezvous therefore needs no prior state.
  */
 final class Rendezvous {
     /** How many of the oldest contacts (known members) are tried as the rendezvous, since some may have failed. */

@@ -10,8 +10,8 @@ import java.util.Optional;
  * joining members, splits and merges clusters, and removes a top layer above 0 in which this member is alone.
  *
  * <p>Splits and merges wait until a cluster has been unchanged for {@link #STABLE_BEATS_MIN} heartbeat intervals, so that one change has
- * taken effect before the next begins ("leader confirmed" in OverSim). A cluster of 6k members is split without
- * waiting.
+ * taken effect before the next begins ("leader confirmed" in OverSim). A cluster of at least 6 times k members is split
+ * without waiting.
  */
 final class Resize {
     private static final int STABLE_BEATS_MIN = 2;
@@ -195,8 +195,8 @@ final class Resize {
     }
 
     /**
-     * Starts a merge with the cluster of the nearest member of the super-cluster, or the next nearest on each retry.
-     * This member leads the merged cluster if it leads the super-cluster; otherwise the partner does.
+     * Starts a merge with the cluster led by the nearest member of the super-cluster, or the next nearest on each
+     * retry. This member leads the merged cluster if it leads the super-cluster; otherwise the partner does.
      */
     private void merge(Cluster cluster) {
         if (cluster.mergePauseBeats-- > 0) {

@@ -31,7 +31,7 @@ final class Peers {
     /** The timeout for a probe response: twice the longest round trip on Earth. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The number of unanswered probes after which a peer is removed. */
+    /** The number of consecutive unanswered probes after which a peer is removed. */
     private static final int PROBE_ATTEMPTS = 2;
 
     /** The maximum number of peers whose round-trip times are kept. */
@@ -84,7 +84,7 @@ final class Peers {
         return nextRoundNanos;
     }
 
-    /** Sets the planned peers, which are never evicted, and probes those that have not been measured. */
+    /** Sets the planned peers, which are never evicted to make room, and probes those that have not been measured. */
     void setPlannedPeers(List<NodeId> nodes) {
         planned = nodes.stream().filter(node -> !node.equals(state.self)).toList();
         probePlanned();

@@ -22,7 +22,7 @@ final class PlanRoster {
         Member member;
         Coordinate coordinate;
         long lastHeartbeatNanos;
-        /** The place last sent to the member. {@link #placedEpoch} is the epoch of the plan that assigned it, or 0. */
+        /** The place last sent to the member. {@link #placedEpoch} is the epoch of its plan; 0 if none was sent. */
         Place place = Place.NONE;
 
         long placedEpoch;

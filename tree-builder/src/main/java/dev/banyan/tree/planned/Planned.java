@@ -23,7 +23,7 @@ public final class Planned implements TreeProtocol {
     private boolean left;
 
     /**
-     * Creates a builder that starts with its first list of contacts.
+     * Creates a builder, which stays idle until it receives a non-empty list of contacts.
      *
      * @param random the only source of randomness; seeded by the caller
      */

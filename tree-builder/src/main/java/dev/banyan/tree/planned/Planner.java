@@ -40,7 +40,10 @@ final class Planner {
         return Math.min(expiryCheckNanos, nextPlanNanos);
     }
 
-    /** Forgets departed members, and takes or drops the planner role. A new planner first collects heartbeats. */
+    /**
+     * Forgets departed members, and takes or drops the planner role. A new planner collects heartbeats for {@link
+     * #PLAN_INTERVAL_MIN} before it computes its first plan.
+     */
     void contactsChanged(Collection<NodeId> departed) {
         if (roster.forget(departed)) {
             planSoon();

@@ -44,7 +44,7 @@ public abstract class BuilderState {
     }
 
     /**
-     * Offers the first {@link #CANDIDATE_LIMIT} of the given peers as candidate parents, nearest first. Does nothing
+     * Takes the first {@link #CANDIDATE_LIMIT} peers, and offers them as candidate parents, nearest first. Does nothing
      * unless the set has changed since the last offer, or a round-trip time has changed by more than a tenth.
      */
     public final void offer(List<? extends BuilderPeer> peers) {

@@ -22,8 +22,8 @@ public final class Effects<E> {
     }
 
     /**
-     * Removes and returns the collected effects. The returned list may be unmodifiable, and this object does not use it again.
-     * Allocates nothing if there are none, as is true for most inputs.
+     * Removes and returns the collected effects. The returned list might be unmodifiable, and this object does not use
+     * it again. Allocates nothing if there are none, as is true for most inputs.
      */
     public List<E> take() {
         if (gathered.isEmpty()) {

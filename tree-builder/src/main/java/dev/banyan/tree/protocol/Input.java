@@ -67,7 +67,8 @@ public sealed interface Input {
      * This node is active, for example because it transfers a file or publishes messages. It therefore needs root
      * heartbeats at the full rate, on the links between it and the root.
      *
-     * @param lasting whether the activity continues until the next input of this kind; otherwise it is momentary
+     * @param lasting true if the activity continues until the next input of this kind; false if it is momentary or has
+     *     ended
      */
     record Activity(boolean lasting) implements Input {}
 

@@ -36,13 +36,13 @@ public record PlaceReason(Basis basis, Optional<NodeId> other, long costNanos, L
         /** The parent was the cheapest candidate with a free slot. */
         LEAST_COST,
         /**
-         * The parent was the cheapest candidate. It had reported no free slot, but a slot had become free by the time this node's
-         * request arrived.
+         * The parent was the cheapest candidate. It was not known to have a free slot, but had one by the time this
+         * node's request arrived.
          */
         FREED,
         /**
-         * This node displaced a child of the parent, and that child moves below this node. Either that lowers the total cost of
-         * both subtrees, or this node found no other position.
+         * This node displaced a child of the parent, and that child moves below this node. Either the change lowers the
+         * total cost of both subtrees, or this node found no other position.
          */
         TOOK_OVER,
         /** This node swapped positions with a child of the parent, which lowers the total cost of both subtrees. */

@@ -19,7 +19,7 @@ public record Rank(int preference, long age, NodeId node) implements Comparable<
             .thenComparingLong(Rank::age)
             .thenComparing(Rank::node);
 
-    /** Ranks a member with fan-out 0 below every configurable preference; see {@link #of}. */
+    /** Lowers the preference of a member with fan-out 0 below every configurable value; see {@link #of}. */
     private static final int CHILDLESS_PENALTY = 10_000;
 
     /** Returns a member's rank. A member with fan-out 0 ranks below the others, unless its preference is positive. */

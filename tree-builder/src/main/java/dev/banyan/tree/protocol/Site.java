@@ -128,8 +128,8 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
 
     /**
      * Compares the path and the {@code inferred} flag. This method is written out because the generated one is slow
-     * until the JIT compiles it. That would delay the first planning of data routes in a large group, which compares
-     * the sites of every pair of siblings.
+     * until the JIT compiles it. In a large group, that would delay the first planning of data routes, because planning
+     * compares the sites of every pair of siblings.
      */
     @Override
     public boolean equals(Object other) {

@@ -10,10 +10,10 @@ public sealed interface TreeEvent {
         JOINED,
         /**
          * The link to the old parent closed or became silent. Also the cause if this node becomes the root because the
-         * old root's process has ended, or because its search timed out and all older members are unresponsive.
+         * old root's process has ended, or because this node's search timed out and all older members are unresponsive.
          */
         PARENT_LOST,
-        /** The root's periodic heartbeat stopped arriving before the link to the parent was considered failed. */
+        /** The root's periodic heartbeat stopped arriving, while the link to the parent still seemed to work. */
         BEACON_LOST,
         /** The parent reported a path from the root that contains this node or exceeds the length limit. */
         CYCLE,

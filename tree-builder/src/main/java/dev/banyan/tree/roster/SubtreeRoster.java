@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A member with a new parent reports its whole subtree again. The member's listed descendants count
  *       as missing until they are reported again, because some may have left, and the records of their departure may have been
  *       lost when a link closed.
- *   <li>A missing member is evicted after a grace period. While a subtree is being reported again, each reported member
+ *   <li>A missing member is evicted, with its subtree, after a grace period. While a subtree is being reported again,
+ *   each reported member
  *       restarts that period for the other missing members of the subtree.
  *   <li>At the root, a member whose attachment has ended is also missing, but a member that has exited or left is
  *       evicted immediately. A node other than the root removes a member and its subtree as soon as the attachment ends, because
@@ -50,7 +51,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     /** One member of the roster. {@code via} is this node's child whose branch contains the member. */
     private record Entry<C>(C memberRecord, NodeId parent, NodeId via) {}
 
-    /** The start of the grace period, which the members of a missing subtree may share. */
+    /** The start of a grace period. The descendants of a moved member share one instance, which restarts for all. */
     private static final class Absence {
         long sinceNanos;
 
@@ -78,7 +79,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      *
      * @param self this node
      * @param limit the maximum number of members; positive
-     * @param grace how long a missing member is kept; positive
+     * @param grace how long a missing member is kept; may be zero
      */
     protected SubtreeRoster(NodeId self, int limit, Duration grace) {
         this.self = self;
@@ -312,7 +313,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     private boolean applyAttachment(NodeId via, C memberRecord, boolean forward) {
         NodeId node = memberRecord.node();
         NodeId parent = memberRecord.parent().orElseThrow();
-        // Only a child's own branch may report it as a child of this node.
+        // This node is never listed, and only the reporting child itself can have this node as its parent.
         if (node.equals(self) || (parent.equals(self) && !node.equals(via))) {
             return false;
         }

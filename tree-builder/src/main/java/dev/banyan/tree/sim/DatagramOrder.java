@@ -4,8 +4,8 @@ import java.util.Arrays;
 
 /**
  * Tracks the latest arrival time for each ordered pair of nodes, so that jitter does not reorder their datagrams. The
- * hash table uses open addressing with primitive keys. Whenever the table is half full, the entries whose arrival time has
- * passed are removed.
+ * hash table uses linear probing and primitive keys. Whenever the table is half full, the entries whose arrival time
+ * has passed are removed.
  */
 final class DatagramOrder {
     private static final long EMPTY = -1;
@@ -14,7 +14,7 @@ final class DatagramOrder {
     private long[] arrivals = new long[1024];
     private int size;
 
-    /** Records and returns the later of {@code arrival} and the pair's previous arrival time. */
+    /** Records and returns the later of the given arrival time and the pair's previous arrival time. */
     long orderedArrival(long nowNanos, int from, int to, long arrival) {
         long pair = ((long) from << 32) | to;
         int slot = findSlot(pair);

@@ -21,7 +21,7 @@ final class Downlinks {
         rates[node] = bitsPerSecond;
     }
 
-    /** Queues a message at the node's downlink, and returns the time at which its transmission starts. */
+    /** Queues a message at the node's downlink, and returns the time at which the node starts to receive it. */
     long enqueue(int node, long bytes, long nowNanos) {
         if (node >= rates.length || rates[node] == 0) {
             return nowNanos;

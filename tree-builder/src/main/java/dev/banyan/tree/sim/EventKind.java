@@ -20,7 +20,7 @@ enum EventKind {
     DIAL_TIMEOUT,
     /** A node's rate-limited uplink has finished sending one message. */
     UPLINK_SENT,
-    /** A process's timer fires. These events are kept in the {@link WakeQueue} instead. */
+    /** A process's timer fires. Unlike the other kinds, these events are kept in the {@link WakeQueue}. */
     WAKE,
     /** A scenario's input to one node's process ({@link Simulation#command}). */
     COMMAND,

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The pending events of a simulation, ordered by time and then by sequence number. {@link #times} and {@link #keys}
- * form a 4-ary heap. Other fields are in parallel arrays at a fixed index (slot), so no event is allocated.
+ * form a 4-ary heap. An event's other fields stay at a fixed index (its slot) in parallel arrays, so no object is
+ * allocated per event.
  */
 final class EventQueue {
     private static final int SLOT_BITS = 24;

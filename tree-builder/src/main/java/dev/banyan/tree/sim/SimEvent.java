@@ -5,7 +5,7 @@ public sealed interface SimEvent {
     /** The process has started. This is always its first event. */
     record Started() implements SimEvent {}
 
-    /** A datagram has arrived. Datagrams are never duplicated, and those of one sender arrive in order. */
+    /** A datagram has arrived. Datagrams can be lost, but not duplicated; those of one sender arrive in order. */
     record Datagram(int from, Object message) implements SimEvent {}
 
     /**

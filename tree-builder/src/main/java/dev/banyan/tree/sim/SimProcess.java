@@ -8,8 +8,8 @@ public interface SimProcess {
     long NEVER = Long.MAX_VALUE;
 
     /**
-     * Handles one event. All effects occur at the time of the event. Messages written to links are sent after the
-     * last effect.
+     * Handles one event. All effects occur at the time of the event. Messages written to links are sent only after the
+     * last returned effect has been executed.
      *
      * @param nowNanos virtual time of the event; never decreases
      * @return the effects to execute, in order

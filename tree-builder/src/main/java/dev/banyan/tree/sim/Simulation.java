@@ -188,7 +188,7 @@ public final class Simulation implements SimView {
         kernel.metrics.bypassReceived.changeRate(node, kernel.metrics.categoryOf(message), bytes, rateChange);
     }
 
-    /** Reads {@link SimProcess#nextWakeNanos} again, after the scenario has changed a process outside an event. */
+    /** Reads {@link SimProcess#nextWakeNanos} again. Call it after changing a process outside an event. */
     public void rescheduleWake(int node) {
         kernel.rescheduleWake(node);
     }

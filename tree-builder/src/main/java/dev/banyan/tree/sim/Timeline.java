@@ -22,7 +22,7 @@ final class Timeline {
         events.push(Math.max(atNanos, nowNanos), sequence++, kind, node, number, subject, message);
     }
 
-    /** Sets the node's single wake-up. A time in the past means now. */
+    /** Sets the node's single wake-up. A time in the past means now, and {@link SimProcess#NEVER} cancels it. */
     void wakeAt(int node, long nanos) {
         if (nanos == SimProcess.NEVER) {
             wakes.remove(node);

@@ -7,7 +7,7 @@ final class TraceHash {
 
     private TraceHash() {}
 
-    /** Returns the code of an event's kind. The most frequent kinds come first. */
+    /** Returns the code of an event's kind. For speed, the switch tests the most frequent kinds first. */
     static int code(SimEvent event) {
         return switch (event) {
             case SimEvent.Datagram _ -> 2;

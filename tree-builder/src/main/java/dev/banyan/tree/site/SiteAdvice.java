@@ -15,8 +15,8 @@ import java.util.PriorityQueue;
 /**
  * Finds parent changes (moves) after which only one tree link leads into each site and region. A <em>part</em> is a
  * connected piece of the tree within one site. The parts are visited from the root down. The top member of a part is
- * advised to attach to an earlier part whose site is nearer than its current parent's site. An earlier part is never
- * below a later one, so no order of the moves can form a cycle.
+ * advised to attach to an earlier part whose site is nearer to its own than its current parent's site is. An earlier
+ * part is never below a later one, so no order of the moves can form a cycle.
  */
 public final class SiteAdvice {
     /** The maximum number of moves in one result. It bounds the advice messages and the concurrent parent changes. */
@@ -119,7 +119,7 @@ public final class SiteAdvice {
             int freeSlots = at.member().slots();
             for (Member child : tree.childrenOf(at.member())) {
                 freeSlots -= child.id().isDialable() && !child.isBehindNatFor(site) ? 1 : 0;
-                // Skip the subtree of a child whose version has no sites: it neither follows nor forwards advice.
+                // Skip the subtree of a child whose release predates sites: it neither follows nor forwards advice.
                 if (child.site().isPresent()) {
                     boolean inside = site.distanceTo(child.siteOrNone()) == 0;
                     (inside ? toVisit : child.id().isDialable() ? pendingTops : outboundLeaves)

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 
 /**
  * Infers sites from round-trip times, in periodic rounds at the root. The long links divide the tree into parts, and one member
- * of each site serves as its landmark. The top member of each part measures its times to the landmarks, and the part joins the site
- * of a near landmark. A top member that is far from all landmarks becomes a landmark, if it accepts connections.
- * The resulting sites are used only if they are clearly separate, and several rounds agree.
+ * of each site serves as its landmark. The top member of each part measures its round-trip times to the landmarks, and
+ * the part joins the site of a near landmark. A top member that is far from all landmarks becomes a landmark, if it
+ * accepts connections. The resulting sites are used only if they are clearly separate, and several rounds agree.
  *
  * <p>The round-trip times of tree links are accurate, so they decide whether the sites are separate. A probe of a
  * landmark includes processing delays and can take 10 ms longer, so it only distinguishes near from far.
@@ -39,13 +39,13 @@ public final class SiteInference {
 
     /**
      * The number of consecutive rounds that must agree before the first sites are assigned. {@link #ROUNDS_TO_CHANGE}
-     * applies before sites in use are changed or withdrawn.
+     * applies instead to changing or withdrawing sites in use, and to concluding from probes that there are no sites.
      */
     private static final int ROUNDS_TO_ADOPT = 2;
 
     private static final int ROUNDS_TO_CHANGE = 6;
     /**
-     * A round may add as many landmarks as already exist, but may always add this many, and never more than {@link
+     * The limit on new landmarks per round is the number of existing landmarks, clamped between this value and {@link
      * #NEW_LANDMARKS_MAX}. Landmarks are added gradually, because several that are added together may turn out to share
      * a site.
      */
@@ -70,7 +70,7 @@ public final class SiteInference {
     private static final long CLEAR_GAP_NANOS = 20_000_000;
 
     /**
-     * Landmarks are probed only if the tree has at least one short link for this many members. See {@link
+     * Landmarks are probed only if the tree has at least one short link per this many members. See {@link
      * #CLEAR_GAP_NANOS} for the exception.
      */
     private static final int MEMBERS_PER_SHORT_LINK = 4;

@@ -71,7 +71,8 @@ public sealed interface SiteMessage extends TreeMessage {
     }
 
     /**
-     * Summarizes the tree links in the sender's subtree for the sender's parent. The links of members behind a NAT are left out.
+     * Summarizes the tree links in the sender's subtree for the sender's parent. A link is long if its round-trip time
+     * is at least {@link SiteInference#BETWEEN_NANOS_MIN}. The links of members behind a NAT are left out.
      *
      * @param insideNanos the average round-trip time of the short links; 0 if it is at most
      *     {@link SiteInference#INSIDE_NANOS_MIN}

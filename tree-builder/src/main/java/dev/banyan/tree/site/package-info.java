@@ -7,8 +7,8 @@
  * <dl>
  *   <dt>Region <dd>The sites with a common path prefix, such as {@code eu} for {@code eu/zone-a}.
  *   <dt>Long link, short link <dd>A tree link is long if its round-trip time is at least 5 ms, and otherwise short.
- *   <dt>Part, top member <dd>A part is a connected piece of the tree that lies in one site or, during inference, has no
- *       long link. Its top member is the one closest to the root.
+ *   <dt>Part, top member <dd>A part is a connected piece of the tree that lies in one site or, while sites are
+ *   inferred, that has no long link. Its top member is the one closest to the root.
  *   <dt>Landmark <dd>A member that represents one inferred site. Other members measure their round-trip times to the landmark.
  * </dl>
  */

@@ -66,7 +66,7 @@ enum MillisFormat {
         return MISSING.contains(cell.toLowerCase(Locale.ROOT));
     }
 
-    /** Whether the cell is a time between 0 and 60 s. */
+    /** Whether the cell is a number in this format, between 0 and {@link #MILLIS_MAX}. */
     boolean isNumber(String cell) {
         String plain = canonical(cell);
         return number.matcher(plain).matches() && value(plain) <= MILLIS_MAX;
@@ -93,6 +93,7 @@ enum MillisFormat {
 
     /** Removes spaces and the unit "ms" from a cell, and converts variants such as full-width digits to ASCII. */
     private static String canonical(String cell) {
+        // Fast path: an ASCII cell without spaces or the "m" of "ms" needs no change.
         if (cell.chars().allMatch(c -> c > ' ' && c < 'm')) {
             return cell;
         }

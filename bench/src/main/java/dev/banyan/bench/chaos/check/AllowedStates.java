@@ -79,7 +79,10 @@ final class AllowedStates {
         };
     }
 
-    /** Returns whether a rollout may await an operator. If its driving node is lost, another must take over. */
+    /**
+     * Returns whether a rollout may stay unfinished: only if it has failed and no member has a stable version to roll
+     * back to. The loss of its driving node is no excuse, because another node must take over.
+     */
     boolean mayStayUnfinished(Event<Rollout> status) {
         return status.fact().state().equals("FAILED")
                 && status.fact().members().keySet().stream().noneMatch(member -> hasStableVersion(member, status));
@@ -117,7 +120,10 @@ final class AllowedStates {
                                 .isEmpty());
     }
 
-    /** Whether {@code other} deploys or rolls back on a node that may have been cut off during both commands. */
+    /**
+     * Whether {@code other} is a deployment or rollback from a node that may have been cut off from the node of {@code
+     * deploy} during each of the two commands.
+     */
     private boolean mayConflict(Event<Deployed> deploy, Event<Operation> other) {
         return (other.fact() instanceof Deployed || other.fact() instanceof RolledBack)
                 && !other.node().equals(deploy.node())
@@ -126,7 +132,7 @@ final class AllowedStates {
                                 outages.directlyAffected(deploy.node(), other.node(), command.start(), command.end()));
     }
 
-    /** Whether a copy was corrupted, and no {@code CURRENT} member with the same deployments has an intact one. */
+    /** Whether a copy was corrupted, and no current member that the same deployments target has an intact one. */
     private boolean hasNoIntactHolder(Event<Rollout> status, String member) {
         Predicate<String> isCorrupted =
                 node -> history.corrupted(node, status.fact().name(), 0, status.end());

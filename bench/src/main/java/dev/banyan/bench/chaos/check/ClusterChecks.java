@@ -21,7 +21,7 @@ import java.util.Set;
 
 /** Checks the {@link Promise}s about membership (M1 to M4) and about the progress of each feature (L1). */
 final class ClusterChecks {
-    /** A node learns of a lost member, or of its return, up to this long after the tree's repair. */
+    /** The longest time after the tree's repair until a node learns that a member is lost, or has returned. */
     private static final long REPORT_DELAY_MILLIS = 15_000;
 
     private final History history;
@@ -138,7 +138,7 @@ final class ClusterChecks {
         return operation instanceof Asked || (operation instanceof Downloaded download && download.stored());
     }
 
-    /** Checks that the last operations succeed on all members. The run starts them only after convergence. */
+    /** Checks that operations after the faults succeed on all members. The run starts them only after convergence. */
     private void checkLastOperations() {
         long healedAt = history.healedAt();
         for (Event<Operation> event :

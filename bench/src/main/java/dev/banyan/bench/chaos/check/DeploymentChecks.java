@@ -122,7 +122,7 @@ final class DeploymentChecks {
         }
     }
 
-    /** Checks that a member reported as current had the version (D2), if only until another command replaced it. */
+    /** Checks that a member reported as current had the version (D2). Another command may since have replaced it. */
     private void checkCurrent(Event<?> command, String name, String member, int version) {
         Optional<Event<Read>> before =
                 reads(name, member).filter(read -> read.end() < command.start()).reduce((_, b) -> b);

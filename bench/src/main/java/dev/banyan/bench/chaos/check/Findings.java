@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Collects the results of all checks, and reports the shortest violations of each promise. Not thread-safe. */
+/** Collects the results of all checks, and reports each promise's violations of shortest duration. Not thread-safe. */
 final class Findings {
     /** The number of violations reported per promise. One defect usually causes many. */
     private static final int KEPT_PER_PROMISE = 3;
@@ -26,7 +26,7 @@ final class Findings {
     /** These faults also affect nodes that they do not name. */
     private static final Set<FaultKind> NETWORK_WIDE = EnumSet.of(FaultKind.PARTITION, FaultKind.ONE_WAY);
 
-    /** Faults this soon after an operation are shown, because they may have prevented its effect. */
+    /** A failure of {@link #eventually} also shows faults this long after its evidence, as they may be its cause. */
     private static final long AFTERMATH_MILLIS = 10_000;
 
     private record FailedCheck(Promise promise, String summary, List<Event<?>> evidence, long aftermathMillis) {
@@ -38,7 +38,7 @@ final class Findings {
             return evidenceForTimeSpan().mapToLong(Event::end).max().orElse(0) + aftermathMillis;
         }
 
-        /** Omits a subscription's opening and notices, which can be long before the violation. */
+        /** Omits a subscription's opening and notices, which can precede the violation by a long time. */
         private Stream<Event<?>> evidenceForTimeSpan() {
             return evidence.stream()
                     .filter(event -> !(event.fact() instanceof Observation.Opened)

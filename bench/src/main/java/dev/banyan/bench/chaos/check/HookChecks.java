@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks the {@link Promise}s that a file's or directory's hook runs for the newest version (H1), in order (H2). */
+/** Checks two {@link Promise}s: a hook runs for the newest version (H1), and never after a later version (H2). */
 final class HookChecks {
     private final History history;
     private final Findings findings;

@@ -9,10 +9,11 @@ import java.util.List;
 
 /**
  * Checks for resource leaks ({@link Promise#R1}). The first third of the samples is ignored, because caches and tables are filling. Of
- * the rest, the median of the last quarter may exceed the median of the first quarter by a tenth, or by a small fixed amount.
+ * the rest, the median of the last quarter may exceed the median of the first quarter by at most a tenth or a small
+ * fixed amount, whichever is greater.
  */
 final class LeakChecks {
-    /** Shorter runs are not checked: nodes keep old data for 10 minutes, so usage grows beyond the first third. */
+    /** Nodes keep old data for 10 minutes, so in a shorter run, usage may still be growing after the first third. */
     private static final Duration SPAN_MIN = Duration.ofMinutes(45);
 
     private static final long MIB = 1 << 20;

@@ -68,7 +68,7 @@ final class Outages {
         outages.add(new Outage(new Span(event.start(), event.end()), nodes, partition, degrades));
     }
 
-    /** Returns {@code from} plus {@code allowance}, not counting the two nodes' {@link #disturbances}. */
+    /** Returns when {@code allowance} runs out if it starts at {@code from} and pauses in {@link #disturbances}. */
     long deadline(String one, String other, long from, Duration allowance) {
         long at = from;
         long remainingMillis = allowance.toMillis();
@@ -87,7 +87,7 @@ final class Outages {
         return disturbances(one, other).stream().anyMatch(span -> span.from() <= to && span.to() >= from);
     }
 
-    /** Returns whether a fault stopped, slowed or separated the two nodes themselves in an interval. */
+    /** Returns whether an interval overlaps an outage of either node, or a partition between them, or its repair. */
     boolean directlyAffected(String one, String other, long from, long to) {
         return directlyAffectedFor(Duration.ZERO, one, other, from, to);
     }

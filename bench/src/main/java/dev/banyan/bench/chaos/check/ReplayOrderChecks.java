@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * ({@link Promise#T6}). Each pair of messages that no fault excuses counts as one check.
  */
 final class ReplayOrderChecks {
-    /** A publisher stops waiting for a store that is silent for this long. On a busy machine, that happens without a fault. */
+    /** A publisher skips a store that is silent for this long. On a busy machine, that happens without a fault. */
     private static final long STORE_TIMEOUT_MILLIS = 1_000;
 
     /** The longest that a publisher skips a silent store, or that a store lacks a message that others have stored. */
@@ -69,8 +69,8 @@ final class ReplayOrderChecks {
     }
 
     /**
-     * Whether the batch may have missed a store at any time after the first clock skew. Clocks then decide its order,
-     * and the skew can be permanent, so the order is undefined.
+     * Whether the batch may have failed to reach a store, at any time after the first clock skew. Clocks then decide
+     * its order, and the skew can be permanent, so the order is undefined.
      */
     private boolean dependsOnClocks(Event<Published> batch) {
         long until = batch.end() + LAG_MILLIS;
@@ -112,7 +112,7 @@ final class ReplayOrderChecks {
         }
     }
 
-    /** Summarizes the messages that were stored before a subscription, by the time of their acknowledgement. */
+    /** Maps each acknowledgement time before the subscription opened to all messages acknowledged by that time. */
     private NavigableMap<Long, AckedMessages> acknowledgedBefore(Subscriber subscriber) {
         Map<Message, Integer> positions = new HashMap<>();
         List<Event<Delivered>> deliveries = subscriber.deliveries();

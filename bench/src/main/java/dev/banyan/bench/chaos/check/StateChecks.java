@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks the {@link Promise}s about replicated state tables (S1, S2) and queries (Q1). */
+/** Checks the {@link Promise}s about replicated state tables (S1, S2) and queries (Q1, and L1 for the last query). */
 final class StateChecks {
     private final History history;
     private final Findings findings;
@@ -58,7 +58,7 @@ final class StateChecks {
         }
     }
 
-    /** Whether {@code value} surely took effect before {@code other}. An unconfirmed write can take effect late. */
+    /** Whether {@code value} surely took effect before {@code other}. Not if unconfirmed, as it may then apply late. */
     private boolean isOlder(long value, long other) {
         Event<Put> put = putsByValue.get(value);
         return value < other && (put == null || put.fact().result().succeeded());

@@ -27,7 +27,10 @@ final class TopicChecks {
     /** The time, apart from outages, in which a message must arrive. */
     private static final Duration IN_TRANSIT_MAX = Duration.ofSeconds(30);
 
-    /** An outage this long may lose messages. Nodes repair losses for a minute, but a second fault can prolong the outage. */
+    /**
+     * An outage at least this long excuses lost messages. It is shorter than the minute for which nodes repair losses,
+     * because a second fault can prolong the outage.
+     */
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(45);
 
     /** The time allowed for a loss notice: the longest fault, two minutes to detect a lost member, and a margin. */
@@ -181,7 +184,10 @@ final class TopicChecks {
                         Math.min(until, batch.end() + IN_TRANSIT_MAX.toMillis()));
     }
 
-    /** Whether a fault ended the subscription before the batch was due. Publishers may learn of the end late. */
+    /**
+     * Whether a fault ended the subscription before the batch was due. An end shortly before the batch was published
+     * counts too, because the publisher may not have learnt of it yet.
+     */
     private boolean closedInTransit(Event<Published> batch, Subscriber subscriber) {
         long closedAt = subscriber.closedAt();
         return closedAt <= arrivalDeadline(batch, subscriber)
@@ -195,7 +201,10 @@ final class TopicChecks {
         return gap.fact().cause().equals("SLOW");
     }
 
-    /** Checks that the acknowledgement counts only nodes that were reached (T3). A slow, new or closing subscription may miss the message. */
+    /**
+     * Checks that the acknowledgement counts only nodes that were reached (T3). A slow, new or closing subscription
+     * counts as reached even if it did not receive the message.
+     */
     private void checkReceipt(Event<Published> batch, int index, List<Subscriber> topicSubscribers) {
         Message message = new Message(batch.fact().batch(), index);
         long number = batch.fact().firstNumber() + index;

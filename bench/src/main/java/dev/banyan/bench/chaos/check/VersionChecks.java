@@ -23,9 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks the {@link Promise}s about sent files and directories (F1 to F5), pushed images (I1 to I3), and their exit codes (X1). */
+/** Checks the {@link Promise}s about sends (F1 to F5), image pushes (I1 to I3), and the exit codes of both (X1). */
 final class VersionChecks {
-    /** A sender offers a file for 10 minutes. An offer older than this may expire before a member recovers, so the file need not arrive. */
+    /**
+     * A sender offers a file for 10 minutes. If faults last longer than this after a send, the offer may expire before
+     * a member recovers, so the file need not arrive.
+     */
     private static final Duration OFFER_AGE_MAX = Duration.ofMinutes(5);
 
     /** The time within which a send must reach a member, not counting outages. */
@@ -153,7 +156,10 @@ final class VersionChecks {
                 olderOrFirst);
     }
 
-    /** Checks F5: a send arrives in time, unless its offer ends first, a later send replaces it, or the member cannot store it. */
+    /**
+     * Checks F5: a send arrives in time, unless its offer may have ended, a later send replaces it, or storing it may
+     * fail.
+     */
     private void checkArrival(Event<Write> send, String member) {
         String name = send.fact().name();
         long due = deliveryDeadline(send, member);
@@ -180,7 +186,7 @@ final class VersionChecks {
         return outages.deadline(send.node(), member, send.end(), DELIVERY_MAX);
     }
 
-    /** Whether a full disk or a corrupted partial copy may have failed the transfer. The recipient then does not retry. */
+    /** Whether a full disk or a corrupted partial copy may have made the transfer fail, which is not retried. */
     private boolean mayHaveFailedToStore(Event<Write> send, String member) {
         long due = deliveryDeadline(send, member);
         return !send.fact().confirmed().contains(member)

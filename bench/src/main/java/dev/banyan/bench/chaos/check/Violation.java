@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A violation of a documented guarantee.
+ * A violation of a {@link Promise}, that is, of a documented guarantee.
  *
  * @param history the events that contradict the promise, and the faults between them, in the order of their starts
  */

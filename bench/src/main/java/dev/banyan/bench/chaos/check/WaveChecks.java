@@ -23,7 +23,7 @@ final class WaveChecks {
     private final Outages outages;
     private final Map<Integer, Event<Deployed>> deployments = new HashMap<>();
 
-    /** By version, the members that have switched to it, and those that have passed its health gate. */
+    /** The members that have switched to each version. The next map holds those that have passed its health gate. */
     private final Map<Integer, Set<String>> switched = new HashMap<>();
 
     private final Map<Integer, Set<String>> passed = new HashMap<>();
@@ -85,7 +85,10 @@ final class WaveChecks {
         }
     }
 
-    /** Checks how many members switch at once. Each side of a partition has its own limit; members already out of service are exempt. */
+    /**
+     * Checks how many members switch at once. Members that were already out of service do not count. Nor do those that
+     * a fault has affected or separated from the deployer, because each side of a partition has its own limit.
+     */
     private void checkBatchLimit(Event<?> event, Switched step) {
         switchesInProgress.remove(event.node());
         Optional<Event<Operation>> lastCommand = history.last(
@@ -110,7 +113,7 @@ final class WaveChecks {
                 event);
     }
 
-    /** Returns the version's batch limit in its own rollout; otherwise the largest limit of this or a later version. */
+    /** Returns the command's limit if it deploys this version; otherwise the largest of this and all later versions. */
     private int batchLimit(Event<Operation> command, Switched step) {
         if (command.fact() instanceof Deployed deploy && deploy.version() == step.version()) {
             return deploy.waves().batch();

@@ -37,12 +37,12 @@ final class WriteOrder {
         }
         Event<Write> first = writes.get(new Key(name, earlier));
         Event<Write> second = writes.get(new Key(name, later));
-        // A node that was paused can begin a write long after its client has given up.
+        // Unless known to have begun, a write precedes nothing: a paused node can begin it after its client gave up.
         if (first == null || second == null || !first.fact().begun() || first.end() > second.start()) {
             return false;
         }
-        // If the second source did not know of the first write, wall clocks order the two. After a clock jump, that
-        // order is undefined for the rest of the run, because later writes inherit the wrong time.
+        // If the node of the second write did not know of the first, wall clocks order the two. After a clock jump,
+        // that order is undefined for the rest of the run, because later writes inherit the wrong time.
         return second.end() < firstClockJump
                 || first.node().equals(second.node())
                 || first.fact().confirmed().contains(second.node());

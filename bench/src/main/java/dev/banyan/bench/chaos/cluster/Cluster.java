@@ -46,7 +46,7 @@ public final class Cluster {
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(3);
 
-    /** The skew tolerated after {@link #restrictTopics}. Two clocks can jump by an hour in opposite directions. */
+    /** The {@code max-clock-skew} of restricted topics. Two clocks can each jump an hour, in opposite directions. */
     private static final String CLOCK_SKEW = "3h";
 
     private static final int NODES_FOR_THREE_CORES = 6;
@@ -86,7 +86,7 @@ public final class Cluster {
         hooks = new HookScript(
                 environment.scratch().resolve("hook"), environment.logs().resolve("steps.hooks"));
         if (testbed.isolated() && testbed.clockLibrary() != null) {
-            // libfaketime leaves its shared memory behind when a process is killed.
+            // Use a private tmpfs, because libfaketime leaves its shared memory behind when a process is killed.
             Shell.run("mount", "-t", "tmpfs", "tmpfs", SHARED_MEMORY);
         }
         for (int i = 0; i < testbed.hosts().size() - 1; i++) {

@@ -22,10 +22,10 @@ public final class Disk {
     /** A node computes patches between file versions only if 1 GiB is free, so the disk must be larger. */
     private static final long SIZE_BYTES = 2L << 30;
 
-    /** By default, ext4 syncs renamed files, and commits its journal every 5 s, which hides a missing fsync. */
+    /** Keeps ext4 from syncing renamed files and committing its journal every 5 s, which would hide a missing fsync. */
     private static final String MOUNT_OPTIONS = "loop,noauto_da_alloc,commit=600,noinit_itable";
 
-    /** Without this guard, a script would act on the machine's own file system if the mount had gone. */
+    /** Without this guard, a script would act on the machine's own file system if the disk were not mounted. */
     private static final String REQUIRE_MOUNTED = "mountpoint \"$1\" || exit; ";
 
     /** Stops all I/O without flushing the journal. Despite its name, {@code xfs_io} can do this on ext4. */

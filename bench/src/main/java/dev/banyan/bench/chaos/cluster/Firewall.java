@@ -21,8 +21,8 @@ public final class Firewall {
 
     /**
      * Puts some hosts behind one NAT router, after {@link #install}. The inside hosts drop new connections from outside,
-     * and their own connections appear to come from the public address. The receiving host translates the address,
-     * so the other rules still match each host's own address.
+     * and their own connections appear to come from the public address. The receiving host translates the address after
+     * filtering, so the rules for faults still match each host's own address.
      */
     public static void installNat(List<Host> inside, List<Host> outside, String publicAddress) {
         for (Host host : inside) {
@@ -61,7 +61,7 @@ public final class Firewall {
         run(host, "nft", "add chain ip chaos slow { type filter hook output priority 0; }");
     }
 
-    /** Limits the total rate at which a host sends to the given hosts, with a queue of one second. */
+    /** Limits the total rate at which a host sends to the given hosts. Packets are queued for up to one second. */
     public static void throttle(Host host, List<Host> to, int kilobitsPerSecond) {
         setRate(host, kilobitsPerSecond);
         run(host, "nft", "add rule ip chaos slow ip daddr { " + addresses(to) + " } meta priority set 1:1");

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * The shell script that all nodes run as their hooks and health check. The first line of the received file (its label) decides the
- * result: a version marked {@code broken} fails the hook, and one marked {@code unhealthy} fails the health check.
+ * result: a label that ends in {@code broken} fails the hook, and one that ends in {@code unhealthy} fails the health
+ * check. The label of a directory is in its file {@code VERSION}.
  *
  * @param stepLog the file that lists all nodes' hook runs, in order, as {@code NODE PROGRAM ROLLBACK LABEL}
  */

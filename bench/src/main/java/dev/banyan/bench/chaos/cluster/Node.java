@@ -183,7 +183,7 @@ public final class Node {
         }
     }
 
-    /** Sends SIGTERM, and waits for the exit. */
+    /** Sends SIGTERM, and waits for the exit. Kills the process if it has not exited after {@link #STOP_TIMEOUT}. */
     public void stop() {
         serving = false;
         ChildProcess running = process.get();

@@ -35,7 +35,7 @@ final class Corruption {
     /** Smaller files count as metadata. */
     static final int CONTENT_BYTES_MIN = 64 << 10;
 
-    /** This many content files, and as many metadata files, count as new. Those are likeliest to be read again. */
+    /** How many content files, and how many metadata files, count as new. New ones are likeliest to be read again. */
     private static final int NEW_FILES_MAX = 24;
 
     /** One in this many older files is damaged. */
@@ -75,7 +75,8 @@ final class Corruption {
      * Damages each node's partial copies, about half of its newest files, and some older ones.
      * Returns a summary of the damage for the run's history.
      *
-     * @param store the node whose durable messages are damaged; always the same one, so that a second copy survives
+     * @param store the node whose durable messages are damaged; always the same one, so that another node's copy
+     *     survives
      */
     String damage(List<Node> nodes, Node store) throws IOException {
         int count = 0;
@@ -157,7 +158,10 @@ final class Corruption {
         return count;
     }
 
-    /** Returns the inode's change time, because received files keep their source's modification time, and images have a fixed one. */
+    /**
+     * Returns the inode's change time. The modification time would not show which files are new: received files keep
+     * their source's, and images have a fixed one.
+     */
     private static long changedMillis(Path file) throws IOException {
         try {
             return ((FileTime) Files.getAttribute(file, "unix:ctime")).toMillis();

@@ -27,7 +27,10 @@ public final class FaultInjector {
     /** How long a corruption or a power loss waits for a transfer to be in progress. */
     private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(10);
 
-    /** A power loss waits for a partial copy of this size, because recipients write the bytes beyond 16 MiB with direct I/O. */
+    /**
+     * A power loss waits for a partial copy of this size, so that it hits direct I/O, which recipients use for the
+     * bytes beyond 16 MiB.
+     */
     private static final long DIRECT_IO_COPY_BYTES = 18 << 20;
 
     private static final Duration POLL = Duration.ofMillis(100);
@@ -55,7 +58,7 @@ public final class FaultInjector {
                 return;
             }
             List<Node> nodes = fault.nodes().stream().map(cluster.nodes()::get).toList();
-            // Faults that may stop or suspend a node must not overlap on it. A full disk may restart its node too.
+            // Faults that may stop or suspend a node must not overlap on it. DISK_FULL is one: it may restart the node.
             boolean exclusive = !fault.kind().dropsPackets()
                     && fault.kind() != FaultKind.SLOW_LINK
                     && fault.kind() != FaultKind.CLOCK_JUMP;
@@ -160,7 +163,7 @@ public final class FaultInjector {
         return "";
     }
 
-    /** Suspends the processes most of the time, as a CPU quota does. This needs no control group, and so no root. */
+    /** Suspends the processes most of the time, like a CPU quota, but needs no control group or root privileges. */
     private String starve(List<Node> nodes, Duration duration) {
         long end = recorder.now() + duration.toMillis();
         while (recorder.now() < end && period.sleepUnlessEnded(STARVED_RUN_TIME)) {

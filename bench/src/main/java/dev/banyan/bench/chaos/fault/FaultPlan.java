@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * networks, disks and clocks. A sequence consists of rounds, each of which uses every kind of fault once.
  *
  * <p>A notice of lost messages can take minutes, and a restart closes the subscriptions that await it. So that some
- * stay open long enough, a restart of all nodes occurs only in the first round or the first third of a run, and two
- * nodes are spared from other restarts.
+ * subscriptions stay open long enough, a restart of all nodes occurs only in the first round or the first third of a
+ * run, and two nodes are spared from other restarts.
  */
 public final class FaultPlan {
     private static final Set<FaultKind> PROCESS_FAULTS = EnumSet.range(FaultKind.KILL, FaultKind.CORRUPT);
@@ -34,13 +34,14 @@ public final class FaultPlan {
     private static final Duration LONG_FAULT = Duration.ofSeconds(75);
     private static final int DELAY_SECONDS_MAX = 10;
 
-    /** A shorter run may not complete its first round, so its first power loss or network fault is moved forward. */
+    /** A shorter run might not complete its first round, so its first {@link #isEssential} fault is moved forward. */
     private static final Duration FULL_ROUND_TIME = Duration.ofMinutes(3);
 
     private final Random random;
     private final int nodes;
     private final Duration duration;
     private final List<Integer> restartable;
+    /** The candidates for a kill or a power loss: the restartable nodes that are not spared. */
     private final List<Integer> killable;
 
     private FaultPlan(long seed, int nodes, int steadyCount, Duration duration) {
@@ -71,8 +72,8 @@ public final class FaultPlan {
     }
 
     /**
-     * Returns how many of the first faults of a sequence every run must complete: those up to its first power loss or
-     * network fault, if it has one.
+     * Returns how many of the first faults of a sequence every run must complete: those up to and including its first
+     * power loss or fault that drops packets; 0 if it has no such fault.
      */
     public static int essentialCount(List<PlannedFault> sequence) {
         return 1

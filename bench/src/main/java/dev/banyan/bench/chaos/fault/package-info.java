@@ -1,4 +1,4 @@
-/** Plans faults from a seed and injects them. A fault may affect only the run's processes, disks and networks. */
+/** Plans faults from a seed and injects them. A fault must affect only the run's processes, disks and networks. */
 @NullMarked
 package dev.banyan.bench.chaos.fault;
 

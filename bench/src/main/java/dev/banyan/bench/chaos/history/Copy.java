@@ -16,8 +16,8 @@ public record Copy(int version, List<Defect> defects) {
     /**
      * A file that is missing, unexpected or different.
      *
-     * @param file a key made of the file's inode and content; empty if there is none. It equals an {@link
-     *     Incident.Corrupted#file} if an injected fault caused the defect
+     * @param file identifies the defective file by its inode and content; empty for defects such as a missing file. It
+     *     equals an {@link Incident.Corrupted#file} if an injected fault caused the defect
      */
     public record Defect(String description, String file) {}
 

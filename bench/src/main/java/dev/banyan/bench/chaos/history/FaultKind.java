@@ -11,9 +11,9 @@ public enum FaultKind {
     STARVE,
     /** The process is killed, and its disk loses what was not synced. */
     POWER_LOSS,
-    /** All nodes stop at once, by a power loss if the run injects power losses. */
+    /** All nodes stop at once and then restart. If the run injects power losses, they stop by a power loss. */
     RESTART_ALL,
-    /** One bit flips in each of some stored files. Their sizes and modification times stay the same. */
+    /** Some stored files each have one bit flipped. Their sizes and modification times stay the same. */
     CORRUPT,
     PARTITION,
     /** Some nodes receive nothing from the others, but can send to them. */

@@ -77,12 +77,12 @@ public final class History {
         return all(type).stream().collect(Collectors.groupingBy(Event::node, LinkedHashMap::new, Collectors.toList()));
     }
 
-    /** Returns the time at which the faults ended; {@link Long#MAX_VALUE} if they have not. */
+    /** Returns the time at which all faults had been healed; {@link Long#MAX_VALUE} if that never happened. */
     public long healedAt() {
         return last(Incident.Healed.class, _ -> true).map(Event::end).orElse(Long.MAX_VALUE);
     }
 
-    /** Returns the time of the last event; 0 if there is none. */
+    /** Returns the end time of the last event; 0 if there is none. */
     public long endedAt() {
         return events.isEmpty() ? 0 : events.getLast().end();
     }

@@ -47,7 +47,7 @@ public sealed interface Observation extends Fact {
     }
 
     /**
-     * A run of the hook, at the time when its log line was read.
+     * A run of the hook. The event's time is when the hook's log line was read, not when the hook ran.
      *
      * @param digest the value of {@code BANYAN_DIGEST}
      * @param version the version with that digest; for a directory, the version that the hook found on disk
@@ -146,7 +146,7 @@ public sealed interface Observation extends Fact {
         }
     }
 
-    /** A query that the node's application has received and answers. */
+    /** A query that the node's application has received and responds to. */
     record Responded(String question) implements Observation {
         @Override
         public String text() {

@@ -25,13 +25,13 @@ import java.util.regex.Pattern;
  * @param bytes the size of the file, or of each large file of the directory; at least 1 KiB
  */
 record Content(String name, int bytes, boolean directory) {
-    /** Every n-th deployed version is broken: an odd one fails its health check, and an even one its hook. */
+    /** Every n-th deployed version is broken: it fails its health check if its number is odd, or else its hook. */
     private static final int BROKEN_EVERY = 3;
 
     /** A size just above the minimum for which nodes make patches. */
     static final int PATCHABLE_BYTES = 1_050 << 10;
 
-    /** Recipients write a file of this size with direct I/O. Its versions share nothing, so that every byte is sent. */
+    /** Recipients write a file of this size with direct I/O. Its versions share no bytes, so each is sent in full. */
     static final int DIRECT_IO_BYTES = 28 << 20;
 
     private static final Pattern LABEL = Pattern.compile("\\S+ v(\\d{1,9})\\b");
@@ -73,7 +73,7 @@ record Content(String name, int bytes, boolean directory) {
         return (name + " v" + version + (isBroken(version) ? defect : "") + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The app changes with each version, the library with every third, the runtime never; the note is renamed. */
+    /** Each version changes the app and replaces the note; every third changes the library; none, the runtime. */
     private Map<String, byte[]> directoryFiles(int version) {
         return new TreeMap<>(Map.of(
                 LABEL_FILE,

@@ -31,12 +31,12 @@ final class Deployer extends Workload {
     private int version;
     /** Selects the stage to deploy to: an index into {@link Cluster#STAGES}, modulo its size. */
     private int selector;
-    /** The number of successful deployments that no rollback has undone. */
+    /** The number of successful deployments minus the number of rollback commands, including failed ones. */
     private int stableVersions;
 
     private boolean everRolledBack;
 
-    /** Whether the last deployment was rolled back, by command or automatically. This precludes a rollback. */
+    /** Whether the last deployment was rolled back, by command or automatically. If so, the next step deploys. */
     private boolean lastRolledBack;
 
     Deployer(WorkloadContext context) {
@@ -54,7 +54,7 @@ final class Deployer extends Workload {
         if (stableVersions >= 2 && !lastRolledBack && (!everRolledBack || context.oneIn(2))) {
             rollBack(deployer.get());
         } else {
-            // After the faults, the run waits for a rollback, which needs two working versions with one selector.
+            // After the faults, the run waits for a rollback, which needs two working versions with the same selector.
             selector += context.faultPhase().ended() || context.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
             if (context.faultPhase().ended()) {
                 prepareNextVersion(false);

@@ -142,7 +142,7 @@ final class Downloader extends Workload {
         }
     }
 
-    /** Whether all versions so far exceed half of a node's cache, so that {@link #CACHED} may have been evicted. */
+    /** Whether all versions so far total more than half a node's cache, so {@link #CACHED} may have been evicted. */
     private boolean mayBeEvicted() {
         return versions.entrySet().stream()
                         .mapToLong(entry -> (long) entry.getKey().bytes() * entry.getValue())

@@ -19,7 +19,7 @@ final class LogReader {
         this.fieldCount = fieldCount;
     }
 
-    /** Returns the fields of the lines that were completed since the last call. */
+    /** Returns the fields of the lines completed since the last call. Skips lines with too few fields. */
     List<String[]> readNewLines() throws IOException {
         long added = file.toFile().length() - position;
         if (added <= 0) {

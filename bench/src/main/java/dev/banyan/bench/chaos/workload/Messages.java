@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 final class Messages {
     private static final Pattern HEAD = Pattern.compile("m (\\d{1,18}) (\\d{1,9}) ");
     private static final int BATCHES_PER_LARGE_MESSAGE = 97;
-    /** How often a large message repeats its batch and index; enough for it to span several frames. */
+    /** How many times a large message repeats its batch and index; enough for it to span several frames. */
     private static final int LARGE_REPEATS = 8_000;
 
     private Messages() {}
@@ -19,7 +19,7 @@ final class Messages {
         return ("m " + batch + " " + index + " ").repeat(large ? LARGE_REPEATS : 4) + "end";
     }
 
-    /** Returns the history event for a received message. Its batch is -1 if the text is corrupt. */
+    /** Returns the history event for a received message. The event's batch is -1 if the text is corrupt. */
     static Observation.Delivered deliveryEvent(long subscription, String publisher, long number, String text) {
         Matcher head = HEAD.matcher(text);
         if (head.lookingAt()) {

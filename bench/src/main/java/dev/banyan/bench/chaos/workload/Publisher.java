@@ -34,11 +34,11 @@ final class Publisher extends Workload {
     /**
      * The topic, acknowledgement levels and batch size of a publisher.
      *
-     * @param countMax the most messages of one batch, and so of one connection
+     * @param countMax the maximum number of messages in a batch; each batch uses its own connection
      */
     record Style(Feature feature, String topic, List<Ack> acks, int countMax) {}
 
-    /** The outcome of a batch. The list holds the node's JSON receipts, if any; it is always empty for a POST. */
+    /** The outcome of a batch. {@code receipts} holds the node's JSON receipts; it is always empty for a POST. */
     private record BatchOutcome(Result result, long firstNumber, int acknowledged, List<JsonNode> receipts) {}
 
     private final Style style;

@@ -43,7 +43,7 @@ final class ReceivedFiles {
         watched.add(content);
     }
 
-    /** Lets a hook run's version be found by digest, because the label that the hook reads may already be newer. */
+    /** Maps a file's digest to its version, because the label that the hook logs might be that of a newer version. */
     void rememberDigest(Content content, int version) {
         if (!content.directory()) {
             versionsByDigest.put(Digests.of(content.file(version)), version);
@@ -54,7 +54,7 @@ final class ReceivedFiles {
         watched.remove(content);
     }
 
-    /** Records the hook runs, and each watched file that has changed or whose node has restarted. */
+    /** Records new hook runs and deploy steps, and each watched file that has changed or whose node has restarted. */
     void poll() throws IOException {
         readDeploySteps();
         for (Node node : cluster.nodesAndGuest()) {

@@ -24,7 +24,7 @@ final class ReplayOrderClient extends Workload {
     private static final int SKEW_ROUNDS = 2;
     private static final int MESSAGES_PER_ROUND = 24;
 
-    /** A round then lasts over a second, so each node applies its new clock offset while messages are published. */
+    /** Makes a round outlast the second that a node may need to apply its new clock offset. */
     private static final Duration PUBLISH_PAUSE = Duration.ofMillis(50);
 
     /** Outlasts the time for which the history checker excuses reordering after a node's slow first publication. */

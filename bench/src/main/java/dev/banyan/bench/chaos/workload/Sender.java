@@ -88,7 +88,7 @@ abstract class Sender extends Workload {
         }
     }
 
-    /** Sends a file that recipients write with direct I/O. */
+    /** Sends a file so large that recipients write it with direct I/O. */
     static final class Huge extends Sender {
         private static final Content HUGE = new Content("weights", Content.DIRECT_IO_BYTES, false);
 
@@ -129,8 +129,8 @@ abstract class Sender extends Workload {
 
         @Override
         void sendFrom(Node source) throws IOException {
-            // After the faults, steps continue only until a send and a patch have succeeded. Once a send has,
-            // resend the large file, so that a new version goes out as a patch.
+            // After the faults, steps continue only until a send and a patch have succeeded. Once a send has
+            // succeeded, always choose the large file, because its new versions go out as patches.
             switch (context.faultPhase().ended() && context.recorder().hasSucceeded(Feature.SEND) ? 0 : version % 4) {
                 case 0 -> send(source, LARGE);
                 case 1 -> send(source, DIRECTORY);

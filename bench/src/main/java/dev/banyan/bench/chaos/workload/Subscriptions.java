@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Subscribes to topics through a node's admin API, and records every event. Thread-safe. */
 final class Subscriptions {
     private static final String DURABLE_NAME = "audit";
-    /** Only every nth message is acknowledged: an acknowledgement costs a request, and covers the earlier messages. */
+    /** One message in this many is acknowledged. An acknowledgement costs a request, and covers earlier messages. */
     private static final int ACK_EVERY = 5;
 
     private final Recorder recorder;
@@ -22,7 +22,7 @@ final class Subscriptions {
         this.recorder = recorder;
     }
 
-    /** Follows one subscription until the node ends it or, from {@link Start#EARLIEST}, until the replay is complete. */
+    /** Follows a subscription until the node ends it or, with {@link Start#EARLIEST}, until the replay is complete. */
     void follow(Node node, String topic, Start start) {
         follow(node, topic, start, () -> {});
     }

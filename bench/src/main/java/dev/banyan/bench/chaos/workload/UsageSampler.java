@@ -33,7 +33,7 @@ final class UsageSampler extends Workload {
     @Override
     void step() throws IOException {
         for (Node node : nodes) {
-            // A paused process cannot report its heap.
+            // Skip a node whose process is locked, because it may be paused and then cannot report its heap.
             if (node.processLock().tryLock()) {
                 try {
                     Optional<Long> pid = node.pid();

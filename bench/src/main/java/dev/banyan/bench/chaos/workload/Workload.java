@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * A client of a chaos run that repeats one kind of operation. Its methods are called by one thread at a time. They
- * record node failures in the history, and throw {@link IOException} only for the harness's own files.
+ * record the errors that nodes return in the history, and throw {@link IOException} only if the harness cannot access
+ * its own files.
  */
 abstract class Workload {
     final WorkloadContext context;
@@ -15,7 +16,7 @@ abstract class Workload {
     /** The average pause between two steps. */
     final Duration pause;
 
-    /** After the fault phase, the workload continues until an operation of each of these features has succeeded. */
+    /** After the faults, steps continue, for a limited time, until an operation of each feature here has succeeded. */
     final List<Feature> features;
 
     Workload(WorkloadContext context, Duration pause, Feature... features) {

@@ -175,7 +175,7 @@ public final class Workloads {
         Parallel.join(all.stream().filter(CompletableFuture::isDone).toList());
     }
 
-    /** Returns whether any workload is still running. All stop after the faults have ended. */
+    /** Whether any workload is still running. After the faults, each runs until it succeeds or its overtime ends. */
     public boolean anyRunning() {
         return !stepLoops.stream().allMatch(CompletableFuture::isDone);
     }

@@ -5,7 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Limits a publisher's unacknowledged messages, with one limit for all benchmarked systems. Not thread-safe. */
+/** Limits a publisher's unacknowledged messages, with the same limit for every benchmarked system. Not thread-safe. */
 public final class AckWindow {
     private static final int MESSAGES_MAX = 1000;
     private static final long TIMEOUT_SECONDS = 30;

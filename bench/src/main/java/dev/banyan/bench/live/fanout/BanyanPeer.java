@@ -53,7 +53,7 @@ public class BanyanPeer implements Peer {
             publisher.awaitSubscribers(contacts.size() - 1);
         } else {
             // As with JGroups, the library's receiving thread calls the Receiver. The Receiver detects gaps
-            // itself, so they are ignored here.
+            // itself, so the library's reports of gaps are ignored here.
             Await.result(
                     ownNode.topic()
                             .onMessageInEventLoop(SubscribeOptions.latest(), this::received, _ -> {})

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the contestants (systems) in turns, each with one publisher and equally many subscribers. After a failed
- * turn, a contestant gets a new crew of processes. After two failures in a row it is skipped, because a failing turn
- * can take minutes.
+ * Measures each contestant (system) once per round, with one publisher and the same number of subscribers. One such
+ * measurement is a turn. After a failed turn, the contestant's processes (its crew) are restarted. After two failures
+ * in a row it is skipped, because a failing turn can take minutes.
  */
 public final class FanoutBench {
     private static final int FAILURES_IN_A_ROW_MAX = 2;
@@ -76,7 +76,7 @@ public final class FanoutBench {
         return FanoutReport.of(options, turns, failures);
     }
 
-    /** Returns whether the last {@link #FAILURES_IN_A_ROW_MAX} turns have all failed. A failed turn is null. */
+    /** Whether the last {@link #FAILURES_IN_A_ROW_MAX} turns are all null, that is, failed or skipped. */
     static boolean isGivenUp(List<@Nullable FanoutTurn> turns) {
         int count = turns.size();
         return count >= FAILURES_IN_A_ROW_MAX

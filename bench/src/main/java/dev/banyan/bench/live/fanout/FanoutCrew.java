@@ -149,7 +149,7 @@ final class FanoutCrew implements AutoCloseable {
         publisher().run(host -> host.publisher().start(pace));
     }
 
-    /** Stops the publisher, and returns each subscriber's counts of lost, repeated and reordered messages. */
+    /** Stops publishing, drains the subscribers, and returns their counts of lost, repeated and reordered messages. */
     private List<Tally.Anomalies> stopAndDrain() {
         long end = publisher().call(host -> host.publisher().stop());
         nextNumber = end;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The results of {@code bench fanout}.
  *
- * @param mode {@code fixed-rate}, or {@code closed-loop} for as fast as the subscribers accept messages
+ * @param mode {@code fixed-rate}, or {@code closed-loop} if the publisher sends as fast as the subscribers accept
  * @param perSecond the publisher's rate in messages per second; 0 for {@code closed-loop}
  * @param messagesAheadMax how far the publisher may lead the slowest subscriber; 0 for no limit
  * @param tuned whether the JVMs ran with the JVM options and the CDS archive of {@code banyan node}
@@ -53,8 +53,8 @@ public record FanoutReport(
     }
 
     /**
-     * The {@linkplain FanoutTurn figures} of one contestant over all turns. Summaries are null if no turn succeeded, and
-     * latencies are also null unless {@link Pace#measuresLatency}.
+     * The {@linkplain FanoutTurn figures} of one contestant over its successful turns. Summaries are null if no turn
+     * succeeded, and latencies are also null unless {@link Pace#measuresLatency}.
      *
      * @param messagesPerSecond at the slowest subscriber
      * @param failures why turns failed, or why the contestant was skipped
@@ -92,7 +92,7 @@ public record FanoutReport(
             @Nullable Double p99ToBestRival,
             @Nullable Double p99ToTcpTree) {}
 
-    /** @param turns the turns of each contestant that ran, one per round; null for a failed turn */
+    /** @param turns the turns of each contestant that ran, one per round; null if a turn failed or was skipped */
     static FanoutReport of(
             FanoutOptions options,
             Map<Contestant, List<@Nullable FanoutTurn>> turns,

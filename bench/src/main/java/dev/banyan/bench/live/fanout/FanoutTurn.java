@@ -5,8 +5,8 @@ import dev.banyan.bench.live.Latencies;
 /**
  * The results of one turn: a single measurement of one of the compared systems.
  *
- * @param startSeconds from the start of the processes until the first message was at every subscriber; NaN after their
- *     first turn
+ * @param startSeconds from the start of the processes until the first message was at every subscriber; NaN if the
+ *     processes were started for an earlier turn
  * @param slowestPerSecond messages per second at the slowest subscriber
  * @param cpuSeconds CPU time of all processes together
  * @param residentBytes resident memory of all processes at the end of the measurement; 0 if the system does not report

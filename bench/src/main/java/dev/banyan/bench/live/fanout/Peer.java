@@ -13,7 +13,7 @@ public interface Peer extends AutoCloseable {
     /**
      * The configuration of one member.
      *
-     * @param index 0 for the publisher; the subscribers follow
+     * @param index 0 for the publisher; the subscribers are numbered from 1
      * @param fanOut the maximum number of children of a member, if the system has a tree
      * @param sizeBytes the size of each message
      * @param directory the directory for this member's files
@@ -52,8 +52,8 @@ public interface Peer extends AutoCloseable {
     /**
      * Starts the member.
      *
-     * @param publisherDetails the contact details that the publisher's {@code open} returned; a {@code MissingNode} for the publisher itself,
-     *     and if the system's members are opened concurrently
+     * @param publisherDetails the contact details that the publisher's {@code open} returned; a {@code MissingNode} if
+     *     this member is the publisher, or if the system's members are opened concurrently
      * @return the contact details that the other members need
      */
     JsonNode open(Setup setup, JsonNode publisherDetails, Receiver receiver) throws Exception;
@@ -65,7 +65,7 @@ public interface Peer extends AutoCloseable {
      */
     void connect(List<JsonNode> contactDetails) throws Exception;
 
-    /** Publishes the whole buffer, which is reused afterwards. Blocks under back-pressure. */
+    /** Publishes the whole buffer, which the caller reuses once this returns. Blocks under back-pressure. */
     void publish(ByteBuffer message) throws Exception;
 
     /** Sends any batched messages, because the publisher is about to pause. Most systems do that by themselves. */

@@ -62,7 +62,7 @@ final class PeerHost implements Worker.WithChildren {
         return tally;
     }
 
-    /** Waits for the messages numbered below {@code end}, and returns the counts of lost, repeated and reordered messages. */
+    /** Waits for the last message ({@code end - 1}) or the timeout; counts lost, repeated and reordered messages. */
     Tally.Anomalies drain(long end) {
         Await.until(DRAIN_TIMEOUT, POLL_INTERVAL, () -> tally.hasReached(end));
         return tally.anomalies(end);

@@ -20,7 +20,7 @@ public final class PeerWarmUp {
     /**
      * Runs those of the two systems that are built and installed. Can block forever if one does not work.
      *
-     * @param directory for the files of their servers
+     * @param directory the directory for the files of the systems' servers
      * @throws BenchException if one of them fails
      */
     public static void run(Path directory) {

@@ -30,7 +30,7 @@ final class Tally implements Peer.Receiver {
     /**
      * The counters at one moment.
      *
-     * @param received the messages since the turn began
+     * @param received the number of distinct messages since {@link #beginTurn}
      * @param next the highest received number plus one
      * @param latencies the latencies of the measurement window, {@linkplain Latencies#encoded encoded}
      * @param begun whether any message has ever arrived

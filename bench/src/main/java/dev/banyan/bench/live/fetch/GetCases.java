@@ -104,7 +104,7 @@ final class GetCases {
         return testbed.startNode("node-" + index, Map.of("banyan.origin.limit", bytes + bytes / 2));
     }
 
-    /** Verifies and deletes the output of a timed command, and passes its time through. */
+    /** Verifies and deletes the output of a timed command, and returns {@code seconds} unchanged. */
     private double verifyOutput(double seconds) throws IOException {
         Rounds.verifyAndDelete(file, output);
         return seconds;

@@ -69,7 +69,7 @@ final class Rounds {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    /** Fails unless the copy equals the original, and deletes the copy. */
+    /** Checks that the copy equals the original, and then deletes the copy. */
     static void verifyAndDelete(Path original, Path copy) throws IOException {
         timeCommand("cmp", original, copy);
         Files.delete(copy);

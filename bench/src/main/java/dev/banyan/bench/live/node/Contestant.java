@@ -27,7 +27,7 @@ public enum Contestant {
         return Contestants.label(this);
     }
 
-    /** Returns the main class of the program that embeds the library; empty for a standalone node. */
+    /** Returns the main class of the program that embeds the measured library; empty for {@code banyan node}. */
     String mainClass() {
         return mainClass;
     }

@@ -18,10 +18,10 @@ public final class JvmTools {
             Pattern.compile("(?m)^java\\.cls\\.(loadedClasses|sharedLoadedClasses)=(\\d+)");
     private static final Pattern UNLOADED =
             Pattern.compile("(?m)^java\\.cls\\.(unloadedClasses|sharedUnloadedClasses)=(\\d+)");
-    /** A thread's name and ID. */
+    /** A line of {@code Thread.print}. The groups are the thread's name and its ID in the operating system. */
     private static final Pattern THREAD = Pattern.compile("(?m)^\"(.*)\" .*\\bnid=(\\d+)");
 
-    /** A line of {@code VM.class_hierarchy}. */
+    /** A line of {@code VM.class_hierarchy} that names a class of Pekko Remote or Pekko Cluster. */
     private static final Pattern CLUSTER_CLASS =
             Pattern.compile("(?m)^[-| ]*org\\.apache\\.pekko\\.(remote|cluster)\\.");
 

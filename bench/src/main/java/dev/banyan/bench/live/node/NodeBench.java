@@ -71,7 +71,7 @@ public final class NodeBench {
         }
     }
 
-    /** Measures the status commands. One that fails is skipped, so that the nodes' costs are still reported. */
+    /** Measures the status commands. A failed command is skipped, so that the nodes' costs are still reported. */
     private void measureCommands(NodeTurn turn) throws IOException {
         for (Map.Entry<String, List<String>> command : turn.statusCommands().entrySet()) {
             try {

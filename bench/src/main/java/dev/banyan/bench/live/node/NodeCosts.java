@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The start time and resource use of the nodes (processes) of one compared system, or contestant. A figure is null if
+ * The start time and resource use of the nodes (processes) of one contestant (a compared system). A figure is null if
  * the contestant failed, or if the operating system or JVM does not report it.
  *
  * @param firstStartSeconds the first node's time to start; null for edge nodes, which join a running core node

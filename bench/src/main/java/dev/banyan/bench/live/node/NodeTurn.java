@@ -31,7 +31,7 @@ final class NodeTurn implements AutoCloseable {
     /**
      * A process that has joined.
      *
-     * @param address the seed for later members
+     * @param address the address with which later members can use it as a seed
      * @param startSeconds from the start of the process until it had joined
      * @param startCpuSeconds its CPU time until then; NaN if the OS does not report it
      */

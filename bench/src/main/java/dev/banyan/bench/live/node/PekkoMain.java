@@ -20,7 +20,7 @@ public final class PekkoMain {
     /**
      * Runs a Pekko Cluster node until the process is stopped.
      *
-     * @param args a name and, except for the first node, the address of the first one
+     * @param args a name, which is ignored, and the address of the node to join; the first node omits the address
      */
     public static void main(String[] args) throws InterruptedException {
         LogLevel.warn.apply();

@@ -49,7 +49,7 @@ record ProcessCounters(long atNanos, Map<Long, ThreadCounters> threads) {
         }
     }
 
-    /** Returns the sum over the threads that are still alive. */
+    /** Returns the sum over the threads that were alive at this reading. */
     ThreadCounters total() {
         return threads.values().stream().reduce(ThreadCounters.NONE, ThreadCounters::plus);
     }

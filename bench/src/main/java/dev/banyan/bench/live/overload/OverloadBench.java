@@ -50,7 +50,7 @@ public final class OverloadBench {
         }
     }
 
-    /** Starts the children in one JVM at a time, because nodes time out if too many start at once. */
+    /** Starts the children, one JVM after another, because nodes time out if too many start at once. */
     private List<Worker<Subscribers>> startChildren(Harness harness, String seed) {
         List<Worker<Subscribers>> subscriberJvms = new ArrayList<>();
         int jvms = Math.min(SUBSCRIBER_JVMS, options.children());

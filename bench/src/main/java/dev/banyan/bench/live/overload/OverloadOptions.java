@@ -59,7 +59,7 @@ public record OverloadOptions(
                 description = "Duration of each of the four phases in seconds (default: ${DEFAULT-VALUE}).")
         double seconds)
         implements BenchOptions {
-    /** The time to form the tree, in addition to one second per child. */
+    /** The estimated time to form the tree, in addition to one second per child. */
     private static final double START_SECONDS = 10;
 
     private static final int PHASES = 4;

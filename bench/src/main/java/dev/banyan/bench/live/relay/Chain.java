@@ -37,7 +37,7 @@ final class Chain {
         this.activate = activate;
     }
 
-    /** Activates leaves until there are this many. The fan-out cannot shrink. */
+    /** Activates leaves until {@code fanOut} of them are active. The fan-out cannot shrink. */
     void growTo(int fanOut) {
         while (activeLeaves < fanOut) {
             activate.accept(activeLeaves++);

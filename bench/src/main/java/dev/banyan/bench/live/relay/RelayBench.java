@@ -23,7 +23,7 @@ public final class RelayBench {
     private static final Duration FIRST_JIT_WAIT_MAX = Duration.ofSeconds(100);
     /** The longest wait for JIT compilation before each later cell. */
     private static final Duration LATER_JIT_WAIT_MAX = Duration.ofSeconds(14);
-    /** The duration of the load before each measurement, during which the buffers fill and the rate settles. */
+    /** How long messages are sent before each measurement starts, so that the buffers fill and the rate settles. */
     private static final Duration WARM_UP = Duration.ofMillis(700);
 
     private final RelayOptions options;

@@ -82,7 +82,7 @@ public record RelayOptions(
 
     private static final double LATER_WARM_UP_SECONDS = 8;
 
-    /** A cell of the report: one combination of message size and fan-out, the relay's number of children. */
+    /** A cell of the report: one combination of message size and fan-out (the relay's number of children). */
     public record CellKey(int sizeBytes, int fanOut) {}
 
     static final List<CellKey> DEFAULT_CELLS =

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The results of {@code bench relay}.
  *
- * @param cpuToNio Banyan's highest median {@link Figures#cpuToNio} in any cell; null unless both it and the NIO relay
- *     ran
- * @param rounds the number of turns (measurements) of each contestant in each cell
+ * @param cpuToNio the highest median {@link Figures#cpuToNio} of Banyan's relay in any cell; null unless both Banyan's
+ *     relay and the NIO relay ran
+ * @param rounds the number of turns (measurements) of each contestant (relay implementation) in each cell
  * @param windowSeconds the measurement time of one turn
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -49,7 +49,7 @@ public record RelayReport(
             Summary megabytesPerSecond,
             @Nullable Summary cpuToNio) {}
 
-    /** @param turns per cell and contestant, one per round */
+    /** @param turns the measurements, by cell and contestant name; each list has one per round */
     static RelayReport of(RelayOptions options, Map<RelayOptions.CellKey, Map<String, List<RelayTurn>>> turns) {
         List<Cell> cells = options.cells().stream()
                 .map(key -> cell(key, turns.getOrDefault(key, Map.of())))

@@ -15,8 +15,9 @@ record RelayTurn(double cpuSecondsPerGb, double megabytesPerSecond) {
     private static final double BYTES_PER_MB = 1e6;
 
     /**
-     * Computes the figures from the readings at the start and end of the measurement. The source sends throughout, so the
-     * processes need not be read at the same instant. The relay's input rate is taken to be the mean of the rates at its leaves.
+     * Computes the figures from the readings at the start and end of the measurement. The source sends throughout, and
+     * each process's figure is a rate over its own interval, so the processes need not be read at the same instant. The
+     * relay's input rate is taken to be the mean of the rates at its leaves.
      *
      * @throws BenchException if the leaves received nothing
      */

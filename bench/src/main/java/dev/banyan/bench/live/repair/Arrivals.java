@@ -81,7 +81,7 @@ final class Arrivals {
         gaps++;
     }
 
-    /** Stops measuring stalls, so that the silence after the last message does not count as a stall. */
+    /** Counts the current silence as a stall, and stops measuring, so that the silence after the run does not count. */
     synchronized void stopStallTimer(long nowNanos) {
         if (timingStalls) {
             longestStallNanos = Math.max(longestStallNanos, nowNanos - lastNanos);
@@ -110,7 +110,7 @@ final class Arrivals {
      * for longer than {@code pauseMaxNanos} between the receipt and the message. Such a pause means that the
      * subscriber's node had nothing to deliver, and thus lacked the message.
      *
-     * @param pauseMaxNanos the longest idle time that is attributed to CPU contention
+     * @param pauseMaxNanos the longest pause that may be due to CPU contention, and so does not make a receipt false
      */
     synchronized long countFalseReceipts(List<Confirmed> receipts, long pauseMaxNanos) {
         return receipts.stream()

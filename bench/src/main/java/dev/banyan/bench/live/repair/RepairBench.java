@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class RepairBench {
 
-    /** With eight nodes on two CPUs, JIT compilation settles after 140 s. */
+    /** The limit of the first warm-up. With eight nodes on two CPUs, JIT compilation settles after 140 s. */
     private static final Duration FIRST_WARM_UP_MAX = Duration.ofSeconds(150);
     /** Later runs need less warm-up, because at most one process is new. */
     private static final Duration WARM_UP_MAX = Duration.ofSeconds(20);
@@ -42,8 +42,8 @@ public final class RepairBench {
     private static final Duration TREE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     /**
-     * A killed process closes its sockets only after releasing its memory, which is three times as fast with huge
-     * pages. Only Linux JVMs have the huge-page option.
+     * Uses huge pages, with which a killed process releases its memory three times as fast; only then are its sockets
+     * closed. Unrecognized options are ignored, because only Linux JVMs have the huge-page option.
      */
     private static final Jvm JVM = Jvm.tuned(
             "-Xms160m", "-Xmn96m", "-Xmx384m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages");
@@ -158,8 +158,9 @@ public final class RepairBench {
     }
 
     /**
-     * Returns a message number that all subscribers have reached. A new process can be so slow that the publisher stops waiting for it,
-     * and the messages that the process misses as a result must not count against the repair.
+     * Waits until all subscribers keep up, and returns a message number that they have reached. A new process can be so
+     * slow that the publisher stops waiting for it, and the messages that the process misses as a result must not count
+     * against the repair.
      */
     private long awaitCaughtUp(Worker<RepairNode> publisher) {
         return Await.<Long>value(
@@ -202,7 +203,7 @@ public final class RepairBench {
         List<ReceiptCheck> checks = new ArrayList<>();
         subscribers.forEach(worker -> checks.add(checkReceipts(worker, receipts.stream())));
         if (options.fault() == Fault.FREEZE) {
-            // The receipts from before the freeze also cover the victim.
+            // The receipts from before the freeze also cover the victim, so thaw it to check them.
             victimWorker.process().thaw();
             checks.add(
                     checkReceipts(victimWorker, receipts.stream().filter(receipt -> receipt.atNanos() <= faultNanos)));

@@ -33,7 +33,7 @@ final class RepairNode {
         });
     }
 
-    /** Waits for the messages numbered below {@code endNumber}, and returns the subscriber's counts. */
+    /** Waits as {@link #awaitReached} does, and returns the subscriber's counts, even after a timeout. */
     Arrivals.State drain(long endNumber) {
         awaitReached(endNumber, DRAIN_TIMEOUT);
         return arrivals.state(endNumber);

@@ -79,7 +79,7 @@ public record RepairOptions(
     public RepairOptions {
         Require.between("--runs", 1, 1000, runs);
         Require.between("--nodes", 4, 64, nodes);
-        // At least one node must be a relay.
+        // The subscribers must not all fit directly below the root, or there would be no relay to fail.
         Require.between("--fan-out", 1, Math.min(16, nodes - 2), fanOut);
         Require.messageSize(sizeBytes);
         Require.between("--rate", 1, 1_000_000, perSecond);

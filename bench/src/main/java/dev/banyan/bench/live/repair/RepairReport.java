@@ -12,11 +12,13 @@ import java.util.function.ToLongFunction;
  * The results of {@code bench repair} for one role, core or edge. Counts are summed over subscribers and runs.
  *
  * @param falseReceipts acknowledgements (receipts) of messages that a subscriber's node did not have; {@link
- *     Arrivals#countFalseReceipts} infers this if the listener idles for over 100 ms before the message
+ *     Arrivals#countFalseReceipts} infers this if the message never arrives, or if the listener receives nothing for
+ *     over 100 ms between the receipt and the message
  * @param receiptsAheadMillis the longest time by which a receipt preceded its message at a listener; this is not a
  *     defect, because a receipt only means that the listener's node has the message
- * @param longestStallMillis each run's longest wait for a message at any subscriber, from just before the fault on
- * @param stallMillisOf9In10 the 90th percentile of those times
+ * @param longestStallMillis summarizes each run's longest wait for a message at any subscriber, measured from just
+ *     before the fault
+ * @param stallMillisOf9In10 the 90th percentile of the runs' longest waits
  */
 public record RepairReport(
         String fault,

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * A node's recovery times, from its journal. They are 0 if the node did not lose its parent.
+ * A node's recovery times, from its journal. A time is 0 if the journal has no such event after the fault.
  *
  * @param noticedMillis from the fault until the node detected the loss of its parent
  * @param attachedMillis from the fault until the node had a new parent

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The node into which a fault is injected: the one with the most children, other than the root. */
+/** The node into which a fault is injected: the non-root node with the most children. */
 record Victim(String name, int children) {
     /** Chooses the victim from the root's view, or throws a {@link BenchException} if only the root has children. */
     static Victim of(EmbeddedNode.TreeView tree) {

@@ -1,6 +1,6 @@
 /**
- * {@code bench repair}: measures message loss, reordering, stalls and receipts for undelivered messages when a relay
- * is killed, frozen or disconnected under load.
+ * {@code bench repair}: kills, freezes or disconnects a relay under load, and measures message loss, reordering,
+ * stalls, and receipts that confirm undelivered messages.
  */
 @NullMarked
 package dev.banyan.bench.live.repair;

@@ -42,7 +42,7 @@ public final class FlatMetrics {
         });
     }
 
-    /** Returns CSV (RFC 4180): a header and a line for each of one or more runs. Missing values are empty. */
+    /** Returns CSV (RFC 4180): a header, then one line per run. There must be a run. Missing values are empty. */
     public static List<String> csv(List<SimulationMetrics> runs) {
         List<Map<String, JsonNode>> rows = runs.stream().map(FlatMetrics::of).toList();
         List<String> names = names(rows);

@@ -135,7 +135,7 @@ public final class Plot {
         return Svg.number(axis.logarithmic() ? Math.pow(2, tick) : tick);
     }
 
-    /** Returns about six round values within the range. */
+    /** Returns about six round values within the range. Both the range and the values are {@link Axis#scaled}. */
     static List<Double> ticks(Axis axis, double min, double max) {
         double rawStep = (max - min) / TARGET_TICK_COUNT;
         double magnitude = Math.pow(10, Math.floor(Math.log10(rawStep)));

@@ -89,7 +89,7 @@ public record AccessDirectory(Path path) {
         return grantFile(name) + " is damaged; run 'banyan access remove " + name + "' and create the grant again";
     }
 
-    /** Reads all grants, sorted by name. */
+    /** Reads all grants, sorted by file name. */
     public List<Grant> grants() throws IOException {
         List<Grant> grants = new ArrayList<>();
         try (Stream<Path> files = Files.list(path.resolve("grants"))) {

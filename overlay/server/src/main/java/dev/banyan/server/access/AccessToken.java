@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 /**
  * Everything that a client needs to use a node's remote admin port. Only {@link #encode} reveals the secret.
  *
- * @param addresses {@code host:port} of one node, to be tried in order
+ * @param addresses the alternative addresses of one node, as {@code host:port}, to be tried in order
  * @param grant the name of the {@link Grant} that defines the client's permissions
  * @param secret 64 hexadecimal digits; empty for an OIDC grant, whose client logs in with an OIDC token
  */
@@ -38,7 +38,7 @@ public record AccessToken(List<String> addresses, ServerPin pin, String grant, O
         }
     }
 
-    /** Whether the text looks like a token, and must therefore not be shown. */
+    /** Whether the text seems to contain a token, and must therefore not be shown. */
     public static boolean resembles(String text) {
         return text.contains(PREFIX);
     }
@@ -46,7 +46,7 @@ public record AccessToken(List<String> addresses, ServerPin pin, String grant, O
     /**
      * Parses a token. White space and quotes are ignored.
      *
-     * @throws IllegalArgumentException with a message for the user, which does not contain the text
+     * @throws IllegalArgumentException if the token is invalid; the message is for the user, and never quotes it
      */
     public static AccessToken parse(String text) {
         String bare = text.replaceAll("[\\s\\p{Z}\\p{Cf}\\p{Pi}\\p{Pf}\"']", "");

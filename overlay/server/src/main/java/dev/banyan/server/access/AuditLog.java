@@ -40,7 +40,7 @@ public final class AuditLog {
 
     /** A category of entries that has its own files. */
     public enum Part {
-        /** Grant changes, written by CLI commands under {@link AccessDirectory#locked}. The node writes the rest. */
+        /** Grant changes, written by CLI commands under {@link AccessDirectory#locked}. The node writes other parts. */
         GRANTS,
         /** Actions that a grant allowed. */
         ACTIONS,
@@ -75,7 +75,7 @@ public final class AuditLog {
         }
     }
 
-    /** Counts the entry. In a new minute, first logs how many entries the rate limit has omitted. */
+    /** Counts the entry, and returns whether it may be logged. In a new minute, first logs how many were omitted. */
     private boolean passesRateLimit(AuditEntry entry) throws IOException {
         if (entry.timeMillis() / MINUTE_MILLIS != minute) {
             minute = entry.timeMillis() / MINUTE_MILLIS;

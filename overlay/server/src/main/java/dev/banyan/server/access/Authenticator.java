@@ -65,7 +65,7 @@ public final class Authenticator {
     }
 
     /**
-     * Exchanges an ID token for a session, which survives restarts of the node. The stage fails with an {@link
+     * Exchanges an ID token for a session, which survives restarts of the node. The stage may fail with an {@link
      * UnauthenticatedException}, or with an {@link IssuerUnavailableException}.
      */
     public CompletionStage<Session> openSession(String grantName, String jwt) {

@@ -21,7 +21,10 @@ import java.util.regex.Pattern;
  * @param expiresMillis the end of the session or grant, since the epoch; 0 for never
  */
 public record Caller(Grant grant, String subject, String job, long expiresMillis) {
-    /** Names that a client may not send, because recipients use them for the versions, shared paths and partial data of other files. */
+    /**
+     * Names that are not allowed for a sent file, because recipients use them for the versions, shared paths and
+     * partial data of other files.
+     */
     private static final Pattern RESERVED_NAME =
             Pattern.compile("(?is).*\\.(versions|shared)|\\..*\\.(part|state|tree)");
 
@@ -131,7 +134,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     }
 
     /**
-     * Returns the selector of a request: the grant's, narrowed by the requested one. Empty means all members.
+     * Returns the selector to use for a request: the grant's, narrowed by the requested one. Empty means all members.
      *
      * @throws ForbiddenException if no member can match both
      */

@@ -30,7 +30,7 @@ public record Grant(
         }
     }
 
-    /** Whether the text is a valid name: up to 64 lower-case letters, digits, '_', '.' and '-'. */
+    /** Whether the text is a valid name: 1 to 64 lower-case letters, digits and (except at the start) '_', '.', '-'. */
     public static boolean isName(String text) {
         return NAME.matcher(text).matches();
     }

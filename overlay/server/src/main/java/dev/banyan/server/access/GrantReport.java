@@ -32,7 +32,7 @@ public record GrantReport(
         return of(grant, grant.expiresMillis(), null, token);
     }
 
-    /** Describes a caller's own grant, with the expiry of its session. */
+    /** Describes a caller's own grant. If the caller has a session, the report shows when the session expires. */
     public static GrantReport of(Caller caller) {
         return of(caller.grant(), caller.expiresMillis(), caller.subject(), null);
     }

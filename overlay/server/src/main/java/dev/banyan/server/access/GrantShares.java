@@ -5,7 +5,7 @@ import java.util.Map;
 
 /**
  * Enforces a total quota on a resource, such as threads or bytes, and a quota per grant (a client's named set of
- * permissions), so that no grant takes all of it. Thread-safe.
+ * permissions), so that no grant takes all of the resource. Thread-safe.
  */
 public final class GrantShares {
     private final long perGrantMax;

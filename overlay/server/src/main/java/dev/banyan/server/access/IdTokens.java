@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Verifies OIDC ID tokens against the {@link OidcTrust} of an access {@link Grant}. Thread-safe; no method blocks. */
 record IdTokens(IssuerKeys keys, InstantSource clock) {
-    /** HMAC is excluded: the issuer's public key would serve as its secret, so anyone could forge a token. */
+    /** HMAC is excluded: the issuer's public key would be the HMAC secret, so anyone could forge a token. */
     private static final Set<JWSAlgorithm> RSA_AND_ECDSA_ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
             JWSAlgorithm.RS384,
@@ -100,7 +100,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
         return token;
     }
 
-    /** Downloads the keys, in case the issuer has rotated them, and verifies. Uses stale keys if the download fails. */
+    /** Verifies with newly downloaded keys, in case the issuer rotated them; with stale keys if the download fails. */
     private CompletionStage<JWTClaimsSet> verifyWithNewKeys(Grant grant, String issuer, SignedJWT token) {
         return keys.download(issuer)
                 .handle((downloaded, failure) -> failure == null
@@ -163,7 +163,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
             throw refusal(
                     grant, "is for the audience " + quoted(claims.getAudience()) + ", not " + quoted(trust.audience()));
         }
-        // OpenID Connect Core, 3.1.3.7: any other audience could replay the token here.
+        // OpenID Connect Core, 3.1.3.7: refuse an audience that the grant lacks; it could replay the token here.
         for (String audience : claims.getAudience()) {
             if (!trust.audience().equals(audience)
                     && !matches(trust.claims().getOrDefault("aud", List.of()), audience)) {

@@ -61,7 +61,7 @@ public final class IssuerKeys {
         this.clock = clock;
     }
 
-    /** Returns the cached keys if they are younger than the given time. */
+    /** Returns the cached keys if they were downloaded less than {@code ageMax} ago. */
     Optional<JWKSet> cached(String issuer, Duration ageMax) {
         return issuer(issuer).cached(ageMax);
     }
@@ -176,7 +176,7 @@ public final class IssuerKeys {
         return new JWKSet(keys).toPublicJWKSet();
     }
 
-    /** Parses and closes a response. It may come from a loopback HTTP URL only if the issuer's own URL is one ({@code isLoopbackHttp}). */
+    /** Parses and closes a response. Requires HTTPS, but also accepts loopback HTTP if the issuer's URL uses it. */
     private static JsonNode readJson(URI uri, OriginResponse originResponse, boolean isLoopbackHttp)
             throws IOException {
         try (originResponse) {

@@ -11,8 +11,8 @@ import java.util.TreeMap;
  * Specifies which OpenID Connect ID tokens a grant (a set of permissions) accepts in place of a secret.
  *
  * @param issuer an HTTPS URL, exactly as in the claim {@code iss}; HTTP only on a loopback address
- * @param claims patterns by claim name; not empty. Each claim must match one of its patterns. A token may have
- *     audiences besides {@code audience} only if they match the patterns of {@code aud}
+ * @param claims patterns by claim name; not empty. For each name, the token's claim must match one of the patterns. A
+ *     token is allowed audiences besides {@code audience} only if they match the patterns of {@code aud}
  */
 public record OidcTrust(String issuer, String audience, Map<String, List<String>> claims) {
     private static final List<String> LOOPBACK = List.of("127.0.0.1", "[::1]", "localhost");
@@ -41,7 +41,7 @@ public record OidcTrust(String issuer, String audience, Map<String, List<String>
                 && patterns.stream().noneMatch(pattern -> pattern.matches("[*/:]*"));
     }
 
-    /** Whether nobody on the network can forge a response: the URL uses HTTPS or, if that is allowed, HTTP on a loopback address. */
+    /** Whether responses cannot be forged: the URL uses HTTPS or, if {@code allowsLoopback}, HTTP on loopback. */
     static boolean isSecureUrl(URI url, boolean allowsLoopback) {
         return url.getHost() != null
                 && ("https".equalsIgnoreCase(url.getScheme())

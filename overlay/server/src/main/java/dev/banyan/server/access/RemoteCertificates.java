@@ -66,7 +66,7 @@ public final class RemoteCertificates {
                 node.name());
     }
 
-    /** Returns the node's key and its chain with the CA, which must be sent: a client's token has only its key hash. */
+    /** Adds the CA to the node's chain. The server must send the CA, as an access token has only the CA's key hash. */
     private static Signer withAuthority(NodeIdentity node) {
         List<X509Certificate> all = new ArrayList<>(node.signer().chain());
         all.addAll(node.trusted());
@@ -75,7 +75,7 @@ public final class RemoteCertificates {
                 CertificateChain.of(node.signer().key(), all).orElseThrow());
     }
 
-    /** Returns the key and chain for a client that has asked for this host name, which is empty if the client sent no SNI. */
+    /** Returns the key and chain for the host name that a client asked for; {@code host} is empty without SNI. */
     Signer forHost(String host) {
         return nodeSigner
                 .filter(own -> CertificateNames.of(own.certificate()).contains(host))

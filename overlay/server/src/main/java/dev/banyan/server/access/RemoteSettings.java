@@ -15,7 +15,7 @@ import java.util.Optional;
  * The settings ({@code banyan.remote}) of an enabled remote port, on which remote clients reach the node.
  *
  * @param host address to listen on
- * @param addresses {@code host:port} at which clients reach the port; 1 to 8
+ * @param addresses the 1 to 8 addresses, as {@code host:port}, at which clients reach the port
  * @param supplied the operator's certificate, if the port presents one instead of the node's own
  * @param uploadBytesMax the size limit of one upload
  */

@@ -37,7 +37,7 @@ public final class RemoteTls {
     /** Guarded by this object. */
     private ReloadTriggers triggersAtLastLoad;
 
-    /** Any change causes a reload, so {@code day} renews the certificate for the advertised addresses daily. */
+    /** Any change causes a reload. {@code day} forces a daily one, to renew the advertised addresses' certificate. */
     private record ReloadTriggers(List<X509Certificate> nodeChain, List<String> suppliedFileHashes, LocalDate day) {}
 
     /** Loads the certificates. Blocks. */
@@ -50,7 +50,7 @@ public final class RemoteTls {
         this.context = contextOf(RemoteCertificates.load(settings, directory, node.get()));
     }
 
-    /** Loads the certificates again if they have changed, and keeps the previous ones if that fails. Blocks. */
+    /** Reloads the certificates if the {@link ReloadTriggers} have changed. Keeps the old ones on failure. Blocks. */
     public synchronized void refresh() throws IOException {
         ReloadTriggers current = reloadTriggers();
         if (!current.equals(triggersAtLastLoad)) {

@@ -35,7 +35,7 @@ public record ServerPin(List<String> keyIds, String node) {
 
     /**
      * Returns a client context that performs all checks, including that of the name, during the handshake.
-     * Sockets and engines must be created with the server's host.
+     * Sockets and engines must be given the server's host name, which is checked if the pin has no node name.
      *
      * @param authorities the CAs to trust, besides those of the JVM, if the pin has no node name
      */

@@ -42,7 +42,7 @@ final class SessionTokens {
         }
     }
 
-    /** Returns the content, which may have expired, or throws an {@link UnauthenticatedException}. */
+    /** Returns the content, or throws an {@link UnauthenticatedException}. Does not check the expiry time. */
     Content verify(String token) {
         try {
             JWSObject signed = JWSObject.parse(token.substring(PREFIX.length()));

@@ -19,7 +19,7 @@ public enum Verb {
     /** Send files. */
     SEND;
 
-    /** Parses the form of {@link #toString} in any case, or throws {@link IllegalArgumentException}. */
+    /** Parses the result of {@link #toString}, ignoring case, or throws {@link IllegalArgumentException}. */
     public static Verb parse(String text) {
         return Stream.of(values())
                 .filter(verb -> verb.name().equalsIgnoreCase(text.strip()))

@@ -54,7 +54,7 @@ public interface AdminBackend {
     /** Returns the sites of the group's members, by name; an empty string for a member without a site. */
     Map<String, String> sites();
 
-    /** Returns the reachability of the group's members, by name, without the names of their relay nodes. */
+    /** Returns how each member can be reached, by name. The names of the members' relay nodes are not filled in. */
     Map<String, Reachability> reachability();
 
     /** Returns the limit on transfers into and out of the node's site, in bits per second; 0 for none. */
@@ -66,7 +66,7 @@ public interface AdminBackend {
     /** Returns the live members whose labels the node has received. */
     Set<String> membersWithKnownLabels();
 
-    /** Returns the version of Banyan of each member whose entry in the member table the node has received. */
+    /** Returns each member's Banyan version, by name. Omits members whose member table entry has not arrived. */
     Map<String, String> memberVersions();
 
     /** Returns the round-trip times to other members; see {@link dev.banyan.overlay.Group#roundTrips}. */
@@ -109,7 +109,8 @@ public interface AdminBackend {
     /**
      * Enforces a revocation, sends it to the nodes that have not confirmed it, and reports the progress. Idempotent.
      *
-     * @param record as {@code banyan revoke} writes it; the stage fails with an {@link dev.banyan.overlay.OverlayException} if it is invalid
+     * @param record the revocation as {@code banyan revoke} writes it; the stage fails with an {@link
+     *     dev.banyan.overlay.OverlayException} if it is invalid
      */
     CompletionStage<RevocationReport> revoke(String record);
 

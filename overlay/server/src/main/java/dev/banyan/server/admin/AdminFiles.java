@@ -21,7 +21,7 @@ public final class AdminFiles {
 
     private final Path stateDirectory;
 
-    /** @param stateDirectory exists and belongs to one node alone */
+    /** @param stateDirectory must exist, and must not be shared with another node */
     public AdminFiles(Path stateDirectory) {
         this.stateDirectory = stateDirectory;
     }

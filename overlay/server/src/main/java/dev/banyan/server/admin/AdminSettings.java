@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param host address to listen on
  * @param port port to listen on; 0 for any free port
  * @param requestLimitBytes maximum size of a request body
- * @param requestTimeout timeout for reading a request, and again for responding to it
+ * @param requestTimeout timeout that applies separately to reading a request and to responding to it
  * @param streamLimit maximum number of concurrent long-lived requests
  * @param readToken the read-only token, if one is configured
  * @param subscriberLimit maximum number of subscriptions that use Server-Sent Events or a topic token

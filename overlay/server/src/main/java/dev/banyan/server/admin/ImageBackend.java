@@ -16,7 +16,8 @@ public interface ImageBackend {
      * @param unpackedBytesMax the limit of the archive's uncompressed size
      * @param addresses the addresses of this node's remote port; an image name that starts with one loses that prefix
      * @param grantSelector selects the members that the client may affect; empty for all. A push without a selector
-     *     uses that of the repository's last push within this limit, or else this one
+     *     inherits the selector of the repository's last push that stayed within these members. If there is no such
+     *     push, it uses {@code grantSelector}
      * @param authorize receives each repository before anything is recorded, and throws to refuse the push
      */
     PushReport push(
@@ -30,14 +31,14 @@ public interface ImageBackend {
     /** Returns the images by repository, the newest first. */
     List<ImageLine> list();
 
-    /** Asks the members for the status of a push, by ID. With {@code byDigest}, a moved tag is not a failure. */
+    /** Asks the members about a push ID. With {@code byDigest}, a tag moved by a later push is not a failure. */
     CompletionStage<PushReport> status(String push, boolean byDigest);
 
     /**
      * Removes a tag, a digest or all tags of a repository, and returns what was removed.
      *
-     * @param grantSelector selects the members that the client may affect; empty for all. Pushes that target others are
-     *     kept
+     * @param grantSelector selects the members that the client may affect; empty for all. A push that targets other
+     *     members is kept
      */
     CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String grantSelector);
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Omits the traffic savings from a report if collecting them from the members fails or is slow. They are only informative. */
 public final class OptionalSavings {
-    /** Added to the longest timeout of a query to all members, this must fit an admin request's default timeout. */
+    /** This plus the longest timeout of a query to all members must be less than an admin request's default timeout. */
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
     private OptionalSavings() {}

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Parses the start of a subscription, as the {@code from} parameter and the {@code --from} option give it. */
+/** Parses a subscription's start position, the value of the {@code from} parameter or {@code --from} option. */
 public final class StartPositions {
     /** The accepted forms, for error messages. */
     public static final String FORMS =

@@ -23,10 +23,13 @@ public interface StorageBackend {
     /** Removes this node's unprotected items of the given kinds. */
     CompletionStage<PruneReport> prune(Set<StorageKind> kinds, boolean dryRun);
 
-    /** Pins files under the name and version of {@code pin} on the other members in {@code to}; empty means all. */
+    /**
+     * Pins files under the name and version of {@code pin} on the members that {@code to} selects, or on all members if
+     * it is empty. This node is always skipped.
+     */
     CompletionStage<PinReport.Added> pin(Pins.Pin pin, List<Preloads.Item> files, List<String> to);
 
-    /** Removes a pin from the members that {@code to} selects, as in {@link #pin}. */
+    /** Removes a pin from the members that {@code to} selects, or from all members if it is empty. */
     CompletionStage<PinReport.Removed> unpin(String name, List<String> to);
 
     /** Asks all members for the pins whose names start with {@code prefix}. */

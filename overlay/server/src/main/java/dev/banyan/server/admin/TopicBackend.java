@@ -41,7 +41,10 @@ public interface TopicBackend {
     /** Returns how long the messages of a closed publisher are retained. */
     Duration topicRetention();
 
-    /** Returns when this node's subscriptions were last interrupted, or {@link Instant#EPOCH}. Tracking starts with the first call. */
+    /**
+     * Returns when this node's subscriptions were last interrupted; {@link Instant#EPOCH} if not since the first call,
+     * which starts the tracking.
+     */
     Instant lastTopicInterruption();
 
     /** Opens a publisher; see {@link dev.banyan.overlay.Topic#publisher(PublisherOptions, AckRequirement)}. */
@@ -55,7 +58,7 @@ public interface TopicBackend {
 
     /**
      * Returns a flow that opens a publisher on each materialization and emits acknowledgements in order; see {@link
-     * dev.banyan.overlay.Publisher#flow}. It first waits for the required subscribers.
+     * dev.banyan.overlay.Publisher#flow}. The flow waits for the required subscribers before it publishes.
      *
      * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
      */

@@ -33,10 +33,10 @@ public record TopicToken(
         return subscribe.stream().anyMatch(allowed -> allowed.matches(topic));
     }
 
-    /** Returns whether one of the token's patterns matches every topic that this pattern does. */
+    /** Returns whether a single {@link #subscribe} pattern matches every topic that {@code pattern} matches. */
     public boolean maySubscribe(TopicFilter pattern) {
-        // Match the pattern as if it were a topic name, so that only a wildcard matches a wildcard. But an allowed '*'
-        // (one segment) must not match a requested '>' (all remaining segments).
+        // Match the request as a topic name, so that a wildcard in it is matched only by an allowed wildcard. But an
+        // allowed '*' (one segment) must not match a requested '>' (all remaining segments).
         return subscribe.stream()
                 .anyMatch(allowed -> allowed.matches(pattern.text())
                         && (allowed.text().endsWith(">") || !pattern.text().endsWith(">")));

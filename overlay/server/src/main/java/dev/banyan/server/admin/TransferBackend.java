@@ -42,8 +42,8 @@ public interface TransferBackend {
     CompletionStage<?> whenEnded(String id, Duration wait);
 
     /**
-     * Starts sending a file or directory. Blocks while it scans a directory, so call it on a dispatcher for blocking
-     * work in that case.
+     * Starts sending a file or directory. A directory is scanned before this method returns, so for a directory, call
+     * it on a dispatcher for blocking work.
      *
      * @param file an absolute path
      * @param name the name under which recipients store it; empty to use the file name
@@ -86,7 +86,7 @@ public interface TransferBackend {
     CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options);
 
     /**
-     * Limits each node's send rate for a transfer that this node started; empty if the ID is unknown.
+     * Limits each node's send rate for a transfer that was started through this API; empty if the ID is unknown.
      *
      * @param bitsPerSecond 0 for no limit
      * @throws dev.banyan.overlay.OverlayException if the transfer has ended
@@ -94,7 +94,8 @@ public interface TransferBackend {
     Optional<SendReport> limitRate(String id, long bitsPerSecond);
 
     /**
-     * Cancels a transfer that this node started, on all members; empty if the ID is unknown.
+     * Cancels, on all members, a transfer that was started through this API or a download that this node started.
+     * Returns empty if the ID is unknown.
      *
      * @throws dev.banyan.overlay.OverlayException if the transfer has ended
      */

@@ -199,7 +199,7 @@ public final class Console {
     /**
      * Makes stdout private to its owner if it is a file, because shells usually create world-readable files. Call this before creating or printing a secret.
      *
-     * @throws CommandFailedException if the file remains readable by others
+     * @throws CommandFailedException if other users can still access the file
      */
     public void makeOutPrivate() {
         Path file = outPath.filter(Files::isRegularFile).orElse(null);
@@ -302,8 +302,8 @@ public final class Console {
     }
 
     /**
-     * Like {@link #progress(String, long)}, but without a terminal it prints a line every 10 %. Set the
-     * {@linkplain Progress#setRemark remark} before each update that should show it.
+     * Like {@link #progress(String, long)}, but without a terminal it prints a line every 10 %. A new {@linkplain
+     * Progress#setRemark remark} prints nothing itself, but appears in the lines that later updates print.
      *
      * @param rateSuffix the text after the rate in the printed lines; may be empty
      */

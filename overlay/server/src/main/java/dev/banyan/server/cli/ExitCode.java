@@ -21,7 +21,7 @@ public final class ExitCode {
         return SIGNAL_BASE + number;
     }
 
-    /** Like {@link #ofSignal(int)}, for a name such as {@code SIGTERM}. */
+    /** Like {@link #ofSignal(int)}, for the name {@code SIGHUP}, {@code SIGINT} or {@code SIGTERM}; otherwise 128. */
     public static int ofSignal(String name) {
         return ofSignal(SIGNALS.getOrDefault(name, 0));
     }

@@ -77,7 +77,7 @@ public final class Failures {
      * Reports a failed command. Expected failures show only their message; bugs also show their type. An invalid
      * setting is a usage error.
      */
-    @SuppressWarnings("IfChainToSwitch") // a switch would load all its classes first
+    @SuppressWarnings("IfChainToSwitch") // a switch would first load the classes of all its cases
     public static int show(Console console, Throwable error, boolean withStackTrace) {
         int exitCode = ExitCode.FAILED;
         // Checked first, because the classes named below may be missing as well.
@@ -199,7 +199,7 @@ public final class Failures {
                 .or(() -> similarOption(unmatched));
     }
 
-    /** Suggests an option with the same prefix if picocli has no suggestion. */
+    /** Suggests a long option whose first two letters match those typed. Used if picocli has no suggestion. */
     private static Optional<String> similarOption(UnmatchedArgumentException unmatched) {
         String typed = unmatched.getUnmatched().getFirst();
         CommandLine command = unmatched.getCommandLine();

@@ -18,8 +18,8 @@ public final class JvmSignals implements Signals {
             try {
                 installHandler(name, receiver);
             } catch (InvocationTargetException e) {
-                // Windows has no SIGHUP, and -Xrs leaves signals to the operating system. A signal without a handler
-                // terminates the process.
+                // Skip a signal that cannot be handled: Windows has no SIGHUP, and -Xrs leaves signals to the operating
+                // system. A signal without a handler terminates the process.
                 if (!(e.getCause() instanceof IllegalArgumentException)) {
                     throw new IllegalStateException("cannot handle SIG" + name, e);
                 }

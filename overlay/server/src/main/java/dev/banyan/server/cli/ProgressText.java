@@ -26,7 +26,7 @@ final class ProgressText implements ProgressBarRenderer {
     /**
      * A part of the line.
      *
-     * @param rank parts with a lower rank are omitted last
+     * @param rank the part with the highest rank is omitted first
      */
     private record Part(String text, int rank) {}
 

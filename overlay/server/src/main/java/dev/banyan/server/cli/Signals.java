@@ -8,7 +8,7 @@ public interface Signals {
         void received(String name, int number);
     }
 
-    /** Sends SIGINT, SIGTERM and SIGHUP to the receiver from now on, instead of terminating the process. */
+    /** From now on, SIGINT, SIGTERM and SIGHUP are passed to the receiver and do not terminate the process. */
     void redirect(Receiver receiver);
 
     /** Terminates the process immediately, without running shutdown hooks. */

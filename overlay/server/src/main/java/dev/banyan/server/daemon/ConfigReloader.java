@@ -47,7 +47,7 @@ final class ConfigReloader {
     private final GroupMember group;
     private final NodeProcess process;
     private final TopicTokens topicTokens;
-    /** The values in effect, by key below {@code banyan}. */
+    /** The configured values that were applied at start-up or by a reload, by key below {@code banyan}. */
     private final SortedMap<String, ConfigValue> currentValues;
 
     /** @param settings the settings with which the node was started */
@@ -144,7 +144,7 @@ final class ConfigReloader {
                 || (usesTls && CERTIFICATE_KEYS.contains(key));
     }
 
-    /** Applies only the changed settings, so that limits set at run time with 'banyan limits' otherwise remain. */
+    /** Applies only changed settings, so a limit set with 'banyan limits' remains until its own setting changes. */
     private void apply(Set<String> changed, NodeSettings settings) {
         if (changed.contains(UP_LIMIT) || changed.contains(DOWN_LIMIT) || changed.contains(SOURCE_LIMIT)) {
             node.changeLimits(before -> new NodeLimits(

@@ -46,7 +46,7 @@ final class HealthProbe {
 
     /** Returns the node's health. Also updates {@link Readiness}, which remembers whether the node has joined. */
     CompletionStage<Health> check() {
-        // Read the membership first, so that the other facts cannot predate the node's admission.
+        // Read the membership first, so that if it shows the node as admitted, the other facts are no older.
         return node.cluster()
                 .thenCompose(cluster -> group.tree().thenCombine(node.hasClusterResponded(), (tree, hasResponded) -> {
                     List<String> memberNames = group.lifecycle().session().knownMembers().stream()

@@ -43,7 +43,7 @@ final class JournalEntries {
                 "generation " + takeover.generation() + " of " + takeover.deployment());
     }
 
-    /** Converts one event. Returns empty for events that the log omits, such as tree changes below the children. */
+    /** Converts one event. Empty for events that the log omits, such as tree changes below this node's children. */
     static Optional<JournalEntry> of(OverlayEvent event) {
         return switch (event) {
             case OverlayEvent.ParentChanged e ->

@@ -50,8 +50,8 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
 
     /**
      * Exempts files from cache eviction. If the cache entries of some files cannot be determined, the pin is merged
-     * with the earlier pin of that name, which may cover them. The result has no version, so the next preload replaces
-     * it.
+     * with the earlier pin of that name, which might cover those files. The merged pin has no version, so the next
+     * preload replaces it.
      */
     @Override
     public CompletionStage<PinReport.Added> pin(Pins.Pin pin, List<Preloads.Item> files, List<String> to) {

@@ -223,7 +223,7 @@ final class NodeTransfers implements TransferBackend {
                 others.retainAll(Set.copyOf(group.resolve(sendOptions.receivers())));
             }
             if (others.isEmpty()) {
-                return sendOptions; // Only this node matches; group.preload() then reports that error.
+                return sendOptions; // No other member matches; group.preload() reports that error.
             }
             Collections.shuffle(others);
             return sendOptions.withReceivers(others.subList(0, Math.min(recipientCount, others.size())));

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * cluster, so that one node's failure does not make the others unready. Thread-safe.
  */
 final class Readiness {
-    /** Members of other groups do not respond, so a node concludes only after this time that it is alone in its group. */
+    /**
+     * How long a core node waits to learn of others in its group before it concludes that it is the only one. It cannot
+     * tell sooner, because cluster members that are in other groups do not respond.
+     */
     private static final long DISCOVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**

@@ -104,7 +104,7 @@ final class RemotePort {
         }
     }
 
-    /** Binds the port and schedules certificate reloads. A failure aborts start-up; later failed binds are retried. */
+    /** Binds the port and schedules certificate reloads. A failed first bind aborts start-up; a rebind is retried. */
     private synchronized void serve(ActorSystem<?> system) {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;

@@ -34,7 +34,7 @@ public record ServerSettings(
     }
 
     /**
-     * Validates all settings of a standalone node, its directories and its certificate. Starts and creates nothing.
+     * Validates the settings, directories and certificate of a standalone node. Starts nothing and creates nothing.
      *
      * @throws com.typesafe.config.ConfigException for the first invalid setting
      */

@@ -120,7 +120,7 @@ public final class StandaloneNode implements AutoCloseable {
         IssuerService.renewExpired(configured.config(), server.issuer());
         OverlaySettings settings = new OverlaySettings(Enrolment.prepare(configured.config(), System.getenv()));
         NodeConfig.prepareDirectories(settings);
-        // Checked first: a node that joins its cluster and then fails to start would count as a failed member.
+        // Check before joining: a node that joins its cluster and then fails to start would count as a failed member.
         AdminServer.requireFreePort(server.admin());
         if (server.remote().isPresent()) {
             RemotePort.checkPreconditions(server.remote().get(), settings);
@@ -196,7 +196,10 @@ public final class StandaloneNode implements AutoCloseable {
         });
     }
 
-    /** Binds the admin port. A failure aborts the node's start-up; after the ActorSystem has been replaced, binding is retried instead. */
+    /**
+     * Binds the admin port. If the first bind fails, the node's start-up is aborted. Later binds, which follow a
+     * replacement of the ActorSystem, are retried.
+     */
     private synchronized void serveAdmin(ActorSystem<?> system) {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;

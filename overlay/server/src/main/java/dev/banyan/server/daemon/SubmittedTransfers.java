@@ -49,7 +49,7 @@ final class SubmittedTransfers {
     private final String nodeName;
     private final GroupMember group;
     private final int retainedMax;
-    /** Oldest first. Finished transfers are evicted beyond the limit. */
+    /** By transfer ID, oldest first. Finished transfers are evicted when the size exceeds {@link #retainedMax}. */
     private final Map<String, Submission> submissions = new LinkedHashMap<>();
 
     /** The send rate of the last sufficiently large transfer, for the estimates of dry runs; 0 if there was none. */

@@ -20,7 +20,7 @@ final class ConnectionLimit {
     private final int max;
     private final EventLoop loop;
     private final List<Channel> serverChannels = new ArrayList<>();
-    /** Connections without a complete request, oldest first. */
+    /** For each connection that is waiting for a complete request, when the wait began; oldest first. */
     private final Map<Channel, Long> idleSinceNanos = new LinkedHashMap<>();
 
     private int openCount;

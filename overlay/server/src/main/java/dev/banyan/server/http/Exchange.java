@@ -13,7 +13,7 @@ public interface Exchange {
     /** The request target. It always has a path. */
     URI uri();
 
-    /** The first request header field with this name. */
+    /** The value of the first request header field with this name. */
     Optional<String> header(String name);
 
     /** The response's header fields, changeable until {@link #respond}. The server adds the framing fields. */

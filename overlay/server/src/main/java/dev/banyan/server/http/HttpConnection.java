@@ -81,7 +81,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             // Clients that allow an insecure server try TLS first, and containerd falls back to plain HTTP only
-            // after an HTTP response.
+            // if the handshake is answered with an HTTP response.
             if (isFirstRead && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
                 bytes.release();
                 context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), "HTTP/1.1 400 Bad Request\r\n\r\n"))

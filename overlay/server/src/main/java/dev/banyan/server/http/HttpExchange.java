@@ -44,10 +44,10 @@ public final class HttpExchange implements Exchange {
     /** The size limit of a request body. */
     public static final int BODY_BYTES_MAX = 4 << 20;
 
-    /** Characters that clients send unescaped, but {@link URI} rejects or misreads. Brackets need escaping only in the path. */
+    /** What clients send unescaped but {@link URI} rejects or misreads, except brackets (escaped only in the path). */
     private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
-    /** A timed-out write is aborted only if the server is full. This is how often that is checked. */
+    /** A timed-out write is aborted only if the server is out of workers or connections, checked at this interval. */
     private static final Duration SERVER_FULL_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final AttributeKey<OptionalInt> CLIENT_UID = AttributeKey.valueOf(HttpExchange.class, "uid");
@@ -217,7 +217,7 @@ public final class HttpExchange implements Exchange {
             remainingBytes -= length;
         }
         awaitWritable();
-        // The socket needs this copy anyway. Making it here lets the handler prepare the next part during the write.
+        // Netty would copy the bytes anyway. Copying them now lets the handler refill its array during the write.
         lastWrite = channel.writeAndFlush(
                 new DefaultHttpContent(channel.alloc().ioBuffer(length).writeBytes(bytes, 0, length)));
     }
@@ -322,7 +322,7 @@ public final class HttpExchange implements Exchange {
     void end(boolean isComplete) {
         channel.closeFuture().removeListener(onClose);
         if (isComplete && remainingBytes == 0) {
-            // For a body of known length, the end marker adds no bytes, so finishResponse() has not sent it.
+            // Netty's encoder needs the end marker. It adds no bytes here, so finishResponse() has not sent it.
             channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
         }
         if (!isComplete && isCloseDelimited && channel.isActive()) {

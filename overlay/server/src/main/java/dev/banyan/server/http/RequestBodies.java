@@ -37,7 +37,10 @@ final class RequestBodies {
         }
     }
 
-    /** Returns the current body, which counts against the budget until it is released; empty if the body did not fit. */
+    /**
+     * Returns the current body, or empty if it did not fit, and starts a new one. The returned bytes count against the
+     * budget until {@link #release}.
+     */
     Optional<byte[]> take() {
         Optional<byte[]> body = Optional.ofNullable(incoming).map(ByteArrayOutputStream::toByteArray);
         incoming = new ByteArrayOutputStream();

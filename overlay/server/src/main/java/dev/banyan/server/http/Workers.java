@@ -8,9 +8,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The daemon threads that run an {@link HttpServer}'s handlers. A task goes to an idle thread if there is one, then to
- * a new thread, and waits only while {@code runningMax} tasks run. The queue is separate, because a {@link
- * ThreadPoolExecutor} with a queue starts new threads up to its limit even if some are idle. Thread-safe.
+ * The daemon threads that run an {@link HttpServer}'s handlers. A task goes to an idle thread if there is one,
+ * otherwise to a new thread, and waits only while {@code runningMax} tasks run. The queue is outside the executor,
+ * because a {@link ThreadPoolExecutor} with a queue starts new threads up to its limit even if some are idle.
+ * Thread-safe.
  */
 final class Workers {
     private static final int IDLE_SECONDS = 10;
@@ -25,8 +26,8 @@ final class Workers {
 
     Workers(String name, int runningMax) {
         this.runningMax = runningMax;
-        // runningMax limits the number of threads. Tasks that arrive after the shutdown are discarded, as their
-        // connections are closed.
+        // The executor needs no thread limit, because startNext() enforces runningMax. Tasks that arrive after the
+        // shutdown are discarded, as their connections are closed.
         this.threads = new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,

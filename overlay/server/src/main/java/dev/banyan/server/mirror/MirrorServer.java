@@ -34,7 +34,10 @@ public final class MirrorServer implements AutoCloseable {
     /** Bearer tokens that carry a certificate chain or many scopes can be tens of kilobytes long. */
     private static final int HEADER_BYTES_MAX = 32 * 1024;
 
-    /** The idle timeout (2 min) exceeds Go clients' 90 s, so a client never sends on a connection being closed. */
+    /**
+     * Go clients close a connection that has been idle for 90 s. This server's idle timeout (2 min) is longer, so such
+     * a client never sends a request on a connection that the server is closing.
+     */
     private static final HttpLimits LIMITS = new HttpLimits(
             512, 256, HEADER_BYTES_MAX, Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofMinutes(10));
 
@@ -105,7 +108,7 @@ public final class MirrorServer implements AutoCloseable {
         return servers.stream().map(HttpServer::eventLoop).toList();
     }
 
-    /** Aborts all responses in progress. */
+    /** Stops serving, and aborts all responses in progress. */
     @Override
     public void close() {
         servers.forEach(HttpServer::close);

@@ -33,7 +33,7 @@ public final class ServiceFiles {
 
     /**
      * Returns the non-root user who last ran the node or, for a new node, the service account that owns its directory. Other
-     * owners do not count, because root may start a new node in a person's directory or in a container's volume.
+     * owners do not count, because root is allowed to start a new node in a person's directory or a container's volume.
      */
     private static Optional<String> nonRootNodeUser(Path stateDirectory) {
         Path incarnationFile = stateDirectory.resolve("incarnation");
@@ -80,7 +80,7 @@ public final class ServiceFiles {
         }
     }
 
-    /** Creates the missing parents of a file, so that the node can enter them. */
+    /** Creates the missing parents of a file, with an owner or permissions that let the node enter them. */
     public static void createParents(Path file) throws IOException {
         RootAccess.refuseForeignLinks(file);
         AtomicFile.at(Objects.requireNonNull(file.toAbsolutePath().getParent()))

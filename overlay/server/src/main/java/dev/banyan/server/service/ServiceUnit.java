@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public record ServiceUnit(String user, boolean isEnabled) {
     private static final Pattern CONFIG_OPTION = Pattern.compile(" --config[ =](/\\S+)");
 
-    /** Returns the unit if it runs the node of this configuration file. Blocks. */
+    /** Returns the unit if its command line names this configuration file, even if the unit is stopped. Blocks. */
     public static Optional<ServiceUnit> of(Path config) {
         try {
             return Systemd.isRunning()
@@ -37,7 +37,7 @@ public record ServiceUnit(String user, boolean isEnabled) {
             return Optional.empty();
         }
         String user = property(properties, "User");
-        // All other states count as enabled: "static", for example, means that another unit starts this one.
+        // A state not listed below counts as enabled: "static", for example, means that another unit starts this one.
         boolean isDisabled = property(properties, "UnitFileState").matches("disabled|linked|.*-runtime");
         return Optional.of(new ServiceUnit(user.isEmpty() ? "root" : user, !isDisabled));
     }

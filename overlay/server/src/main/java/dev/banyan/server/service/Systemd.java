@@ -35,7 +35,7 @@ public final class Systemd {
         }
     }
 
-    /** Runs a command and returns its output, which must fit into a pipe's buffer. */
+    /** Runs a command and returns its output. The output is read at the end, so it must fit into a pipe's buffer. */
     static String run(List<String> command) throws IOException {
         Process process = Programs.builder(command).redirectErrorStream(true).start();
         try {

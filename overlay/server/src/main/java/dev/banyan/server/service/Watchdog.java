@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends systemd's keep-alive notifications while all event loops of the node run tasks, so that systemd replaces a frozen or
- * deadlocked process. Container runtimes would otherwise wait indefinitely for that node's registry mirror.
+ * Sends systemd's keep-alive notifications as long as no event loop of the node is blocked, so that systemd replaces a
+ * frozen or deadlocked process. Container runtimes would otherwise wait indefinitely for that node's registry mirror.
  * Thread-safe.
  */
 public final class Watchdog implements AutoCloseable {
@@ -79,7 +79,7 @@ public final class Watchdog implements AutoCloseable {
         probes = IntStream.range(0, current.size())
                 .mapToObj(index -> probe(current.get(index), index))
                 .toList();
-        // The notification starts a process, which must not happen on an event loop.
+        // Sending the notification spawns a child process, which must not happen on an event loop.
         return CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new))
                 .thenRunAsync(keepAlive, timer);
     }

@@ -12,8 +12,9 @@ import java.util.zip.CRC32C;
  * Detects damage to small stored values. A value is followed by a separator and {@code crc32c:XXXXXXXX}, which covers the value and the
  * separator.
  *
- * <p>The suffix is optional, because earlier releases do not write it (and ignore it). A malformed suffix is accepted
- * if it differs from the correct one in only one character, because its other characters show that the value is intact.
+ * <p>The suffix is optional, because earlier releases do not write it (they ignore it when reading). A malformed suffix
+ * is accepted if it differs from the correct one in only one character, because its other characters show that the
+ * value is intact.
  */
 public final class Checksum {
     private static final String LABEL = "crc32c:";
@@ -31,7 +32,7 @@ public final class Checksum {
 
     private Checksum() {}
 
-    /** Returns the value with its checksum on a further line. */
+    /** Returns the value with its checksum on a new line. */
     public static byte[] append(byte[] value) {
         return append(value, '\n');
     }

@@ -122,8 +122,8 @@ public final class AtomicFile {
 
     /**
      * As {@link #write(byte[])}, but if that fails, as on a full disk, overwrites the existing file in place.
-     * Overwriting needs no new disk block. It is used only for content that fits in one sector, which is written
-     * atomically; the file is truncated in a separate step.
+     * Overwriting needs no new disk block. It is used only for content that fits in one sector, because a sector is
+     * written atomically. The file is truncated afterwards, so a crash can leave the tail of longer old content.
      */
     public void writeEvenIfDiskFull(byte[] content) throws IOException {
         try {
@@ -145,7 +145,7 @@ public final class AtomicFile {
     /** Writes and syncs the temporary file only, so that a caller can write several files before it replaces any. */
     public Staged stage(byte[] content) throws IOException {
         Path temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
-        // A leftover may have wider permissions, or be a link.
+        // Do not reuse a leftover temporary file: it may have wider permissions, or be a link.
         Files.deleteIfExists(temporary);
         FileChannel channel = opener.open(temporary, CREATE_OPTIONS, attributes());
         try (channel) {
@@ -256,7 +256,8 @@ public final class AtomicFile {
 
     /**
      * Makes the entries of a directory durable. Shared folders of virtual machines, some network file systems and unreadable
-     * directories do not support this. Their files are still complete, so a failure is only logged, once per directory.
+     * directories do not support this. A power failure can then undo a change, but leaves no partial file, so a failure
+     * to sync is only logged, once per directory.
      */
     public static void syncDirectory(Path directory, Opener opener) {
         if (OperatingSystem.current() == OperatingSystem.WINDOWS) {

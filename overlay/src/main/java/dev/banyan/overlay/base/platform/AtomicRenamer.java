@@ -28,7 +28,7 @@ public final class AtomicRenamer {
                     Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING),
             PAUSE);
 
-    /** One attempt to rename a file. Tests imitate Windows here. */
+    /** One attempt to rename a file. Tests substitute an implementation that imitates Windows. */
     @FunctionalInterface
     public interface Rename {
         void apply(Path source, Path target) throws IOException;
@@ -38,7 +38,7 @@ public final class AtomicRenamer {
     private final Rename rename;
     private final Duration pause;
 
-    /** One element for each tracked file that is open. */
+    /** One element for each tracked file that is open; always empty except on Windows. */
     private final Set<Handle> handles = ConcurrentHashMap.newKeySet();
 
     /** @param pause the delay between two attempts to rename */

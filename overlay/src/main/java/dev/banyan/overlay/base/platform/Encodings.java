@@ -16,7 +16,7 @@ public final class Encodings {
         if (OperatingSystem.named(properties.getProperty("os.name", "")) != OperatingSystem.WINDOWS) {
             return ofArguments(properties);
         }
-        // Without a console, stdout.encoding is native.encoding. A console's code page is always spelt differently.
+        // The two properties are equal only without a console, because a console's code page is spelt differently.
         String stdoutEncoding = properties.getProperty("stdout.encoding", "");
         return charsetOrUtf8(stdoutEncoding.equals(properties.getProperty("native.encoding")) ? "" : stdoutEncoding);
     }

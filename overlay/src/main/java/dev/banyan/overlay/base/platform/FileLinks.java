@@ -66,7 +66,8 @@ public final class FileLinks {
 
     /**
      * Returns why a directory does not support the symbolic links that received directories, deployments and images need, with the remedy.
-     * Empty if it does, and also if the directory is missing, full or read-only, which the next write reports more precisely.
+     * Empty if it supports them. Also empty if it is missing, full or read-only, because the next write reports that
+     * more precisely.
      */
     public Optional<String> whyUnsupported(Path directory) {
         if (system == OperatingSystem.WINDOWS) {

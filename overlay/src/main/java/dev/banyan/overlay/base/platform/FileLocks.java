@@ -6,8 +6,8 @@ import java.nio.channels.OverlappingFileLockException;
 
 /**
  * Locks that exclude other processes. On Windows, a lock also blocks reads of the locked range, so each lock covers one byte far beyond
- * any content. Such a lock still conflicts with the whole-file locks of earlier releases. A lock lasts until its channel is closed, and
- * on POSIX systems only until the process closes any channel of the file.
+ * any content. Such a lock still conflicts with the whole-file locks of earlier releases. A lock lasts until its
+ * channel is closed. On POSIX systems, it also ends when the process closes any other channel of the file.
  */
 public final class FileLocks {
     private static final long LOCKED_BYTE_OFFSET = 1L << 62;

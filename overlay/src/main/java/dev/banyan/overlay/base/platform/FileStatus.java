@@ -68,7 +68,7 @@ public record FileStatus(
         return new FileStatus(
                 type,
                 mode & MODE_BITS,
-                // No JDK sets a link's time with more than microsecond precision.
+                // Drop digits that a copy could not reproduce: the JDK sets a link's time only to the microsecond.
                 type == Type.LINK ? modified.truncatedTo(ChronoUnit.MICROS) : modified,
                 value(unix, "size", Long.class),
                 type == Type.FILE && linkCount > 1

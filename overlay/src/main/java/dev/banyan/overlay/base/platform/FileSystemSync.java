@@ -26,7 +26,7 @@ public final class FileSystemSync {
         return Optional.of(sync);
     }
 
-    /** Syncs the file system of a path, and returns whether that has succeeded within a minute. Blocking. */
+    /** Syncs a path's file system, and returns whether that succeeded within a minute (only on Linux). Blocking. */
     public static boolean syncAndWait(Path path) throws IOException {
         Optional<Process> sync = start(OperatingSystem.current(), path);
         try {

@@ -18,7 +18,10 @@ public final class Libc {
         return IS_MUSL;
     }
 
-    /** Whether a process's memory map includes musl. Looking for the file is not enough, because a system may have both C libraries installed. */
+    /**
+     * Whether a process's memory map includes musl. Finding musl on disk would not show that the process uses it,
+     * because a system may have both C libraries installed.
+     */
     static boolean listsMusl(String maps) {
         return MUSL.matcher(maps).find();
     }

@@ -120,7 +120,8 @@ public final class NativeLibraries {
     /**
      * Deletes the directories that earlier processes left behind: on Windows, a process cannot delete a library that it
      * has loaded. In a shared temporary directory, another user could plant a junction, which Java walks like a
-     * directory. Therefore, only directories that have the same owner as {@code ownDirectory} are deleted.
+     * directory, so that the files of its target would be deleted. Therefore, only directories that have the same owner
+     * as {@code ownDirectory} are deleted.
      */
     static void deleteLeftovers(Path parent, Path ownDirectory) {
         long cutoffMillis = System.currentTimeMillis() - LEFTOVER_AGE.toMillis();
@@ -132,7 +133,7 @@ public final class NativeLibraries {
                 }
             }
         } catch (IOException | DirectoryIteratorException notListable) {
-            // Ordinary accounts can write to the system's temporary directory, but not list it.
+            // On Windows, ordinary accounts can write to the system's temporary directory, but not list it.
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * The paths that processes have opened or mapped, or use as their program or working directory, according to Linux's {@code /proc}.
  *
- * @param isComplete false if processes are hidden, as those of other users and other containers are
+ * @param isComplete false if the scan may have missed processes, such as those of other users or other containers
  */
 public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
     private static final Path PROC = Path.of("/proc");

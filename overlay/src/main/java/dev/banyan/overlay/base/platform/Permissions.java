@@ -110,7 +110,7 @@ public final class Permissions {
 
     /**
      * Gives a new file the owner, group and mode of {@code model}. Does not follow a link at {@code created}. Does
-     * nothing without modes.
+     * nothing if the file system has no modes.
      */
     public static void copyAccess(Path model, Path created) throws IOException {
         PosixFileAttributeView view = viewWithoutLinks(created);

@@ -13,7 +13,7 @@ public final class ProcFiles {
 
     private ProcFiles() {}
 
-    /** The path of an entry such as {@code self/fd}, which need not exist; empty on other systems. */
+    /** The path of an entry such as {@code self/fd}, which need not exist; empty on systems other than Linux. */
     public static Optional<Path> path(String name) {
         return IS_AVAILABLE ? Optional.of(Path.of("/proc", name)) : Optional.empty();
     }

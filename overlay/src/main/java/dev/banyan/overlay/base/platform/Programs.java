@@ -25,12 +25,12 @@ public final class Programs {
     /**
      * Returns a builder for a command. Windows would search the working directory first, where a file received from
      * another member may pose as the program. On Windows, the program is therefore looked up on the {@code PATH} alone,
-     * and the child process is told to do the same. Blocks.
+     * and the child process is told not to search its working directory either. Blocks.
      */
     public static ProcessBuilder builder(List<String> command) throws IOException {
         ProcessBuilder builder = builder(command, IS_WINDOWS, System.getenv());
-        // Child processes must not inherit the launcher script's default, which is meant only for the node. The script
-        // spells it "02" to distinguish it from a user's "2", which is kept.
+        // Child processes must not inherit the launcher script's arena limit, which is meant only for the node. The
+        // script spells it "02" to distinguish it from a user's "2", which is kept.
         builder.environment().remove("MALLOC_ARENA_MAX", "02");
         return builder;
     }

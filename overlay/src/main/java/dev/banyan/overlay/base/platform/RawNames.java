@@ -17,7 +17,7 @@ public final class RawNames {
     private static final Path ROOT = Path.of(File.separator);
     private static final char ASCII_MAX = 0x7F;
 
-    /** Whether UTF-8 names can skip the slow conversion through a URI. Java on macOS would normalize them. */
+    /** Whether UTF-8 names can skip the slow conversion through a URI. Not on macOS, where Java normalizes them. */
     private static final boolean JVM_PRESERVES_UTF_8 =
             NameRules.current().equals(new NameRules(OperatingSystem.LINUX, StandardCharsets.UTF_8));
 
@@ -30,7 +30,7 @@ public final class RawNames {
 
     /** The raw form of the target of a symbolic link. The target need not exist. */
     public static String ofTarget(Path target) {
-        // Path.relativize would drop "x/..", which changes the meaning if x is a link.
+        // Do not strip the root with Path.relativize: it drops "x/..", which changes the meaning if x is a link.
         String raw = ofRelative(target);
         return target.isAbsolute() && NAMES_ARE_BYTES && !raw.startsWith("/") ? "/" + raw : raw;
     }
@@ -100,7 +100,7 @@ public final class RawNames {
         return new String(raw.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
-    /** The text of a raw name without control characters, for messages. */
+    /** The text of a raw name for messages, in which control characters are replaced by U+FFFD. */
     public static String printable(String raw) {
         return decoded(raw)
                 .codePoints()

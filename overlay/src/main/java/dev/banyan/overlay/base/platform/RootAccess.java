@@ -35,14 +35,17 @@ public final class RootAccess {
 
     private RootAccess() {}
 
-    /** As root, throws if the path contains a symbolic link whose owner is neither root nor the owner of the link's target. */
+    /**
+     * If this process runs as root, throws if the path contains a symbolic link whose owner is neither root nor the
+     * owner of the link's target.
+     */
     public static void refuseForeignLinks(Path path) throws IOException {
         if (isRoot()) {
             resolveTrustedLinks(path);
         }
     }
 
-    /** Reads text in any Unicode encoding, subject to {@link #refuseForeignLinks}. */
+    /** Reads text in UTF-8, UTF-16 or UTF-32, subject to {@link #refuseForeignLinks}. */
     public static String read(Path file) throws IOException {
         byte[] bytes = readBytes(file);
         return new String(bytes, TextFile.detectCharset(bytes));
@@ -89,7 +92,7 @@ public final class RootAccess {
         void apply(PosixFileAttributeView entry, PosixFileAttributes directory) throws IOException;
     }
 
-    /** Changes a file or directory that this process has just created, subject to {@link #refuseForeignLinks}. */
+    /** Changes a file or directory that this process has just created. Throws as {@link #resolveTrustedLinks} does. */
     static void change(Path created, Change change) throws IOException {
         Path directory = resolveTrustedLinks(
                 Objects.requireNonNull(created.toAbsolutePath().getParent()));
@@ -192,7 +195,7 @@ public final class RootAccess {
         return Objects.requireNonNullElse(path.getFileName(), path);
     }
 
-    /** Whether this process runs as root. A Windows account of that name is an ordinary one. */
+    /** Whether this process runs as root. Always false on Windows, where an account named root is an ordinary one. */
     public static boolean isRoot() {
         return OperatingSystem.current() != OperatingSystem.WINDOWS
                 && ROOT_USER.equals(System.getProperty("user.name"));

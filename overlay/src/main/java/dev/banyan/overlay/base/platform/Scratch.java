@@ -17,7 +17,10 @@ public final class Scratch {
 
     private Scratch() {}
 
-    /** Makes the existing state directory of a starting node the fallback. It replaces an earlier node's directory, which may have been removed. */
+    /**
+     * Makes the state directory of a starting node, which must exist, the fallback. The latest call wins, because an
+     * earlier node's directory may have been removed.
+     */
     public static void setFallback(Path stateDirectory) {
         fallback = stateDirectory.toAbsolutePath();
     }
@@ -71,8 +74,8 @@ public final class Scratch {
     }
 
     /**
-     * As {@link #createDirectory}, for files that are moved into the parent later. The directory inherits the parent's ACL, because
-     * files would keep an owner-only ACL after the move.
+     * As {@link #createDirectory}, for files that are moved into the parent later. The directory keeps the ACL that it
+     * inherits from the parent. With an owner-only ACL, its files would inherit that ACL and keep it after the move.
      */
     public static Path createStagingDirectory(Path parent, String prefix) throws IOException {
         return Files.createTempDirectory(parent, prefix);

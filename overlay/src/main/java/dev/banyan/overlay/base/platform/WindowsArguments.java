@@ -15,7 +15,10 @@ import java.util.Optional;
  * </ul>
  */
 public final class WindowsArguments {
-    /** The system property that names the environment variable. Child processes inherit the variable but not the property, so they ignore it. */
+    /**
+     * The system property that names the environment variable. Child processes inherit the variable but not the
+     * property, so they ignore the variable.
+     */
     private static final String PROPERTY = "banyan.arguments-variable";
 
     private WindowsArguments() {}

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes clones (reflinks): copies that share their blocks with the original until either is modified, on file systems
- * such as XFS and Btrfs. {@link Files#copy} would silently write a full copy, for which no space is reserved, where it
- * cannot clone. So this runs {@code cp --reflink}. Blocking; thread-safe.
+ * such as XFS and Btrfs. Runs {@code cp --reflink}, because if {@link Files#copy} cannot clone a file, it silently
+ * writes a full copy, for which no space has been reserved. Blocking; thread-safe.
  */
 public final class Clones {
     private static final Logger LOG = LoggerFactory.getLogger(Clones.class);

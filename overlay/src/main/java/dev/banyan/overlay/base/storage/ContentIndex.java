@@ -69,7 +69,7 @@ public final class ContentIndex {
                 .toList();
     }
 
-    /** Returns distinct files of these lengths, the most recently modified first. */
+    /** Returns the files of each length, the most recently modified first. Hard links to one file count once. */
     public Map<Long, List<Path>> withLength(Set<Long> lengths) {
         return lengths.isEmpty()
                 ? Map.of()

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Grants the disk space for all content that a node writes. Writers <em>claim</em> space before they use it. To keep
- * the reserve free on each file system, and the total size within the limit, it evicts unprotected items in the order
- * of {@link StorageKind}. Blocking unless stated otherwise; thread-safe.
+ * the reserve free on each file system, and the total size within the limit, the budget evicts unprotected items in the
+ * order of {@link StorageKind}. Blocking unless stated otherwise; thread-safe.
  */
 public final class DiskBudget {
     private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
@@ -64,7 +64,7 @@ public final class DiskBudget {
         this.settings = settings;
     }
 
-    /** A budget that only refuses content which exceeds the free space. */
+    /** Returns a budget that has no reserve and no limit, and so refuses content only if it exceeds the free space. */
     public static DiskBudget withoutLimits() {
         return new DiskBudget(StorageSettings.NONE);
     }
@@ -73,7 +73,7 @@ public final class DiskBudget {
         return settings;
     }
 
-    /** Adds a feature's data, for the life of the node. Does not block. */
+    /** Registers the area that holds a feature's data, for the life of the node. Does not block. */
     public void addArea(StorageArea area) {
         areas.add(area);
     }
@@ -142,7 +142,7 @@ public final class DiskBudget {
             return;
         }
         synchronized (evictionLock) {
-            // Record the claim first, so that other writers do not take the space that is evicted for this claim.
+            // Record the claim first, so that other writers do not take the space that is freed for this claim.
             long before = claims.containsKey(claim.file) ? claim.remainingBytes() : 0;
             recordClaim(claim, bytes);
             try {
@@ -214,14 +214,14 @@ public final class DiskBudget {
         }
     }
 
-    /** Waits up to 2 s for evicted space, which is freed only when the transfers of a cache entry close its file. */
+    /** Waits up to 2 s for the space of evicted cache entries, which is free only once transfers close their files. */
     private static void awaitDelayedSpace(BooleanSupplier isPending) {
         for (int poll = 0; poll < DELAYED_SPACE_POLLS_MAX && isPending.getAsBoolean(); poll++) {
             LockSupport.parkNanos(DELAYED_SPACE_POLL_NANOS);
         }
     }
 
-    /** Fails unless content would fit, if necessary after an eviction. Evicts and claims nothing. */
+    /** Throws if the content would not fit even after an eviction. Evicts nothing and claims nothing. */
     public void checkFits(Path directory, String name, long bytes) throws NoSpaceException {
         long missing = bytes - spareBytes(directory);
         if (bytes > 0
@@ -242,7 +242,7 @@ public final class DiskBudget {
         }
     }
 
-    /** Keeps the message short, because a member's transfer result carries at most 200 characters. */
+    /** Creates the error. Its message is short, because a member's transfer result carries at most 200 characters. */
     private NoSpaceException diskFull(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims) {
         FileSystemSpace space = FileSystemSpace.of(claim.directory);
         long reserveBytes = settings.reserveOf(space.sizeBytes());

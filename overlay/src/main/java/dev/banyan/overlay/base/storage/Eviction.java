@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One round of removals, by {@link StorageKind} and then least recently used first. Blocking; not thread-safe. */
+/** One round of removals, in {@link StorageKind} order, then least recently used first. Blocking; not thread-safe. */
 final class Eviction {
     private static final Logger LOG = LoggerFactory.getLogger(Eviction.class);
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The size and free space of the file system that contains a path, which need not exist.
+ * The size and free space of the file system that contains a path. The path need not exist.
  *
  * @param id equal for the paths of one file system
  * @param freeBytes available to the node's user; empty if the file system does not report it

@@ -47,7 +47,7 @@ final class ItemSizes {
         items.forEach(item -> item.paths().forEach(path -> walk(item, path)));
         AllocatedSizes.of(possiblySparse.keySet()).forEach((path, bytes) -> {
             Inode inode = Objects.requireNonNull(possiblySparse.get(path));
-            // XFS allocates beyond the end of a growing file, and takes that back when it needs the space.
+            // Ignore blocks beyond the file's end: XFS preallocates them, and reclaims them when it needs the space.
             inode.bytes = Math.min(inode.bytes, bytes);
         });
         freed.putAll(used);
@@ -68,7 +68,7 @@ final class ItemSizes {
         return used.getOrDefault(item, 0L);
     }
 
-    /** The space that removing an item frees, once all items before it have been removed. */
+    /** The space that removing an item frees, assuming that all earlier items of the list have been removed. */
     long freedBytes(StoredItem item) {
         return freed.getOrDefault(item, 0L);
     }
@@ -78,7 +78,7 @@ final class ItemSizes {
             Files.walkFileTree(root, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                    // A directory whose entries fit into its inode has no block.
+                    // Round down, because a directory whose entries fit into its inode has no block.
                     used.merge(item, attributes.size() / BLOCK_BYTES * BLOCK_BYTES, Long::sum);
                     return FileVisitResult.CONTINUE;
                 }

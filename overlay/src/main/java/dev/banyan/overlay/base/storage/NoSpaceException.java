@@ -14,8 +14,8 @@ public final class NoSpaceException extends IOException {
     private static final Pattern USAGE_PART = Pattern.compile(USAGE_PREFIX + "\\d(?:(?!; see ')[^\"\\\\]|\\\\.)*+");
 
     /**
-     * Removes the usage report, which names unrelated content, from all such messages in a text or JSON document. It
-     * takes text because other members report the failure only as a message.
+     * Removes the usage report, which names unrelated content, from every message of this exception in a text or JSON
+     * document. The argument is text because other members report the failure only as a message.
      */
     public static String withoutUsage(String text) {
         return USAGE_PART.matcher(text).replaceAll("");

@@ -6,13 +6,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Disk space that the {@link DiskBudget} has granted to one writer, until it is used or the claim is closed. Thread-safe: while one thread
- * evicts for the claim, other threads wait, because the space is not free yet.
+ * evicts content to make room for the claim, the claim's other writing threads wait, because the space is not free yet.
  */
 public final class SpaceClaim implements AutoCloseable {
     /** Other programs write too, so the free space is checked again after this many bytes. */
     private static final long RECHECK_INTERVAL_BYTES = 16 << 20;
 
-    /** A writer that exceeds its claim gets this much more at a time. */
+    /** If a write does not fit into the rest of the claim, the claim is resized to at least this many bytes. */
     private static final long GROWTH_BYTES = 1 << 20;
 
     private final DiskBudget budget;
@@ -40,7 +40,7 @@ public final class SpaceClaim implements AutoCloseable {
         budget.grant(this, bytes, true);
     }
 
-    /** As {@link #resize}, for bytes in addition to those that remain. */
+    /** Like {@link #resize}, but adds {@code bytes} to the number that remain to be written. */
     public synchronized void grow(long bytes) throws NoSpaceException {
         resize(remainingBytes() + bytes);
     }

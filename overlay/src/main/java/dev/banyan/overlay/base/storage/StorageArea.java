@@ -15,8 +15,8 @@ public interface StorageArea {
     }
 
     /**
-     * Lists files with this SHA-256 that {@link #withDigest} omits, such as containerd's. They may only be read, and
-     * only for a client that is authorized for the digest.
+     * Lists files with this SHA-256 that {@link #withDigest} omits, such as containerd's. The caller must only read
+     * them, and only for a client that is authorized for the digest.
      */
     default List<Path> readOnlyWithDigest(String hex) {
         return List.of();

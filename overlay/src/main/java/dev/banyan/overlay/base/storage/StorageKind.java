@@ -18,7 +18,7 @@ public enum StorageKind {
     FILE,
     /** The data that a deployment's versions share through links, and that outlives each version. */
     SHARED,
-    /** Files that an application wrote into a version, kept when it was pruned. Only an operator deletes them. */
+    /** Files that an application wrote into a version that has since been pruned. Only an operator deletes them. */
     UNSHARED,
     /** Durable topics. */
     TOPICS,

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  * The settings of {@code banyan.storage}.
  *
  * @param reserveBytes free space to leave on each file system; empty to derive it from the file system's size
- * @param limitBytes maximum size of all content; 0 for none
+ * @param limitBytes maximum size of all content; 0 for no limit
  * @param discarded names of files and directories that are deleted when a deployed version is pruned; other files that
  *     an application wrote there are saved
  */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param entries sorted by size, the largest first
  */
 public record StorageUsage(long bytes, long limitBytes, List<Disk> disks, List<Entry> entries) {
-    /** The name of the entry that sums the remaining small entries of a kind. No file can have this name. */
+    /** The name of an entry that sums the entries that {@link #abbreviated} omits. No file can have this name. */
     public static final String OTHERS = "/others";
 
     /**

@@ -22,7 +22,7 @@ public record StoredItem(StorageKind kind, String name, List<Path> paths, Instan
         boolean run() throws IOException;
     }
 
-    /** An item that is never removed. */
+    /** Returns a protected item, which has no removal. */
     public static StoredItem protectedItem(StorageKind kind, String name, List<Path> paths) {
         return new StoredItem(kind, name, paths, Instant.EPOCH, Optional.empty());
     }

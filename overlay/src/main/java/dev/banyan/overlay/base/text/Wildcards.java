@@ -2,7 +2,7 @@ package dev.banyan.overlay.base.text;
 
 import java.util.List;
 
-/** Matches case-sensitive patterns in which {@code *} stands for any text, without backtracking. */
+/** Matches patterns in which {@code *} stands for any text. Matching is case-sensitive and never backtracks. */
 public final class Wildcards {
     private Wildcards() {}
 

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class LibraryThreads {
     /**
-     * {@link #awaitEnd} gives up if no thread ends for this long. The remaining threads are blocked in application
-     * code, disk I/O or a DNS lookup.
+     * {@link #awaitEnd} gives up if no thread ends for this long. The remaining threads are then probably blocked in
+     * application code, disk I/O or a DNS lookup.
      */
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
 
@@ -99,7 +99,10 @@ public final class LibraryThreads {
         }
     }
 
-    /** Waits until all other tracked threads have ended. Returns as soon as any node is starting or running, or the caller is interrupted. */
+    /**
+     * Waits until all other tracked threads have ended. Returns early if any node is starting or running, if the caller
+     * is interrupted, or if no thread ends for {@link #PROGRESS_TIMEOUT}.
+     */
     public static void awaitEnd() {
         synchronized (LOCK) {
             WAITING.add(Thread.currentThread());
@@ -121,7 +124,7 @@ public final class LibraryThreads {
         }
     }
 
-    /** Returns the threads that remain once none has ended for {@link #PROGRESS_TIMEOUT}; otherwise empty. */
+    /** Waits for the threads. If none ends for {@link #PROGRESS_TIMEOUT}, returns those that remain; else empty. */
     private static List<Thread> joinUntilStalled() throws InterruptedException {
         int fewest = Integer.MAX_VALUE;
         long deadlineNanos = 0;

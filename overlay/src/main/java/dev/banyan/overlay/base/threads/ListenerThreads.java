@@ -5,7 +5,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The thread pool that calls the application's listeners, shared by all nodes in this JVM. */
+/** The thread pool for the application's listeners and other tasks that may block. All nodes in a JVM share it. */
 public final class ListenerThreads {
     private static final int IDLE_SECONDS = 10;
 

@@ -37,13 +37,16 @@ import org.slf4j.LoggerFactory;
 public final class ContentSupply {
     private static final Logger LOG = LoggerFactory.getLogger(ContentSupply.class);
 
-    /** The wait before each query, to batch requests, and after planning, to let the transfers be announced. */
+    /**
+     * The root waits this long before each query, so that one query serves several requests. It waits again after
+     * planning, so that the transfers are announced before it plans the same version again.
+     */
     private static final Duration BATCH_DELAY = Duration.ofMillis(300);
 
     /** The number of query rounds after which the root stops waiting for members whose need is undecided. They get a later transfer. */
     private static final int ROUNDS_MAX = 10;
 
-    /** The maximum number of versions that the root plans, or a holder sends, at once. */
+    /** The limit on the root's concurrent plans, and on a holder's transfers (doubled to send a small version). */
     private static final int VERSIONS_MAX = 16;
 
     /** The maximum number of recipients of one transfer, so that the request fits into {@code banyan.state.value-limit}. */

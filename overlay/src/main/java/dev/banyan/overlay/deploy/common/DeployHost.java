@@ -35,7 +35,7 @@ public interface DeployHost {
     /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
     List<String> unreachableMembers();
 
-    /** The sites, by member. */
+    /** The site of each live member, by member name. */
     Map<String, String> sites();
 
     /** The name of the root of the tree; empty while this node is detached. */
@@ -47,6 +47,6 @@ public interface DeployHost {
     /** Creates an unnamed temporary file. */
     FileChannel temporaryFile(String name);
 
-    /** The bytes that compression, reuse and patches saved here in the name's last transfer, if known. */
+    /** The bytes that compression, reuse and patches saved on this node in the last transfer of this name, if known. */
     Optional<SavedBytes> savedBytes(String transferName);
 }

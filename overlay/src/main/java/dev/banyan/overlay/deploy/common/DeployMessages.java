@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The queries about deployments, and their codecs. Any member can send them, so every text is bounded and every field validated. */
+/** The queries about deployments, and their codecs. Any member can send them, so their content is untrusted. */
 public final class DeployMessages {
     /** The maximum number of deployments in one query, so that the response fits into {@code banyan.state.value-limit}. */
     public static final int PROBES_MAX = 8;
@@ -61,17 +61,18 @@ public final class DeployMessages {
     public enum Purpose {
         DEPLOYMENT,
         IMAGE,
-        /** Only asks which members have the version, which need never have been deployed. */
+        /** Only asks which members have the version. It can be a version that was never deployed. */
         LOOKUP
     }
 
     /**
      * A member's request for a version. The root forwards it to all members, to locate holders and recipients.
      *
-     * @param generation the ID of the generation that needs a deployment's version; otherwise empty
+     * @param generation for {@link Purpose#DEPLOYMENT}, the ID of the generation that needs the version; otherwise
+     *     empty
      */
     public record Want(Purpose purpose, String name, Content content, String generation) {
-        /** The dummy generation ID of an image request; on the wire, an empty ID denotes a lookup. */
+        /** The dummy generation ID that an image request sends, because an empty ID would denote a lookup. */
         private static final String IMAGE_GENERATION = "image";
 
         /** Drops the hooks and images from the content, because a holder sends only the version's files. */

@@ -229,7 +229,8 @@ public final class DeploySource implements Closeable {
     }
 
     /**
-     * Stores the content as a version of {@code name}, unless an intact copy exists. The original is then unneeded.
+     * Stores the content as a version of {@code name}, unless an intact copy exists. Afterwards, the scanned files are
+     * no longer needed.
      */
     public Content store(ReceivedDirectories directories, Path receiveDirectory, String name, NodeId self)
             throws IOException {

@@ -104,7 +104,7 @@ public final class DeployThread implements Executor {
         pendingCalls.values().forEach(result -> result.completeExceptionally(new OverlayException(GroupContext.LEFT)));
     }
 
-    /** Waits for the task in progress after {@link #stop}. */
+    /** Waits up to {@link #STOP_TIMEOUT} for the running task to end. Call {@link #stop} first. */
     public void awaitStop() {
         try {
             if (!executor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -86,7 +86,7 @@ public final class DeployedVersions {
         return DeploymentFile.read(versions.layout());
     }
 
-    /** The state of a member without a readable {@link #state}, inferred from the symbolic link and the ledgers. */
+    /** Infers the state from the symbolic link and the ledgers if its file is unreadable; otherwise {@code NONE}. */
     public Follower.Stored inferredState(String self, Environments followed) throws IOException {
         Optional<StoredVersion> current =
                 DeploymentFile.isUnreadable(versions.layout()) ? versions.current() : Optional.empty();
@@ -97,7 +97,10 @@ public final class DeployedVersions {
                 .orElse(Follower.Stored.NONE);
     }
 
-    /** Stores the member's state. Deletes the state file instead if nothing is installed and there is nothing else to record. */
+    /**
+     * Stores the member's state. If nothing is installed, and there is either nothing else to record or no stored
+     * version, deletes the state file instead.
+     */
     public void storeState(DeploymentFile state) throws IOException {
         synchronized (versions.lock()) {
             VersionLayout layout = versions.layout();
@@ -123,8 +126,8 @@ public final class DeployedVersions {
     }
 
     /**
-     * Reads the copies of a version until one proves intact, and records their modifications. If a modification cannot be recorded on
-     * disk, returns its description.
+     * Reads the copies of a version until one proves intact, and records their modifications. If a result cannot be
+     * recorded on disk, stops and returns the modification found, if any.
      */
     public Optional<String> verify(VersionId id) throws IOException {
         Set<Integer> checkedCopyNumbers = new HashSet<>();
@@ -145,7 +148,8 @@ public final class DeployedVersions {
     /**
      * Reports whether a version is present, intact and current.
      *
-     * @param hasHook whether the member has a hook; if so, the current version counts as the sent version only if its hook has succeeded
+     * @param hasHook whether the member has a hook; if so, the current version is reported as {@link Inspection#sent}
+     *     only if its hook has succeeded
      */
     public Inspection inspect(Content content, boolean verify, boolean hasHook) throws IOException {
         VersionId id = idOf(content);
@@ -181,8 +185,8 @@ public final class DeployedVersions {
     }
 
     /**
-     * Describes a stored version. If it is the same as {@code deployed}, it takes that version's {@code withOwners} flag, because this
-     * member may have stored it without owners.
+     * Describes a stored version. If it has the same ID as {@code deployed}, the {@code withOwners} flag is taken from
+     * {@code deployed}, because this member may have stored the version without owners.
      */
     private static Content contentOf(StoredVersion version, Content deployed) throws IOException {
         VersionMetadata metadata = version.metadata();
@@ -256,7 +260,7 @@ public final class DeployedVersions {
         }
     }
 
-    /** A note on the changed files of the current version that are hidden by its shared paths; empty if none. */
+    /** A note on the current version's new or changed files that its shared paths hide; empty if none. */
     public String hiddenFilesNote(Optional<StoredVersion> replaced) {
         try {
             Optional<StoredVersion> current = versions.current();
@@ -305,7 +309,7 @@ public final class DeployedVersions {
 
     /**
      * Returns the version's own shared paths, plus those of the running version. The latter must stay shared even if
-     * this version does not list them, because it is older or comes from another deployer.
+     * this version does not list them, which can happen if it is older or comes from another deployer.
      */
     private List<String> sharedPaths(StoredVersion version, Content content, Intent intent) throws IOException {
         if (!content.file().isEmpty()) {
@@ -372,7 +376,7 @@ public final class DeployedVersions {
         }
     }
 
-    /** Opens a version to send; recipients verify it. Empty without an unmodified copy. Close the content. */
+    /** Opens a version to send; recipients verify it. Empty if no copy is unmodified. The caller closes the content. */
     public Optional<SentDirectory> open(VersionId id, boolean withOwners) throws IOException {
         StoredVersion version = versions.bestCopy(id)
                 .filter(best -> best.modification().isEmpty())

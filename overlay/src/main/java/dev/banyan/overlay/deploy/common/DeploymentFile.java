@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * A member's state of a deployed name, stored beside its versions. The components, including those of the nested records, are JSON fields on disk.
  *
  * @param group the group in which the name is deployed
- * @param pinned the versions that are not pruned
+ * @param pinned the versions that the deployment needs, and that therefore must not be pruned
  */
 public record DeploymentFile(
         int format,
@@ -80,7 +80,10 @@ public record DeploymentFile(
         return Files.exists(layout.deploymentFile()) && read(layout).isEmpty();
     }
 
-    /** Reads the file. Returns empty if it is missing or damaged; the state is then rebuilt from the deployment's records. */
+    /**
+     * Reads the file. Returns empty if it is missing, unreadable or damaged; the state is then rebuilt from the
+     * deployment's records.
+     */
     static Optional<DeploymentFile> read(VersionLayout layout) throws IOException {
         Path file = layout.deploymentFile();
         try {

@@ -93,8 +93,8 @@ public final class MemberSurveys {
     }
 
     /**
-     * Repeats a survey for the rest of {@link #TIMEOUT_MAX} if a target that did not respond is still in the group, so
-     * that a final result does not report a busy member as offline.
+     * Repeats a survey once if a target that did not respond is still in the group, so that a final result does not
+     * report a busy member as offline. The timeout is what the first survey's timeout left of {@link #TIMEOUT_MAX}.
      */
     public CompletableFuture<Survey> awaitLateMembers(DeployMessages.Probe probe, Survey survey) {
         Duration remainingTime = TIMEOUT_MAX.minus(timeout(context.host()));
@@ -115,7 +115,7 @@ public final class MemberSurveys {
                         .thenApply(surveys -> Optional.of(surveys.getFirst()));
     }
 
-    /** @param members empty for all */
+    /** @param members the members to ask; empty to ask all */
     private CompletableFuture<List<Survey>> query(
             List<DeployMessages.Probe> probes, Duration timeout, List<String> members) {
         return CompletableFuture.completedFuture(probes)

@@ -30,7 +30,7 @@ public record PatchBases(
 
     /** Completes when this node has the base of a new version, or will do without it. Never fails. */
     public CompletableFuture<?> obtain(DeployMessages.Want base) {
-        // Only a receive directory accepts transfers.
+        // A node without a receive directory cannot accept the transfer.
         if (!isEnabled
                 || context.storage().directory().isEmpty()
                 || base.content().digest().isEmpty()
@@ -49,7 +49,7 @@ public record PatchBases(
                 });
     }
 
-    /** False if this node has the base, downloads it anyway as a target, or would evict other content to store it. */
+    /** False if this node has the base, is a target that downloads it anyway, or would evict other content for it. */
     private boolean shouldDownload(DeployMessages.Want base) {
         try {
             DeployedVersions versions = context.versionsOf(base.name()).orElseThrow();
@@ -81,7 +81,7 @@ public record PatchBases(
                 .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Returns whether this node lacks or is receiving a version; empty unless it has requested it as a base. */
+    /** Returns LACKING or RECEIVING for a version that this node has requested as a base; otherwise empty. */
     public Optional<SupplyPlan.Demand> demand(DeployMessages.Want want) {
         return transfers
                 .hasStarted(want.supplyName())

@@ -26,7 +26,7 @@ public final class SavingsSurvey {
     /** The maximum number of member names that fit into a query. With more targets, the query goes to all members. */
     private static final int NAMES_MAX = 100;
 
-    /** Each transfer takes one query. With more transfers, none is sent, and all members count as not responding. */
+    /** Each transfer takes one query. Above this limit, no query is sent, and all members count as silent. */
     private static final int TRANSFERS_MAX = 16;
 
     private final DeployHost host;

@@ -1,4 +1,4 @@
-/** The mechanisms that deployments and pushed images share: versions on disk, their supply, and queries to members. */
+/** What deployments and pushed images share: storing versions, supplying them to members, and querying members. */
 @NullMarked
 package dev.banyan.overlay.deploy.common;
 

@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 
 /**
  * Decides which {@link AuxiliaryImages} of one repository expire with a push or a removal. A referrer (such as a
- * signature) expires with the last image that contains its subject, the manifest that it describes. A manifest that was
- * pushed by digest expires with the last index that lists it. An orphan is an auxiliary image that belongs to no image;
- * the newest orphans are kept.
+ * signature) describes a manifest, its subject, and expires with the last image that contains the subject. A manifest
+ * that was pushed by digest expires with the last index that lists it. An orphan is an auxiliary image that belongs to
+ * no image; the newest orphans are kept.
  *
  * @param layouts tells which manifests the images on this node contain
  * @param isNeeded whether an image is exempt from expiry
@@ -30,7 +30,7 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
      *
      * @param remaining the images of a repository, including its auxiliary images, after the change, the newest first
      * @param removed the images that the push or removal itself removes
-     * @param scope a member selector; an image is removed only if its own selector implies this one
+     * @param scope a member selector; an auxiliary image expires only if its own selector implies this one
      * @param keep the number of orphans to keep among those whose selector equals {@code scope}
      */
     public List<PushedImage> alsoExpiring(

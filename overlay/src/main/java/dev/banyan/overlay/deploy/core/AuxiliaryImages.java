@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
  * manifest, their subject, as a signature does), and the fallback tags that list referrers.
  *
  * <p>These images are recorded like tags, so that older releases of Banyan relay them. Each kind is recorded in a side
- * repository, such as {@code shop/_referrers}, whose name is not valid in a registry. They are kept apart because the
- * newest version of a repository is the base of its next patch, and a signature or the image of another platform would
- * be a useless base.
+ * repository, such as {@code shop/_referrers}, whose name is not valid in a registry. They are kept out of the main
+ * repository because the newest version of a repository is the base of its next patch, and a signature or the image of
+ * another platform would be a useless base.
  */
 public final class AuxiliaryImages {
     static final String SIDE_REPOSITORY_SEPARATOR = "/_";
@@ -56,7 +56,7 @@ public final class AuxiliaryImages {
         return isGenerated(tag) || FALLBACK.matcher(tag).matches();
     }
 
-    /** The digest of the manifest that a referrer or a fallback tag describes. */
+    /** The digest of the subject that a referrer's tag or a fallback tag names; empty for any other tag. */
     public static Optional<String> subjectOf(String tag) {
         Matcher referrer = REFERRER.matcher(tag);
         Matcher parts = referrer.matches() ? referrer : FALLBACK.matcher(tag);
@@ -66,7 +66,7 @@ public final class AuxiliaryImages {
     /**
      * The repository in which a tag is recorded.
      *
-     * @param platform of a manifest that is pushed by digest, such as {@code linux-arm64}; may be empty
+     * @param platform the platform of a manifest that is pushed by digest, such as {@code linux-arm64}; may be empty
      */
     public static String repositoryFor(String repository, String tag, String platform) {
         if (!isAuxiliary(tag)) {

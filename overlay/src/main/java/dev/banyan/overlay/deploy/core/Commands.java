@@ -73,7 +73,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
             throw new CommandRefusedException("generation " + running.intent().number() + " of " + name + " "
                     + describeUnfinished(running) + "resume it, roll it back, or deploy with --supersede");
         }
-        // A node that is cut off may add only one generation. A second generation would have a higher number than a
+        // A cut-off node is allowed only one new generation. A second generation would have a higher number than a
         // rollback on the other side of the partition, and would override it.
         if (!gate.isReachable(responding, known)
                 && !ledger.head().map(Commands::isKnownToBeReplicated).orElse(true)) {
@@ -107,7 +107,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                         : ", and too few targets respond for a takeover; ");
     }
 
-    /** Fails if a migration may still run on an absent member, because the next migration could then run concurrently. */
+    /** Fails if a migration might still be running on a silent member, because the next one could overlap with it. */
     private void requireNoRunningMigration(Migration migration) {
         if (migration.state() == Migration.State.UNKNOWN
                 || (migration.state() == Migration.State.RUNNING
@@ -436,7 +436,10 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 phase.isFinal() ? last.withState(Migration.State.DONE) : last.withPlannedRun(survey, targets, 0));
     }
 
-    /** The targets of a new generation. Absence counts only after a successful rollout; else it may be a partition. */
+    /**
+     * The targets of a new generation. A silent member counts as having missed the last rollout only if that rollout
+     * succeeded. Otherwise this node might be the one that is cut off by a partition.
+     */
     private Targets nextTargets() {
         return ledger.head()
                 .map(head ->

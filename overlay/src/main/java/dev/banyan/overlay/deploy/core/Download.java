@@ -10,7 +10,10 @@ final class Download {
     /** The number of failed downloads after which the member reports a failure. It continues to try. */
     private static final int FAILURES_MAX = 3;
 
-    /** Beyond this, a rollback uses a modified local copy, and an image pull tries another source. */
+    /**
+     * After more unanswered requests than this, the download is no longer {@linkplain #isExpected expected}. A rollback
+     * then uses a modified local copy, and an image pull tries another source.
+     */
     private static final int UNANSWERED_WHILE_EXPECTED_MAX = 3;
 
     /** The number of unanswered requests after which the member reports that an image is unavailable. */
@@ -18,7 +21,7 @@ final class Download {
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The time without a sender after which a rollout gives up on the member. */
+    /** The time without a transfer after which a rollout gives up on the member. */
     private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     Content content;

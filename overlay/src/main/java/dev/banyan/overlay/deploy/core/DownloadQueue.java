@@ -8,9 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which image repositories a member downloads concurrently. A repository needs a turn to download. Those that
- * may share a layer never have turns at once, so a layer arrives only once. A repository whose download does not start
- * loses its turn. A pure state machine; thread-safe, by synchronizing on itself.
+ * Decides which image repositories a member downloads concurrently. A repository needs a turn to download. Repositories
+ * that might share a large layer never have turns at the same time, so that layer is downloaded only once. A repository
+ * whose download does not start in time loses its turn, and moves to the end of the queue. A pure state machine;
+ * thread-safe, by synchronizing on itself.
  */
 public final class DownloadQueue {
     /** The time after which a turn is lost if no download has started. It allows for a request and one retry. */
@@ -32,7 +33,7 @@ public final class DownloadQueue {
         }
     }
 
-    /** The repositories that lack an image, in order of arrival. */
+    /** The repositories of which this member lacks an image, in queue order. */
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
     /** Queues a repository if it is new, expires and grants turns, and returns whether this repository has one. */
@@ -82,7 +83,7 @@ public final class DownloadQueue {
         return entries.keySet().stream().limit(TURNS_MAX).toList();
     }
 
-    /** Records the start of a download. The repository keeps its turn until {@link #leave}. */
+    /** Records the start of a download. If the repository has a turn, it keeps it until {@link #leave}. */
     public synchronized void downloadStarted(String repository) {
         Entry entry = entries.get(repository);
         if (entry != null) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The versions of one deployment that a member wants, and its download attempts. One download serves all versions that
- * have the same files. A pure state machine; its methods synchronize on it, because any thread may report a transfer.
+ * have the same files. A pure state machine, but synchronized, because any thread may report a transfer.
  */
 public final class Downloads {
     /** The interval at which a member asks for content. One request makes the root serve all members that lack the content. */
@@ -108,13 +108,13 @@ public final class Downloads {
                 .map(download -> download.content);
     }
 
-    /** Whether a version is the {@link #currentVersion}, and is arriving, or expected soon with no failed attempt. */
+    /** Whether a version is the {@link #currentVersion} and is either arriving or expected with no failed attempt. */
     public synchronized boolean isImminent(Content content) {
         return currentVersion().equals(Optional.of(content))
                 && propertyOf(content, Download::isImminent).orElse(false);
     }
 
-    /** Whether many requests for a version have had no response. The member continues to ask. */
+    /** Whether many requests in a row for a version have started no transfer. The member continues to ask. */
     public boolean isUnavailable(Content content) {
         return propertyOf(content, Download::isUnavailable).orElse(false);
     }

@@ -27,7 +27,7 @@ public final class Driver {
     /** The highest number of failures that a rollout may tolerate. The limit exists because the record names each failed member. */
     public static final int FAILURES_MAX = 200;
 
-    /** A member must also miss this many surveys, so that a stall of the driver's own process marks no member as failed. */
+    /** Besides the timeout, a failure needs this many missed surveys, so that a stalled driver fails no member. */
     private static final int MISSED_SURVEYS_MIN = 3;
 
     /** The number of failures whose cause is stored in the record. For the others, the record only names the member. */
@@ -52,7 +52,7 @@ public final class Driver {
     private final Set<String> deployers;
     private final Map<String, Silence> silences = new TreeMap<>();
 
-    /** The target set of each record seen so far. A successor may base its quorum on any one of these sets. */
+    /** The target set of each record seen so far. A successor might base its quorum on any one of these sets. */
     private final List<Set<String>> targetSets = new ArrayList<>();
 
     private final Set<String> waveMembers = new TreeSet<>();
@@ -96,7 +96,7 @@ public final class Driver {
         trackSwitched(progress, survey);
         Targets targets = progress.targets().updated(survey).withSwitched(switched);
         rememberTargets(progress.targets().countedNames());
-        // A successor may compute its quorum from any earlier set of targets, so enough of every set must respond.
+        // A successor might compute its quorum from any earlier set of targets, so enough of every set must respond.
         boolean lacksQuorum = isDeployerSilent(survey)
                 && !targetSets.stream().allMatch(set -> Quorum.haveEnoughResponded(gate, set, survey));
         if (isDriverCutOff(gate, targets, survey) || lacksQuorum || mayHaveSuccessor(quorum, survey)) {
@@ -254,7 +254,7 @@ public final class Driver {
         unfinishedInWave.addAll(members);
     }
 
-    /** Whether too few members outside the wave respond, so that silence is no evidence against the version. */
+    /** Whether too few members outside the wave respond. A member's silence is then no evidence against the version. */
     private boolean isDriverCutOff(Strategy.Gate gate, Targets targets, Survey survey) {
         int responding = (int) survey.targets().keySet().stream()
                 .filter(member -> !unfinishedInWave.contains(member))
@@ -262,7 +262,10 @@ public final class Driver {
         return !gate.isReachable(responding, targets.knownCount() - unfinishedInWave.size());
     }
 
-    /** Whether a silent deployer may have taken over, with the silent targets as its quorum. An abort would undo its rollout. */
+    /**
+     * Whether a silent deployer might have taken over, with the silent targets as its quorum. Their silence must then
+     * not count as a failure, because an abort would undo that deployer's rollout.
+     */
     private boolean mayHaveSuccessor(Quorum quorum, Survey survey) {
         return isDeployerSilent(survey) && quorum.ofOtherPartition().mayTakeOver();
     }
@@ -353,7 +356,10 @@ public final class Driver {
         return head.progress().step(phase, head.progress().waves().closed(), targets, failures);
     }
 
-    /** Starts the migration or the next wave, or holds or ends the rollout, if due. Requires no open wave, and enough responding targets. */
+    /**
+     * Starts the migration or the next wave, or holds or ends the rollout, if due. Call only if no member of the wave
+     * is unfinished, and enough targets respond.
+     */
     private Optional<Progress> advance(
             long nowNanos, Generation head, Survey survey, Targets targets, List<Failure> failures) {
         Progress progress = head.progress();

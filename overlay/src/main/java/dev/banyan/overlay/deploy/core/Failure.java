@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * A member that has failed in a rollout.
  *
- * @param wave the wave during which it failed; 0 if it failed while staging (downloading) the version
+ * @param wave the wave during which it failed; 0 if it failed while staging (downloading) the version or running the
+ *     migration
  * @param output the last lines of its hook or health check
  */
 public record Failure(String member, int wave, String detail, List<String> output) {

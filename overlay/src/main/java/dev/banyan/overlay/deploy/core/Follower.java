@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Follower {
     /** Executes the effects. Must not change the follower; results arrive later as input. */
     public interface Actions {
-        /** Looks for a version on disk; {@code verify} also reads its files. Results in {@link #inspectionEnded}. */
+        /** Looks for a version on disk; {@code verify} also reads its files. Reports to {@link #inspectionEnded}. */
         void inspect(long requestNumber, Content content, boolean verify);
 
         /** Requests a version that a generation needs. The request may be lost. */
@@ -32,7 +32,10 @@ public final class Follower {
         /** Stores the activation on disk, synchronously. */
         void save(Installed installed);
 
-        /** Switches atomically and runs the hook, unless {@link Installed#run} already has a result. The result arrives as {@link #activationStepEnded}. */
+        /**
+         * Switches atomically. Then runs the hook, unless {@link Installed#run} is empty or already has a result. The
+         * result arrives as {@link #activationStepEnded}.
+         */
         void activate(Installed installed, Intent intent);
 
         /** Runs the hook {@code before-switch} or {@code after-healthy}. The result arrives as {@link #activationStepEnded}. */
@@ -87,7 +90,8 @@ public final class Follower {
          * The hooks of a version that the member would skip. The member's own programs are no substitute, because they may belong to
          * another application.
          *
-         * @param isFallback whether the member runs the version or must return to it; its own programs are then accepted as substitutes
+         * @param isFallback whether the member already runs the version, or must return to it; its own programs are
+         *     then accepted as substitutes
          */
         public List<Program> skippedHooks(Content version, boolean isFallback) {
             return Stream.of(Program.values())
@@ -119,7 +123,7 @@ public final class Follower {
          * Reconstructs a stored state that was lost. The last deployment of the running version counts as an interrupted activation, so
          * that an abort or a rollback still applies to the member after the selector has changed.
          *
-         * @return {@link #NONE} if no deployment applies to the member any more, so that no hook runs
+         * @return {@link #NONE}, so that no hook runs, unless exactly one environment still has such a deployment
          */
         public static Stored inferred(String self, Environments followed, Predicate<Content> isRunning) {
             List<Stored> candidates = new ArrayList<>();
@@ -217,7 +221,7 @@ public final class Follower {
         staging.inspectionEnded(requestNumber, result);
     }
 
-    /** Inspects the member's versions again, to detect drift. {@code verify} also runs the health check. */
+    /** Inspects the versions again to detect drift. {@code verify} also reads their files and runs the health check. */
     public void inspectAgain(boolean verify) {
         if (!switcher.isSwitching()) {
             staging.inspectAgain(verify);
@@ -232,7 +236,7 @@ public final class Follower {
         return staging.downloads;
     }
 
-    /** Ends a transfer that {@link #downloads} has accepted. */
+    /** Records the end of a transfer that {@link #downloads} has accepted. */
     public void transferEnded(long nowNanos, Content content, String holder, Optional<String> failure) {
         staging.transferEnded(nowNanos, content, holder, failure);
     }
@@ -291,7 +295,7 @@ public final class Follower {
     private void updateGoal() {
         stateAtGoalUpdate = stored();
         Optional<Installed> installed = switcher.installed();
-        // A member in two environments switches only to undo a deployment of its own environment.
+        // If several environments select the member, it switches only to undo a deployment of the one it follows.
         Optional<Goal> next = Goal.of(ledger(), self, installed, environments.matches())
                 .filter(currentGoal -> environments.selecting().size() < 2
                         || (currentGoal.head().reverts()

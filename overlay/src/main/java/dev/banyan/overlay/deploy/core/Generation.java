@@ -6,7 +6,7 @@ import java.util.Optional;
 /** One entry of a {@link Ledger}: an operator's command (a deployment, rollback or removal), and the progress of its rollout. */
 public record Generation(Intent intent, Progress progress) {
     /**
-     * Orders generations; the greatest wins. Of two concurrent deployments, that is the one whose rollout got further,
+     * Orders generations; the greatest wins. Of two concurrent deployments, the one whose rollout got further wins,
      * so that a deployer that was cut off cannot displace a finished rollout.
      */
     static final Comparator<Generation> ORDER = Comparator.comparingLong(
@@ -52,7 +52,7 @@ public record Generation(Intent intent, Progress progress) {
         return intent.kind() == Intent.Kind.ROLLBACK || phase() == Progress.Phase.ABORTED;
     }
 
-    /** Whether members switch all at once and without draining. False during a later repair, which is not urgent. */
+    /** Whether members switch all at once and without draining. False in a repair attempt, which is not urgent. */
     boolean isImmediate() {
         return intent.isImmediate() && !progress.repairs();
     }

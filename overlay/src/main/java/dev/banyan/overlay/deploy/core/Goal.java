@@ -9,7 +9,8 @@ import java.util.stream.Stream;
  *
  * @param stable the member's own stable version; empty if none was deployed to it
  * @param target the version that the member should end up running, and that its report describes; empty if an abort or a rollback leaves nothing to return to
- * @param run the version to run now: {@code target}, or another version while the member waits for its wave
+ * @param run the version to run now; while the member waits for its wave, this may differ from {@code target} or be
+ *     empty
  * @param admitted whether the member's wave has started, so that it must activate the target
  * @param isRollout whether the target is still being rolled out
  * @param reverts whether a switch to {@code run} undoes a deployment
@@ -25,7 +26,10 @@ record Goal(
         boolean reverts,
         String token) {
 
-    /** Returns a member's goal; empty if the deployment does not apply. {@code matchesSelector} tests its labels. */
+    /**
+     * Returns a member's goal; empty if the deployment does not apply to it. {@code matchesSelector} tests the member's
+     * labels against a selector.
+     */
     static Optional<Goal> of(
             Ledger ledger, String self, Optional<Installed> installed, Predicate<String> matchesSelector) {
         Generation head = ledger.liveHead().orElse(null);
@@ -90,7 +94,7 @@ record Goal(
                         && generation.intent().desired().equals(current.content()))
                 .isPresent();
         // A rollback outside the member's scope is ignored if a later deployment has succeeded without the member.
-        // Otherwise, a member with no version to return to would be reported for every such rollback.
+        // Otherwise a member with no version to return to would count as undoing every such rollback.
         boolean isLeftOut = !matchesSelector.test(head.intent().scope())
                 && ledger.generations().stream()
                         .anyMatch(generation -> generation.intent().number() > installedNumber
@@ -121,14 +125,18 @@ record Goal(
     }
 
     /**
-     * Whether a stored copy of the target whose files were modified is downloaded again. An abort uses such a copy,
-     * because it must be fast. A rollback uses it once no download is expected, because no intact copy may exist.
+     * Whether a stored copy of the target whose files were modified is downloaded again. An abort or an immediate
+     * rollback uses the modified copy, because it must be fast. Any other rollback uses it only once a download is
+     * unlikely to succeed, because there might be no intact copy. A repair always downloads it.
      */
     boolean replacesModifiedCopy(boolean isDownloadExpected) {
         return head.progress().repairs() || isRollout || !reverts || (verifiesCopy() && isDownloadExpected);
     }
 
-    /** Whether a stored copy of the target is verified before use. An abort and an immediate rollback skip this, because they must be fast. */
+    /**
+     * Whether a stored copy of the target is verified before use. An abort and an immediate rollback must be fast, so
+     * they skip this, except during a repair.
+     */
     boolean verifiesCopy() {
         return head.progress().repairs()
                 || (head.phase() != Progress.Phase.ABORTED && !head.intent().isImmediate());

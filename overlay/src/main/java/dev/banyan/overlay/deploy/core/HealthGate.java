@@ -13,7 +13,7 @@ final class HealthGate {
     private final int failureThreshold;
     private OptionalLong passingSinceNanos = OptionalLong.empty();
 
-    /** A passing run resets this count only before the deadline, so that a flapping service eventually fails. */
+    /** Failed runs. After the deadline, a pass no longer resets this, so that a flapping service eventually fails. */
     private int failures;
 
     HealthGate(long nowNanos, Intent intent, int failureThreshold) {
@@ -28,8 +28,8 @@ final class HealthGate {
     }
 
     /**
-     * Records the result of a run. A failure before the deadline is never fatal; it restarts the minimum healthy
-     * period, because a service needs time to start.
+     * Records the result of a run. Every failure restarts the minimum healthy period. A failure before the deadline is
+     * never fatal, because a service needs time to start.
      */
     Installed.Outcome recordResult(long nowNanos, boolean passed) {
         if (!passed) {

@@ -49,7 +49,7 @@ final class HealthMonitor {
         return verifying;
     }
 
-    /** Starts a check if one is due, and returns the time at which the next check is due. */
+    /** Starts a check if one is due. Returns when to poll again; NEVER if a check is running or none is configured. */
     long poll(long nowNanos, Installed installed, Intent intent, boolean isUrgent) {
         if (checking || !programs.has(Follower.Program.HEALTH_CHECK, installed.content())) {
             return TreeProtocol.NEVER;
@@ -88,7 +88,10 @@ final class HealthMonitor {
         return consecutiveFailures + 1 >= programs.checkThreshold();
     }
 
-    /** Whether the health is undecided: a result is outstanding, or checks have failed but fewer times than the threshold. */
+    /**
+     * Whether the health is undecided: no check has ended since {@link #makeCheckDue}, or checks have failed but fewer
+     * times than the threshold. False if the installed version has no health check.
+     */
     boolean isUndecided() {
         return installedVersion
                         .get()

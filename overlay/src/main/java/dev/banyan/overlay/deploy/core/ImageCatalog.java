@@ -14,14 +14,14 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The pushed images of a group: all that the authorised authors have added and none of them has removed. Concurrent
+ * The pushed images of a group: those that an authorised author has added and no such author has removed. Concurrent
  * pushes therefore never displace each other. Each {@link PushedImage}, or entry, is one tag of one push. Immutable.
  */
 public final class ImageCatalog {
     /** The number of images to keep for a repository and selector if no push has set a limit: nothing expires. */
     public static final int KEEP_ALL = Integer.MAX_VALUE;
 
-    /** The highest number of images to keep that a push can set. */
+    /** The highest value that a push can set for the number of images to keep. */
     public static final int KEEP_MAX = 1000;
 
     private final SortedMap<String, List<PushedImage>> repositories = new TreeMap<>();
@@ -71,7 +71,7 @@ public final class ImageCatalog {
                 .toList();
     }
 
-    /** Whether the tag has been pushed again with the same selector, so that the image is available only by digest. */
+    /** Whether the tag has been pushed again with the same selector. If so, the image is available only by digest. */
     public boolean isReplaced(PushedImage image) {
         return of(image.repository()).stream().anyMatch(other -> other.replaces(image));
     }
@@ -143,7 +143,7 @@ public final class ImageCatalog {
                         .toList();
     }
 
-    /** The images that expire. All tags of the newest {@code keepLimit} digests and {@code keepLimit} pushes stay. */
+    /** The images that expire. All tags of the newest {@code keep} digests and the newest {@code keep} pushes stay. */
     private Stream<PushedImage> beyondKeepLimit(PushedImage newest, Retention retention) {
         int keep = retention.keep().orElse(newest.keep());
         List<PushedImage> candidates = withRepositoryAndSelector(newest.repository(), newest.selector())

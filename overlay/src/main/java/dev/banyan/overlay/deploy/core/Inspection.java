@@ -5,10 +5,12 @@ import java.util.Optional;
 /**
  * The result of looking for a version on a member's disk.
  *
- * @param isCurrent whether the deployment's symbolic link points to the copy that {@code presence} describes
+ * @param isCurrent whether the deployment's symbolic link points to the copy that {@code presence} describes, and the
+ *     shared paths of that copy are linked
  * @param detail describes the modification of the copy, or the obstacle to its activation
- * @param sent the version that the link points to, if its hook has succeeded or the member has no hook. Before the
- *     first deployment, this is the <i>sent version</i>, normally from {@code banyan send}
+ * @param sent the version that the deployment's link points to, if the hook has succeeded for that version or the
+ *     member has no hook. Before the first deployment, this is the <i>sent version</i>, normally from {@code banyan
+ *     send}
  */
 public record Inspection(Presence presence, boolean isCurrent, String detail, Optional<Content> sent) {
     /** The condition of the member's copy of the version, or of the best copy if it has several. */

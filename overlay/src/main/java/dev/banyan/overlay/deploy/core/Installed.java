@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param run identifies the run of the hook; empty if the hook need not run, as when the member keeps a sent version
  * @param detail the cause of a failure
  * @param output the last output lines of a failed hook or health check
- * @param sent the version that the member ran before its first deployment
+ * @param sent the version that the member ran before its first deployment; empty if none, or once it has a stable
+ *     version
  * @param previous the ID of the version that this one replaces; empty if there is none
  * @param rollback whether the activation undoes a deployment
  */
@@ -80,7 +81,10 @@ public record Installed(
                 content, goal.token(), goal.head().id(), run, outcome, detail, output, sent, previous, rollback);
     }
 
-    /** The copy to store during a drain. If no switch follows, the health gate runs again, but the hook does not. */
+    /**
+     * Returns the copy to store while this version is drained. If no switch follows, this version must pass the health
+     * gate again, but its hook does not run again.
+     */
     Installed whileDrained(Optional<Content> sentVersion) {
         return new Installed(
                 content, token, generation, "", Outcome.PENDING, "", List.of(), sentVersion, content.version(), false);

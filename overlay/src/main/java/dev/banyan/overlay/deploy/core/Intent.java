@@ -28,7 +28,7 @@ public record Intent(
         Optional<Details> details) {
     public static final int NUMBER_MAX = 1 << 30;
 
-    /** The command. Among concurrent intents, a later constant wins. The names are part of the stored format. */
+    /** The command. Among concurrent intents, the kind declared later wins. The names are part of the stored format. */
     public enum Kind {
         DEPLOY,
         ROLLBACK,
@@ -42,7 +42,7 @@ public record Intent(
      * The parts of an intent that format 2 of the record has added.
      *
      * @param stable the stable versions before a deployment, or after a rollback
-     * @param fingerprint of the desired version, as in {@link Assignment}
+     * @param fingerprint the desired version's fingerprint, as in {@link Assignment}
      * @param scope the selector of the members that a rollback applies to; for other kinds, the intent's selector
      * @param immediate whether a rollback switches all members at once
      * @param sharing the shared paths, whose data outlives a version
@@ -76,7 +76,7 @@ public record Intent(
                 Optional.of(intentDetails));
     }
 
-    /** Records the remote client that sent the command. An intent of an earlier release, which has no details, is returned unchanged. */
+    /** Returns a copy attributed to a remote client; this intent if it has no details (it is from an older release). */
     public Intent with(Attribution client) {
         return details.map(old -> with(
                         strategy,

@@ -54,7 +54,7 @@ public record Ledger(List<Generation> generations) {
                 Stream.concat(generations.stream(), other.generations.stream()).toList());
     }
 
-    /** Adds a generation or its progress. */
+    /** Returns a copy with the generation added, or merged into the one with the same ID. */
     public Ledger with(Generation generation) {
         return merge(new Ledger(List.of(generation)));
     }
@@ -103,7 +103,7 @@ public record Ledger(List<Generation> generations) {
     /** Every assignment that the history shows to have been stable, in the order of their deployments, the newest first. */
     Stream<Assignment> everStable() {
         // List the completed deployments first. The head's stable versions omit deployments that were rolled back, so
-        // starting with them would list those after older ones.
+        // starting with the stable versions would list such a deployment after older ones.
         Stream<Assignment> deployed = generations.stream()
                 .filter(one -> one.intent().kind() == Intent.Kind.DEPLOY && one.phase() == Progress.Phase.COMPLETE)
                 .map(one -> one.intent().assignment());
@@ -150,7 +150,10 @@ public record Ledger(List<Generation> generations) {
                 head().flatMap(Generation::lastStable).map(Content::shared).orElse(List.of()));
     }
 
-    /** The versions that members retain: the desired version and, for each selector, the stable version and {@code keepVersions} earlier ones. */
+    /**
+     * The versions that members retain: the desired version and, for each selector, the stable version and {@code
+     * keepVersions} earlier ones (at least one).
+     */
     public List<Content> retainedVersions() {
         return liveHead().stream()
                 .flatMap(head -> {

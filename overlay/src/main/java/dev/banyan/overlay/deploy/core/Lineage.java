@@ -5,7 +5,8 @@ import java.util.stream.Stream;
 
 /**
  * A member's position in a deployment's history. If an author is revoked or no longer a deployer, its generations
- * vanish and an earlier one becomes the head. The member must not go back to that earlier generation.
+ * vanish, and another author's earlier generation becomes the head. The member must not go back to that earlier
+ * generation.
  *
  * @param generation the ID of the generation that the member last activated, or of the removal that it last obeyed; empty if there is none
  * @param earlier the IDs of the generations that preceded it
@@ -27,7 +28,7 @@ public record Lineage(String generation, List<String> earlier) {
     /**
      * Returns the lineage at the given generation, or this lineage if the ledger lacks that generation.
      *
-     * @param heads the last generation in each author's own ledger, which may be older than the merged history
+     * @param heads the last generation in each author's own ledger, which may be too old to be in the merged ledger
      */
     Lineage movedTo(String id, Ledger ledger, List<Generation> heads) {
         return ledger.find(id)

@@ -13,7 +13,7 @@ import java.util.List;
  * @param hashes sorted
  */
 public record MemberHashes(List<Integer> hashes) {
-    /** The maximum size of the set that lists a rollout wave, so that it fits into a replicated record. */
+    /** The maximum number of names in a rollout wave's set, so that the set fits into a replicated record. */
     public static final int SIZE_MAX = 1024;
 
     public static final MemberHashes NONE = new MemberHashes(List.of());

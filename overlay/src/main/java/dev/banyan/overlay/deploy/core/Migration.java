@@ -3,8 +3,8 @@ package dev.banyan.overlay.deploy.core;
 import java.util.List;
 
 /**
- * The state of a rollout's migration: the hook {@code before-rollout}, which runs on one member before the first wave. That member is chosen
- * when the operator's command is executed, so that all drivers agree on it.
+ * The state of a rollout's migration: the hook {@code before-rollout}, which runs on one member before the first wave.
+ * If possible, that member is chosen when the operator's command is executed, so that all drivers agree on it.
  *
  * @param member the member that runs the hook; empty while no target is known to have the hook
  * @param run incremented when an operator repeats the migration
@@ -38,7 +38,8 @@ public record Migration(State state, String member, int run) {
 
     /**
      * Plans a run on a target that has the hook. To keep migrations from overlapping, the previous member is chosen
-     * again if it is still such a target. It is also kept if it is offline and no target with the hook responds.
+     * again if it is still such a target. The previous member is also kept if it is offline and no other target with
+     * the hook responds.
      */
     Migration withPlannedRun(Survey survey, Targets targets, int nextRun) {
         List<String> candidates =

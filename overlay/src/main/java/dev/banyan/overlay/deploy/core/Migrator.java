@@ -6,7 +6,10 @@ import java.util.stream.Stream;
 
 /** Runs the migration hooks assigned to one member, each at most once. Part of {@link Follower}. */
 public final class Migrator {
-    /** The number of runs to remember. One is not enough, because concurrent generations can alternate as the head. */
+    /**
+     * The number of runs to remember. One is not enough: concurrent generations can alternate as the head, and a
+     * generation whose run has been forgotten would be migrated again.
+     */
     private static final int RUNS_MAX = 4;
 
     /**

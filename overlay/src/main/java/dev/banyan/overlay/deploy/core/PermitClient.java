@@ -16,14 +16,14 @@ final class PermitClient {
     private Permits.@Nullable Request request;
 
     private long nextRequestNanos;
-    /** The failed member because of which the root grants no permits; empty if there is none. */
+    /** One of the failed members, if so many have failed that the root grants no permits; otherwise empty. */
     private String blocker = "";
 
     PermitClient(Consumer<Permits.Request> sendToRoot) {
         this.sendToRoot = sendToRoot;
     }
 
-    /** Returns whether the member has the permit, and requests it if not. */
+    /** Returns whether the member has the permit. If it does not, {@link #poll} requests the permit. */
     boolean tryAcquire(long nowNanos, Permits.Request wanted) {
         if (request == null || !request.queue().equals(wanted.queue())) {
             release();

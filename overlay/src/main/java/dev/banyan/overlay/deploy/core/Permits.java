@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how many members switch at once outside a wave: when they catch up, are repaired, or roll back. It runs at the root of the tree, so it needs
- * no driver. A permit controls the time of a switch, never the version, and so needs no signature.
+ * Limits how many members switch versions at once outside a wave: when they catch up, are repaired, or roll back. It
+ * runs at the root of the tree, so it needs no driver. A permit controls the time of a switch, never the version, and
+ * so needs no signature.
  *
  * <p>Permits are leases. A new root learns of the existing ones from their renewals. A pure state machine; one thread.
  */
@@ -85,7 +86,7 @@ public final class Permits {
         becameRoot(nowNanos);
     }
 
-    /** Suspends grants until the members have renewed the permits of the former root. */
+    /** Suspends new grants for a fixed time, in which members can renew the permits that the former root granted. */
     public void becameRoot(long nowNanos) {
         suspendedUntilNanos = nowNanos + RENEWAL_WAIT_NANOS;
     }

@@ -36,7 +36,7 @@ public record Progress(
      * @param step raised by each update that the driver records
      */
     public record Turn(int epoch, String driver, long step) {
-        /** A later driver fences an earlier one. */
+        /** Orders by epoch, so that a later driver fences an earlier one. The driver's name breaks ties. */
         static final Comparator<Turn> DRIVER_ORDER =
                 Comparator.comparingInt(Turn::epoch).thenComparing(Turn::driver);
 
@@ -106,7 +106,7 @@ public record Progress(
                 migration);
     }
 
-    /** The update by which a {@link Standby} takes over. It changes only the driver. */
+    /** The update by which a {@link Standby} takes over. It changes only the {@link Turn}. */
     Progress takenOverBy(String node) {
         return new Progress(
                 new Turn(turn.epoch() + 1, node, 0), phase, attempt, repairs, waves, targets, failures, migration);
@@ -118,7 +118,7 @@ public record Progress(
                 turn.commandedBy(node), next, attempt, repairs, nextWaves, nextTargets, failures, migration);
     }
 
-    /** Starts a new attempt. For a finished rollout it is a repair, and keeps the failures that explain the outcome. */
+    /** Starts a new attempt. In a final phase, this is a repair and keeps the failures that explain the outcome. */
     Progress nextAttempt() {
         return new Progress(
                 turn,

@@ -10,7 +10,7 @@ import java.util.HexFormat;
  * @param digest of the manifest or index, as {@code sha256:HEX}
  * @param content the OCI layout that holds only this image
  * @param pinned whether it is exempt from expiry until the tag is pushed again
- * @param keep the number of images to keep of this repository and selector, or {@link ImageCatalog#KEEP_ALL}
+ * @param keep how many images with this repository and selector are kept, or {@link ImageCatalog#KEEP_ALL}
  */
 public record PushedImage(
         Push push, String repository, String tag, String digest, Content content, boolean pinned, int keep) {
@@ -58,7 +58,7 @@ public record PushedImage(
         return tag.equals(other.tag) && repository.equals(other.repository) && NEWEST_FIRST.compare(this, other) < 0;
     }
 
-    /** Whether this is a later push of the same tag and selector, so that no member uses the other for the tag. */
+    /** Whether this is a later push of the same tag and selector, so no member resolves the tag to {@code other}. */
     boolean replaces(PushedImage other) {
         return isLaterPushOf(other) && selector().equals(other.selector());
     }

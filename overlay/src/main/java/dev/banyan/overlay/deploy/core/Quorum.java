@@ -6,10 +6,11 @@ import java.util.Set;
  * Decides from the number of targets that a node reaches whether it may drive a rollout or take it over.
  *
  * @param responding the number of targets that respond and follow the node, that is, list it as a deployer
- * @param refusing the recorded targets that respond, but do not follow the node
- * @param known all targets, including the refusing ones
- * @param recorded the targets named in the rollout's record; a node in another partition may count only these
- * @param recordedSilent the recorded targets that do not respond
+ * @param refusing the number of recorded targets that respond, but do not follow the node
+ * @param known the number of all targets, including the refusing ones
+ * @param recorded the number of targets named in the rollout's record; a node in another partition might know of no
+ *     others
+ * @param recordedSilent the number of recorded targets that do not respond
  */
 record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int recorded, int recordedSilent) {
     static Quorum of(Generation head, Survey survey) {

@@ -135,7 +135,7 @@ public record Report(State state, String token, String version, String detail, L
         if ((!state.isTarget() && token.isEmpty()) || token.equals(expectedToken)) {
             return this;
         }
-        // Drop a stall that belongs to another generation. It would fail the member before it has even received the
+        // Drop STALLED, which refers to another generation. The flag would fail a member that has not even received the
         // expected generation.
         Set<Flag> keptFlags = new TreeSet<>(flags);
         keptFlags.remove(Flag.STALLED);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The order in which remote requests may start a rollout of one deployment. Clients must keep polling, so that a
- * cancelled CI job loses its position and never deploys. Not thread-safe.
+ * The order in which remote requests may start a rollout of one deployment. A request expires unless its client keeps
+ * polling, so a cancelled CI job loses its position and never deploys. Not thread-safe.
  */
 public final class RequestQueue {
     /** The time for which a request keeps its position without being repeated. */
@@ -21,9 +21,9 @@ public final class RequestQueue {
 
     /**
      * Adds a request or renews its lease. If the request is first in the queue and no rollout is running, it is marked as executing. An executing
-     * request never expires, so the caller must {@link #remove} it when it ends.
+     * request never expires, so the caller must {@link #remove} it once it has succeeded or failed.
      *
-     * @return the number of requests before it
+     * @return the number of requests ahead of this one
      * @throws CommandRefusedException if the queue is full
      */
     public int poll(long nowNanos, String requestId, boolean isRolloutRunning) {

@@ -50,7 +50,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
             throw new CommandRefusedException(name + " is being rolled out to " + Selectors.displayText(head.selector())
                     + "; roll that back first, without --where");
         }
-        // A repeated command need not equal the head's scope, which can be narrower than the selector that was typed.
+        // A repeated command's scope need not equal the head's, which can be narrower than the typed selector.
         boolean isRepeated = addressesHead
                 || request.scope()
                         .filter(scope ->
@@ -91,7 +91,10 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                 false);
     }
 
-    /** Whether some member may not have completed the rollback or abort in the head. If so, repeating the command must not go further back. */
+    /**
+     * Whether some member might not have completed the rollback or abort in the head. If so, repeating the command must
+     * not go further back.
+     */
     private boolean isRevertUnfinished() {
         Collection<Report> reports = survey.targets().values();
         int knownTargetCount = head.progress().targets().updated(survey).knownCount();

@@ -43,7 +43,7 @@ public record SelectorCheck(String name, Ledger ledger, Survey survey, String se
         }));
     }
 
-    /** Describes how the selector differs from the current one; empty if it does not. */
+    /** Describes how the selector differs from the current one; empty if it does not, or there is no current one. */
     public Optional<String> describeChange() {
         return ledger.liveHead()
                 .filter(head -> !Selectors.areEquivalent(head.selector(), selector))

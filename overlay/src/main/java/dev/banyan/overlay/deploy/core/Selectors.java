@@ -15,7 +15,7 @@ public final class Selectors {
         return selector.isEmpty() ? List.of() : List.of(selector.split(",", -1));
     }
 
-    /** Whether every member that matches {@code narrow} must match {@code wide}, because its conditions entail those of {@code wide}. */
+    /** Whether every member that matches {@code narrow} also matches {@code wide}, whatever labels members have. */
     public static boolean implies(String narrow, String wide) {
         return conditions(wide).stream()
                 .allMatch(needed -> conditions(narrow).stream().anyMatch(given -> entails(given, needed)));

@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The deployments that have succeeded and have not been rolled back. A member's stable version is the first one that applies to it. Immutable.
+ * The deployments that have succeeded and have not been rolled back. A member's stable version is that of the newest
+ * deployment that applies to it. Immutable.
  *
  * @param assignments the newest first
  */
@@ -19,7 +20,10 @@ public record StableVersions(List<Assignment> assignments) {
 
     public static final int SIZE_MAX = 32;
 
-    /** Limits the record bytes of all versions' hooks and images, but never drops a selector's two newest versions. */
+    /**
+     * Limits the total size of all versions' hooks and images in the record. The limit is exceeded if meeting it would
+     * drop one of a selector's two newest versions.
+     */
     private static final int APPLICATION_BYTES_MAX = 4096;
 
     public StableVersions {
@@ -58,7 +62,7 @@ public record StableVersions(List<Assignment> assignments) {
                 all.stream().map(one -> one.content().application()).toList());
     }
 
-    /** Withdraws a deployment, and directly preceding ones of the same content, from the selector {@code scope}. */
+    /** Withdraws a deployment, and directly preceding ones of the same content, from the members in {@code scope}. */
     StableVersions without(Assignment undone, String scope) {
         return withdraw(
                 scope,
@@ -93,7 +97,8 @@ public record StableVersions(List<Assignment> assignments) {
         Map<String, List<Assignment>> bySelector = new TreeMap<>();
         for (Assignment one : assignments) {
             List<Assignment> kept = bySelector.computeIfAbsent(one.selector(), _ -> new ArrayList<>());
-            // A version that was withdrawn from some members does not count, because they need the next older one.
+            // A version that was withdrawn from some members does not count towards the limit, because those members
+            // need the next older version.
             List<Assignment> neverWithdrawn =
                     kept.stream().filter(other -> other.except().isEmpty()).toList();
             if (neverWithdrawn.size() < count && neverWithdrawn.stream().noneMatch(one::hasSameContentExceptTimes)) {

@@ -117,7 +117,7 @@ final class Staging {
         }
     }
 
-    /** Inspects the copies again after a switch, because the link to the current version may have changed. */
+    /** Inspects the copies anew after a hook of a switch, because the link to the current version may have changed. */
     void inspectAfterSwitch() {
         copies.forEach((content, copy) -> {
             if (!downloads.isReceiving(content)) {
@@ -141,7 +141,7 @@ final class Staging {
         return Optional.ofNullable(copies.get(content)).map(copy -> copy.inspection);
     }
 
-    /** Whether the member must download the version. A modified running copy stays until a repair or deployment. */
+    /** Whether to download the version. A running copy with modified files is kept until a repair or deployment. */
     private boolean mustDownload(Goal goal, Content content, Optional<Installed> installed) {
         boolean isRunning = isInstalledInThisAttempt(goal, content, installed)
                 && installed.orElseThrow().outcome() == Installed.Outcome.HEALTHY;

@@ -18,7 +18,7 @@ public final class Standby {
     /** The pause between surveys, and the extra takeover delay per deployer that precedes this one by name. */
     public static final Duration INTERVAL = Duration.ofSeconds(3);
 
-    /** The most preceding deployers that add delay. Simultaneous takeovers are safe: one fences the others. */
+    /** At most this many preceding deployers add delay. Simultaneous takeovers are safe: one fences the others. */
     private static final int RANK_MAX = 5;
 
     /** The minimum number of surveys before a takeover, so that a stall of this node is not mistaken for the driver's absence. */
@@ -40,7 +40,7 @@ public final class Standby {
 
     /**
      * @param deployers the names in {@code banyan.deploy.from}, in upper or lower case
-     * @param hasFailedToDrive whether this node has just been unable to record a step; the other deployers then go first
+     * @param hasFailedToDrive whether this node has just failed to record a step; it then waits longer than the others
      */
     public Standby(String self, Set<String> deployers, boolean hasFailedToDrive) {
         this.self = self;
@@ -106,7 +106,7 @@ public final class Standby {
         if (resumesOwnRollout(head) || quorum.mayTakeOver()) {
             return Step.TAKE_OVER;
         }
-        // The driver may be running in another partition, but its rollout cannot succeed if too many members failed.
+        // The driver might be alive in another partition, but its rollout cannot succeed if too many members failed.
         return gate.rollsBack() && failedMembers(head, survey).size() > gate.maxFailures() ? Step.ROLL_BACK : Step.WAIT;
     }
 

@@ -11,15 +11,15 @@ import java.util.function.ToIntFunction;
 /**
  * The options of a rollout.
  *
- * @param canary the number of members that must be healthy before any other is activated
+ * @param canary the number of members that are activated first, and must be healthy before any other is activated
  * @param batch maximum size of a wave (members that are activated together); 0 for no limit
  * @param percent whether {@code batch} is a percentage of the targets, rather than a number of members
  * @param interval pause between waves
  * @param manual whether the rollout waits for an operator's promotion after the canaries
  * @param bySite whether each wave stays within one site
  * @param keepVersions the number of previous versions that members retain besides the desired and the stable one
- * @param extensions further options, which the first stored format has no field for, by name; those with the value 0
- *     are omitted
+ * @param extensions the options that have no field in the first stored format, by name; those with the value 0 are
+ *     omitted
  */
 public record Strategy(
         int canary,

@@ -43,7 +43,8 @@ public final class SupplyPlan {
     private SupplyPlan() {}
 
     /**
-     * Returns the recipients by holder. A member is omitted if it should wait for a transfer in progress to end; it will repeat its request.
+     * Returns the recipients by holder. A member is omitted if there is no holder, or if it should wait for a transfer
+     * in progress to end; it will repeat its request.
      *
      * @param sites the site of each member, by member name
      * @param rotation rotates the list of holders, to vary the choice among equally suitable ones

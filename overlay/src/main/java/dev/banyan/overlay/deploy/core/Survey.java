@@ -38,7 +38,7 @@ public record Survey(
         return new Survey(all, silent, sites, matches);
     }
 
-    /** Combines two surveys. A member is silent only if it has responded to neither. */
+    /** Combines two surveys; the later reports win. A member is silent only if it has responded to neither. */
     public Survey updatedBy(Survey later) {
         SortedMap<String, Report> all = new TreeMap<>(reports);
         all.putAll(later.reports);
@@ -68,7 +68,7 @@ public record Survey(
                 .toList();
     }
 
-    /** The targets that respond, followed by the silent ones, which catch up later. */
+    /** The targets that have responded, followed by the silent members, which catch up later. */
     public Stream<String> selectedMembers() {
         return Stream.concat(targets().keySet().stream(), silent.stream());
     }
@@ -83,7 +83,7 @@ public record Survey(
         return membersWhere(report -> report.is(flag));
     }
 
-    /** Whether most targets know a later state of the same rollout. Call it on a result of {@link #relativeTo}. */
+    /** Whether most targets know a later state of the rollout than this node. Call on a {@link #relativeTo} result. */
     public boolean isOutdated() {
         SortedMap<String, Report> targets = targets();
         return 2

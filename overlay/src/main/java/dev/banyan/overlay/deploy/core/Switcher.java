@@ -145,7 +145,7 @@ final class Switcher {
             activation.healthCheckEnded(nowNanos, result);
             finishIfEnded(nowNanos, activation);
         } else if (goal != null && goal.isRollout() && health.outage().isPresent() && hasPassedGate(goal)) {
-            // Stored, so that the outage counts even if it ends before a driver has seen it.
+            // Store the outage as a failure, so that it counts even if it ends before a driver has seen it.
             recordOutcome(nowNanos, new Follower.Result("became unhealthy: " + result.failure(), result.output()));
         }
     }
@@ -249,7 +249,10 @@ final class Switcher {
         return activation == null ? TreeProtocol.NEVER : activation.poll(nowNanos, isDeleted, false);
     }
 
-    /** Whether the member is to leave the version that it is activating, and has staged the replacement if there is one. */
+    /**
+     * Whether the version being activated is no longer wanted, and its replacement is staged. If there is no
+     * replacement, the goal must be a revert.
+     */
     private boolean isWithdrawn(Activation running, Goal currentGoal) {
         return failedToDrain.isEmpty()
                 && !isEitherOf(running.target.content(), currentGoal.run(), currentGoal.stable())
@@ -290,7 +293,7 @@ final class Switcher {
                 .orElse(null);
         if (hasOutcome(Installed.Outcome.PENDING)
                 && (versionToRun == null || last != null || isDrainedButUnready(currentGoal, versionToRun))) {
-            // Complete the pending activation, which a restart or a drain without a switch has left behind.
+            // Complete the activation that was left pending by a restart, or by a drain that no switch followed.
             newActivation(installed.orElseThrow(), currentGoal.head()).switchVersion(nowNanos);
             return TreeProtocol.NEVER;
         }
@@ -386,7 +389,7 @@ final class Switcher {
         Optional<Installed> before = installed.or(() -> found.sent().map(Installed::ofSent));
         boolean adoptsSentVersion =
                 installed.isEmpty() && found.isCurrent() && found.sent().equals(Optional.of(content));
-        // The ID of the hook's run is derived from the previous ID, so that it is unique even across restarts.
+        // Include the stored ID of the previous hook run, so that the new ID is unique even across restarts.
         String hookRunId = adoptsSentVersion
                 ? ""
                 : Sha256.hex(currentGoal.token()

@@ -55,7 +55,7 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         return names;
     }
 
-    /** Applies a survey: adds the targets in it, and forgets the members whose response shows that they are not targets. */
+    /** Applies a survey: adds its targets, even silent ones, and forgets members that respond as non-targets. */
     public Targets updated(Survey survey) {
         SortedMap<String, Integer> next = new TreeMap<>();
         missed.forEach((member, count) -> next.put(member, Math.max(1, count)));
@@ -70,7 +70,10 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         return new Targets(next, Math.max(0, unnamed - added), switched);
     }
 
-    /** Increments each count in {@link #missed}, and drops the members at the limit. Applied after a completed rollout. */
+    /**
+     * Increments each count in {@link #missed}, and drops the members at the limit. Applied after a completed rollout,
+     * and when the operator resumes one without its offline targets.
+     */
     Targets withMissedIncremented() {
         SortedMap<String, Integer> next = new TreeMap<>();
         missed.forEach((member, count) -> {

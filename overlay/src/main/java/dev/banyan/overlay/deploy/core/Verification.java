@@ -46,7 +46,8 @@ public final class Verification {
     }
 
     /**
-     * Marks the members that never accepted the request as silent, so that they do not pass as verified.
+     * Marks as silent the members that could verify now but never accepted the request, so that they do not pass as
+     * verified.
      */
     public Survey withUnverifiedAsSilent(Survey survey) {
         List<String> unverified = notAccepted(survey).toList();

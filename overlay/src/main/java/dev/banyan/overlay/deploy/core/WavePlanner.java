@@ -16,7 +16,8 @@ public final class WavePlanner {
      * The next wave.
      *
      * @param waiting the members that have not been activated
-     * @param size the maximum number of members; 0 for no limit
+     * @param size the maximum number of members; 0 for no limit. A wave with a size, or of one site, is also limited to
+     *     {@link MemberHashes#SIZE_MAX}
      */
     static List<String> nextWave(List<String> waiting, int size, Strategy strategy, Survey survey) {
         List<String> ordered = ordered(waiting, strategy, survey);
@@ -39,8 +40,9 @@ public final class WavePlanner {
     }
 
     /**
-     * Orders the members by site if {@code bySite} is set, and otherwise interleaves the sites, so that no wave takes down a whole site.
-     * Members whose service is down cost no capacity, so they come first (within their site, if ordered by site).
+     * Orders the members by site if {@code bySite} is set. Otherwise it interleaves the sites, to avoid taking down a
+     * whole site in one wave. Activating a member whose service is down costs no capacity, so such members come first
+     * (within their site, if ordered by site).
      */
     private static List<String> ordered(List<String> members, Strategy strategy, Survey survey) {
         Map<String, Integer> countsBySite = new TreeMap<>();
@@ -55,7 +57,7 @@ public final class WavePlanner {
                 .toList();
     }
 
-    /** The waves of a rollout to the targets of a survey, if none of them fails. */
+    /** The waves of a rollout to the targets of a survey, assuming that no target fails. */
     public static List<List<String>> allWaves(Strategy strategy, Survey survey) {
         Set<String> waiting = new TreeSet<>(survey.targets().keySet());
         int size = strategy.waveSize(waiting.size());

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param open the members of the last wave, or none if {@code forEveryone} is set or the wave has been closed
  * @param forEveryone whether the last wave admits all targets
  * @param promoted whether the canary stage is over
- * @param limit the number of members that may switch at once outside a wave; 0 for no limit
+ * @param limit the number of members that may switch at once without being admitted by a wave; 0 for no limit
  */
 public record Waves(
         int count, List<Integer> sizes, MemberHashes open, boolean forEveryone, boolean promoted, int limit) {

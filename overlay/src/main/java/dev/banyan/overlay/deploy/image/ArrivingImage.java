@@ -56,7 +56,7 @@ final class ArrivingImage implements ContentSink {
         onReadable(source, source.sizeBytes());
     }
 
-    /** Wakes the readers, because the transfer has ended or cannot be read. */
+    /** Records that the transfer has ended or cannot be read. Readers that are waiting for data then fail. */
     synchronized void end() {
         hasEnded = true;
         notifyAll();
@@ -75,7 +75,10 @@ final class ArrivingImage implements ContentSink {
         return !hasEnded && nanoClock.getAsLong() - stallDeadlineNanos < 0;
     }
 
-    /** Opens a blob at an offset; empty if it is unavailable. {@code mayWait} allows an incomplete blob. */
+    /**
+     * Opens a blob at an offset; empty if the blob is unavailable. An incomplete blob is available only if {@code
+     * mayWait} is set and the transfer is making progress; reads then block until the data arrives.
+     */
     Optional<InputStream> openBlob(String digest, long position, boolean mayWait) {
         VerifiedFile source;
         long available;
@@ -103,7 +106,7 @@ final class ArrivingImage implements ContentSink {
         return Optional.empty();
     }
 
-    /** Waits until the readable prefix extends beyond the position, and returns its length. */
+    /** Waits until the readable prefix extends beyond the position, and returns the length of that prefix. */
     private synchronized long awaitReadableBeyond(long position) throws IOException, InterruptedException {
         while (readableBytes <= position) {
             if (!isMakingProgress()) {

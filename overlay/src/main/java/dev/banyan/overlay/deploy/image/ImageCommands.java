@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Pushes and removes images, after checking that the members would accept the change. Thread-safe; no method blocks. */
+/** Pushes and removes images, after checking that members would accept that. Thread-safe; blocks only if noted. */
 public final class ImageCommands {
     private static final Logger LOG = LoggerFactory.getLogger(ImageCommands.class);
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -143,7 +143,8 @@ public final class ImageCommands {
      * OverlayException} if the repositories were last pushed with different selectors, or if a tag would reach members that the last push of that
      * tag did not select.
      *
-     * @param allowedSelector the widest allowed selector; pushes outside it are ignored, and it is the result if none remain
+     * @param allowedSelector the widest allowed selector; earlier pushes whose selectors do not imply it are ignored.
+     *     If no earlier push remains, this selector is the result
      */
     public CompletableFuture<String> inheritedSelector(List<Source> sources, String allowedSelector) {
         // A node that has just started may not know its earlier pushes yet.
@@ -264,7 +265,7 @@ public final class ImageCommands {
 
     /**
      * Returns {@code removed} plus the auxiliary images (such as signatures and platform manifests) that expire with
-     * the change, among those with the selectors of the changed images. Blocking.
+     * the change. Only auxiliary images with the same selector as an added or removed image are considered. Blocking.
      */
     private List<PushedImage> withExpiredAuxiliary(
             List<PushedImage> removed, List<PushedImage> added, List<Source> sources, OptionalInt keep) {
@@ -455,8 +456,8 @@ public final class ImageCommands {
     }
 
     /**
-     * Completes once no member can resolve a tag without considering this node's earlier pushes. Takes a few seconds at
-     * most.
+     * Completes once every member takes this node's pushes so far into account when it resolves a tag, or else after a
+     * timeout of a few seconds.
      *
      * @return the members that run Banyan 0.3.0, which serve the previous image until they have the new one
      */
@@ -500,7 +501,8 @@ public final class ImageCommands {
     }
 
     /**
-     * Waits until this node has its own earlier records. If it has lost its state, it could otherwise overwrite them.
+     * Waits until no member knows a newer revision of this node's image records than this node does. A node that has
+     * lost its state could otherwise overwrite its earlier records. Returns the replies to the last survey.
      */
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitOwnRecords(String selector) {
         return surveyUntilNonePending(

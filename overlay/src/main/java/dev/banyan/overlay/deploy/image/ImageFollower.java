@@ -62,6 +62,8 @@ final class ImageFollower {
 
     private final DownloadLog downloadLog = new DownloadLog();
     private final Set<Content> verifying = ConcurrentHashMap.newKeySet();
+
+    /** The versions for which a verification could not record its result on disk. */
     private final Set<Content> toVerifyAgain = ConcurrentHashMap.newKeySet();
 
     private final WarningBackoff storeWarnings = new WarningBackoff();
@@ -77,7 +79,7 @@ final class ImageFollower {
 
     private Optional<Content> layersRequestedFor = Optional.empty();
 
-    /** Set if this member cannot store images. It then reports no demand, so that the root does not wait for it. */
+    /** Set if this member cannot store images. It then reports that it needs none, so the root does not wait. */
     private volatile boolean cannotReceive;
 
     /** @param queueChanged runs when a queued repository may now have its turn, or may need {@link #lookUpLayers} */
@@ -178,7 +180,7 @@ final class ImageFollower {
         });
     }
 
-    /** Requests the next image that is due, if this repository has a turn in the queue. */
+    /** Requests the next image that is due, unless downloads are postponed or the repository awaits its turn. */
     void requestNextImage() {
         Optional<Content> next;
         synchronized (downloads) {
@@ -194,6 +196,7 @@ final class ImageFollower {
         context.thread().coalesce(this, Duration.ofNanos(Downloads.REQUEST_INTERVAL_NANOS), this::requestNextImage);
     }
 
+    /** Returns whether the repository has a turn, or needs none. */
     private boolean requestTurnIfNeeded() {
         if (!needsTurn()) {
             leaveQueue();
@@ -225,7 +228,7 @@ final class ImageFollower {
                 }));
     }
 
-    /** Whether a missing image is large enough to reuse layers. Smaller images bypass the queue. */
+    /** Whether any missing image is large enough to reuse layers. If none is, the repository bypasses the queue. */
     private boolean needsTurn() {
         return downloads.lacking().stream()
                 .anyMatch(content -> content.streamBytes() >= TransferHeader.REUSE_BYTES_MIN);
@@ -280,7 +283,10 @@ final class ImageFollower {
         return arriving.values();
     }
 
-    /** Whether the download of an image is about to start, or has ended and the image is about to be served. Any thread. */
+    /**
+     * Whether the download of an image is about to start, or has ended and the image is about to be served. Also true
+     * until the image has been looked for on disk. Any thread.
+     */
     boolean isExpected(PushedImage image) {
         synchronized (downloads) {
             ArrivingImage download = arriving.get(image.content());

@@ -222,7 +222,7 @@ public final class ImageFollowers implements MemberImages {
         layerFinder = finder;
     }
 
-    /** This member's copy of an image, which it may lack. */
+    /** This member's copy of an image. The result exists even if the member does not have the image's files yet. */
     public ServedImage copyOf(PushedImage image) {
         Optional<ImageFollower> follower = followerOf(image.repository());
         return new ServedImage(
@@ -250,7 +250,7 @@ public final class ImageFollowers implements MemberImages {
         }
         Optional<String> refusalReason = refusalReason(probe.author());
         if (refusalReason.isPresent()) {
-            // A push to all members skips its author and members not set up for images, instead of failing.
+            // A push to all members does not fail because its author, or a member not set up for images, refuses it.
             boolean isExempt = context.storage().directory().isEmpty()
                     || probe.author().equalsIgnoreCase(context.self())
                     || (mirrorPort == 0 && context.settings().follows(context.self()));
@@ -301,7 +301,7 @@ public final class ImageFollowers implements MemberImages {
                 .orElseGet(() -> ImageState.of(ImageState.Kind.FETCHING));
     }
 
-    /** Whether this member needs the requested image; undecided while the record of its push may be missing. */
+    /** This member's need for the requested image; undecided while the record of its push may not have arrived. */
     public SupplyPlan.Demand demand(DeployMessages.Want want) {
         ImageRecords.View view = context.images();
         String repository = view.repositories().getOrDefault(want.name(), "");

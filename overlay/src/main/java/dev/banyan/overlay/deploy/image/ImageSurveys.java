@@ -81,7 +81,7 @@ public final class ImageSurveys {
     }
 
     /**
-     * Completes when no member can resolve a tag without knowing this node's pushes so far, or after {@link
+     * Completes when every later lookup of a tag on any member will reflect this node's pushes so far, or after {@link
      * #RECORD_TIMEOUT}; see {@link TagChecks}.
      *
      * @return the members that follow this node and serve an image only after downloading it completely

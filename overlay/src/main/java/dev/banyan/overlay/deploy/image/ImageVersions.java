@@ -57,7 +57,7 @@ final class ImageVersions {
         return found;
     }
 
-    /** Returns whether no file is missing. Otherwise records the version as modified. */
+    /** Returns true if all files are present. If one is missing, also records the version as modified. */
     private boolean checkComplete(StoredVersion version) {
         Optional<String> missing = Integrity.findMissingFile(version, versions.opener());
         if (missing.isPresent() && Files.exists(version.directory())) {
@@ -149,7 +149,10 @@ final class ImageVersions {
         }
     }
 
-    /** Whether this is a separate file with the blob's name. Cache entries, never fsynced, have other names. */
+    /**
+     * Whether {@code other} is a separate file with the blob's name. The name excludes cache entries, which are never
+     * fsynced and so must not replace a blob.
+     */
     private static boolean isLinkable(Path other, Path blob) {
         try {
             return Objects.equals(other.getFileName(), blob.getFileName()) && !Files.isSameFile(other, blob);

@@ -14,16 +14,17 @@ public interface MemberImages {
 
     /**
      * Waits up to a few seconds until {@link #servedImages} includes every acknowledged push. Returns empty on success,
-     * or else the reason.
+     * or else the reason why the images may be out of date.
      */
     Optional<String> awaitCurrent() throws InterruptedException;
 
     /**
-     * Reads a blob from the background download of an image. The caller verifies its digest. Blocking.
+     * Opens a blob in the background download of an image. The caller must verify the blob's digest. Blocking.
      *
      * @param position the offset in the blob
      * @param mayWait whether the stream may wait for bytes that have not arrived
-     * @return empty if no download has the blob, or if that download has stalled
+     * @return empty if no download has the blob. If the blob is incomplete, also empty if {@code mayWait} is false or
+     *     the download has stalled
      */
     Optional<InputStream> openArrivingBlob(String digest, long position, boolean mayWait);
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** Checks that this member has the images that deployed versions need, which {@link ImageFollowers} downloads. Thread-safe. */
+/** Checks that this member has the images of deployed versions. {@link ImageFollowers} downloads them. Thread-safe. */
 public final class NeededImages {
     /** How long to wait for an unknown image: the record of its push can arrive after that of the deployment. */
     private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(20);
@@ -33,7 +33,7 @@ public final class NeededImages {
     }
 
     /**
-     * Combines the inspection of a version's files with the condition of its images. Blocking.
+     * Adds the state of a version's images to the inspection of its files, and starts any repair needed. Blocking.
      *
      * @param verify whether to read the images and verify their digests
      */
@@ -109,7 +109,10 @@ public final class NeededImages {
         return variables(application.images(), followers.mirrorPort());
     }
 
-    /** The variables for a mirror on this port. An image has no variable of its own if another repository has the same last path segment. */
+    /**
+     * The variables for a mirror on this port. Each image also gets a variable that is named after the last path
+     * segment of its repository, unless another image would get the same name.
+     */
     public static Map<String, String> variables(List<Application.Image> images, int port) {
         String mirror = "localhost:" + port + "/";
         Map<String, String> variables = new HashMap<>();

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class TagChecks {
     /**
-     * How long the root caches the authors' responses. If some member does not confirm a push, the push is acknowledged
-     * only after this time, so that no response from before the push is still cached.
+     * How long the root caches the authors' responses. If some member does not confirm a push, the acknowledgement of
+     * the push is delayed by this time, so that no response from before the push is still cached.
      */
     static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);
 
@@ -88,7 +88,10 @@ public final class TagChecks {
         memberQuery.answerLater(_ -> CompletableFuture.completedStage(new Revisions(isSettled(), ownRevisions())));
     }
 
-    /** Wall time minus the node's clock, which stops in pauses. A monotonic clock would miss a machine suspend. */
+    /**
+     * Returns a value that grows by the length of each pause: wall time minus the node's clock, which stops in pauses.
+     * A monotonic clock in place of wall time would miss a machine suspend.
+     */
     private long pausedNanos() {
         return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - host.nowNanos();
     }
@@ -105,7 +108,10 @@ public final class TagChecks {
         return staleness.mayRelyOnRecords(host.nowNanos());
     }
 
-    /** Polls while the records may be stale, so that the confirmation timeout starts then, not at the next pull. */
+    /**
+     * Polls the root while the records may be stale, so that {@link RecordStaleness#CONFIRMATION_TIMEOUT} starts when
+     * they become stale, not at the next image pull.
+     */
     synchronized void recheckWhileStale() {
         isSettled();
         if (staleness.mayBeStale() && !isRecheckPending) {
@@ -172,7 +178,7 @@ public final class TagChecks {
                         .thenApply(result -> updateStalenessFrom(responseOfRoot(result)));
     }
 
-    /** A root that runs Banyan 0.3.0 does not know the query; its response then counts as settled. */
+    /** A root on Banyan 0.3.0 has no responder for the query. That counts as settled, with no required revisions. */
     private static Revisions responseOfRoot(QueryResult<Revisions> result) {
         return result.answers().byMember().values().stream()
                 .findAny()
@@ -195,7 +201,10 @@ public final class TagChecks {
         return current.thenApply(known -> mergedWithOwn(known.isSettled(), List.of(known)));
     }
 
-    /** Asks the authors for their revisions. A root that may be stale asks all members, since a current one can stand in for an author. */
+    /**
+     * Asks the authors for their revisions. A root that may be stale asks all members, since any member whose records
+     * are current can stand in for an author.
+     */
     private CompletableFuture<Revisions> startSurvey(boolean isSettled) {
         Set<String> authors = ownRevisions().keySet();
         List<String> onlineAuthors = host.members().stream()

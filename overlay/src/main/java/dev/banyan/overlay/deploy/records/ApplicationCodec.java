@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads an {@link Application}, a version's hooks and images, from a record. Throws {@link IllegalArgumentException} for malformed input. */
+/**
+ * Reads an {@link Application} (a version's hooks and images) from a record. Throws {@link IllegalArgumentException}
+ * for malformed input.
+ */
 public final class ApplicationCodec {
     /** Marks a version that has an application. It is written in the position where other versions have the digest of their manifest. */
     static final String TAG = "application 1";

@@ -27,7 +27,7 @@ public record DeploySettings(
         Duration checkInterval,
         int checkThreshold,
         List<String> applicationHooks) {
-    /** The full name of the setting, for error messages. */
+    /** The full name of the setting for {@link #applicationHooks}, for error messages. */
     public static final String APPLICATION_HOOKS = "banyan.deploy.application-hooks";
 
     /** Reads the settings from the configuration section {@code banyan}. */

@@ -5,7 +5,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Identifies a deployment in a group. The constructor throws {@link IllegalArgumentException} for an invalid environment.
+ * Identifies a deployment in a group. The constructor throws {@link IllegalArgumentException} if the environment is
+ * invalid or not {@link #normalized}.
  *
  * @param environment empty for the default environment
  */
@@ -18,7 +19,10 @@ public record DeploymentKey(String name, String environment) implements Comparab
         }
     }
 
-    /** Normalizes an environment name that an operator has typed, or throws {@link IllegalArgumentException} if it is invalid. */
+    /**
+     * Normalizes an environment name that an operator has typed; the default environment's name becomes empty. Throws
+     * {@link IllegalArgumentException} if the name is invalid.
+     */
     public static String normalized(String given) {
         String environment = given.strip().toLowerCase(Locale.ROOT);
         if (!ENVIRONMENT.matcher(environment).matches()) {

@@ -49,7 +49,7 @@ public final class DeploymentRecords {
     /** The last revocation of each node name. */
     private final Map<String, Revocation> revocations = new ConcurrentHashMap<>();
 
-    /** The records of the authorised authors and of this node. */
+    /** The trusted ledger records: those of this node and of the authors that it follows. */
     private final LedgerIndex trustedIndex = new LedgerIndex();
 
     private final ForeignLedgers foreign = new ForeignLedgers();
@@ -124,7 +124,7 @@ public final class DeploymentRecords {
         }
     }
 
-    /** Adds a listener that gets a deployment's name when its ledger in the group changes. It must not block. */
+    /** Adds a listener, which must not block. It gets the name of each deployment whose trusted ledger changes. */
     public void listen(String group, Consumer<String> listener) {
         listeners.add(Map.entry(group, listener));
     }
@@ -252,7 +252,10 @@ public final class DeploymentRecords {
         }
     }
 
-    /** On a deployer, re-signs a ledger whose head new members would reject, as its signer's CA is now untrusted. */
+    /**
+     * On a deployer, writes the ledger again under this node's signature if no record with its head verifies any more,
+     * because the signer's CA is no longer trusted. New members would otherwise reject that head.
+     */
     public void renewSignatures(String group, DeploymentKey key) {
         if (settings.follows(self)
                 || !trustedIndex
@@ -274,6 +277,7 @@ public final class DeploymentRecords {
         }
     }
 
+    /** See {@link RecordService#damageRepaired}. */
     public CompletionStage<Boolean> damageRepaired() {
         return service.damageRepaired();
     }

@@ -11,7 +11,7 @@ public final class FailureOutput {
     /** The maximum number of lines that nodes running Banyan 0.3.0 accept in a report. */
     static final int LINES_MAX = 16;
 
-    /** In UTF-8. Lets a response with 8 failure reports fit into {@code banyan.state.value-limit}. */
+    /** For all lines together, in UTF-8. A response with 8 reports then fits {@code banyan.state.value-limit}. */
     static final int BYTES_MAX = 1280;
 
     private static final int LINE_CHARS_MAX = 200;

@@ -49,8 +49,8 @@ public final class LedgerCodec {
 
     /**
      * The format tag of a record in which versions have hooks or images, or a failure has long output. Earlier releases
-     * of Banyan ignore such a record. They therefore cannot activate a version without its hooks, or drop the hooks
-     * when they copy the ledger.
+     * of Banyan ignore such a record. This keeps them from activating a version without its hooks, and from dropping
+     * the hooks when they copy the ledger.
      */
     private static final String APPLICATION_FORMAT = "banyan-deployment 3";
 
@@ -60,7 +60,7 @@ public final class LedgerCodec {
     private static final int INFLATED_BYTES_MAX = 512 * 1024;
     private static final int NAMES_MAX = 2048;
 
-    /** The limit of all counters. Only a forged record reaches it. */
+    /** The limit of all counters, and of durations in milliseconds. Only a forged record reaches it. */
     private static final long COUNTER_MAX = Intent.NUMBER_MAX;
 
     private static final Pattern GENERATION_ID_PATTERN = Pattern.compile("[0-9a-f]{16}");

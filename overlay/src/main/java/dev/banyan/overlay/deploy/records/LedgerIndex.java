@@ -25,7 +25,7 @@ final class LedgerIndex {
 
     record GroupAndName(String group, String name) {}
 
-    /** The record for an author's ledger, with tombstones for the removed deployments that used it before. */
+    /** The record to write a ledger to, with the tombstones of deployments that used this record, newest first. */
     record Slot(String key, List<Tombstone> tombstones) {}
 
     /** One ledger that a record contains: either the record's own ledger, or that of one of its tombstones. */
@@ -117,7 +117,7 @@ final class LedgerIndex {
      * that was removed longest ago. A stale copy of that record has a lower sequence number, so it cannot bring the removed deployment back.
      *
      * @param mayAdd whether the author is below its quota
-     * @param foreign the records of authors that this node does not follow, but other members may
+     * @param foreign the records of authors that are not authorised on this node, but might be on other members
      */
     Optional<Slot> chooseSlot(
             String author, String group, DeploymentKey key, boolean mayAdd, Supplier<LedgerIndex> foreign) {
@@ -167,7 +167,7 @@ final class LedgerIndex {
                 .anyMatch(head -> !head.intent().removes() && head.intent().number() <= tombstone.number());
     }
 
-    /** Drops unneeded tombstones, oldest first, until the rest fit into a record. */
+    /** Drops unneeded tombstones, oldest first, until the rest fit into a record. Never drops the newest. */
     private static Slot trimTombstones(Slot slot, Predicate<Tombstone> isNeeded) {
         List<Tombstone> kept = new ArrayList<>(slot.tombstones());
         for (int index = kept.size() - 1; index > 0 && !LedgerCodec.hasRoomForTombstones(kept); index--) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Remembers that a deployment was removed, after its replicated record has been reused for another deployment. A
+ * Preserves the removal of a deployment when its replicated record is reused for another deployment. A
  * tombstone overrides other deployers' older records of the deployment, and tells members that were offline about the
  * removal.
  */

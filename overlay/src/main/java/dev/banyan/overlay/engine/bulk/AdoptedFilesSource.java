@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * from them. This class then verifies the resulting chunks, and finally reserves disk space for the remaining chunks.
  */
 final class AdoptedFilesSource extends InPlaceSource {
-    /** The interval at which the hold-back is renewed; well below its default expiry, {@code compare-patience}. */
+    /** The interval at which the hold-back is renewed; well below its default timeout ({@code compare-patience}). */
     private static final long RENEWAL_NANOS = 500_000_000;
 
     private enum Stage {

@@ -17,8 +17,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Encodes and decodes the frames of bulk links. Numbers are big-endian. The payload of a chunk or digest page begins
- * with its index as an unsigned 32-bit number, and is relayed unchanged. Chunk and page indexes and lengths from a peer
- * are validated against the transfer's header.
+ * with its index as an unsigned 32-bit number, and is relayed unchanged. The index and the length of each received
+ * chunk or page are validated against the transfer's header.
  *
  * <p>Immutable and thread-safe.
  */
@@ -41,7 +41,7 @@ final class BulkCodec {
     static final int CHUNK = FrameTypes.BULK_CHUNK_FIRST;
     /**
      * The type of a have-map. Although it is a control frame, its type is in the range of chunk frames, because that
-     * range allows longer payloads. The largest have-map, with one page per chunk, takes 256 KiB.
+     * range allows longer payloads. A have-map takes up to 256 KiB, if there are as many pages as chunks.
      */
     static final int HAVE_MAP = FrameTypes.BULK_CHUNK_FIRST + 1;
     /** The type of a chunk that is compressed with zstd; see {@link ChunkCompression}. */
@@ -53,7 +53,7 @@ final class BulkCodec {
     /** The length of the index that precedes the content of a page or chunk. */
     static final int INDEX_BYTES = 4;
 
-    /** The length of a page's trailer: a CRC32C of all preceding bytes, computed by the source. */
+    /** The length of a page's trailer: a CRC32C of the preceding payload, index included, computed by the source. */
     static final int PAGE_CHECKSUM_BYTES = 4;
 
     /** The maximum number of indexes in one frame. */

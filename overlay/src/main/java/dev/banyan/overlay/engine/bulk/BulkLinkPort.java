@@ -42,7 +42,7 @@ final class BulkLinkPort implements LinkListener {
      */
     private static final int SPREAD_CHUNK_BYTES_MIN = 512 << 10;
 
-    /** The minimum number of event loops for spreading links. A smaller node has no idle processor, so the hand-offs would only cost time. */
+    /** Links are spread only over this many loops or more. With fewer, no CPU is idle, so hand-offs only cost time. */
     private static final int SPREAD_LOOPS_MIN = 3;
 
     private static final ByteBuf NO_PAYLOAD = Unpooled.EMPTY_BUFFER;

@@ -42,7 +42,7 @@ final class BulkLinkPorts {
         this.inboxLimitBytes = Math.max(parts.wiring().settings().inboxBytes(), 2 * windowBytes);
     }
 
-    /** Creates the listener for one link. May be called on any thread. */
+    /** Creates the port for one link, which serves as the link's listener. May be called on any thread. */
     BulkLinkPort newPort(NodeId peer, LinkRole role, Optional<BulkLinkPort.CrossSitePeer> remote) {
         return new BulkLinkPort(this, parts, peer, role, remote);
     }

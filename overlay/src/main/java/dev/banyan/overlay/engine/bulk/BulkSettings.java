@@ -65,7 +65,7 @@ public record BulkSettings(
     /**
      * Whether the chunks of a file are verified on the event loop, instead of on the pool of disk threads. That applies
      * to chunks of up to {@link #eventLoopVerifyBytesMax}. For a {@linkplain #SMALL_FILE_SIZE_FACTOR small file}, the limit is four
-     * times as high. That limit includes the 256 KiB chunks that senders use for a small group on a LAN. The
+     * times as high. The higher limit admits the 256 KiB chunks that senders use for a small group on a LAN. The
      * pool's parallelism would gain little for a small file, and the hand-offs between threads cost a newly started
      * node a tenth of its CPU time.
      */

@@ -32,7 +32,7 @@ final class ChunkCompression {
         return support;
     }
 
-    /** Loads the zstd library, and returns whether it works. Only the first call loads it, and that call blocks. */
+    /** Loads the zstd library, and returns whether it works. Blocks until the first call has finished loading. */
     static synchronized CompressionSupport loadLibrary() {
         if (support == CompressionSupport.UNKNOWN) {
             try {
@@ -50,7 +50,7 @@ final class ChunkCompression {
     }
 
     /**
-     * Compresses a chunk frame into a new buffer; empty if too little is saved or the library does not work. May block.
+     * Compresses a chunk frame into a new buffer; empty if that saves too few bytes or zstd is unavailable. May block.
      */
     static Optional<ByteBuf> compress(ByteBuf frame, ByteBufAllocator allocator) {
         if (loadLibrary() == CompressionSupport.NO) {

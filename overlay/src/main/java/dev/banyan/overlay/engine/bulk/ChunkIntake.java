@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Holds received chunks and digest pages until {@link TransferCore} decides whether to use them. It then verifies each chunk's
- * digest, and passes valid chunks to {@link ChunkWrites}. A chunk is reported as verified before it is written, so that
- * relaying does not wait for the disk. Used on the transfer's event loop only.
+ * Holds received chunks and digest pages until {@link TransferCore} decides whether to use them. This class then
+ * verifies each chunk's digest, and passes valid chunks to {@link ChunkWrites}. A chunk is reported as verified before
+ * it is written, so that relaying does not wait for the disk. Used on the transfer's event loop only.
  */
 final class ChunkIntake {
     private final TransferHeader header;

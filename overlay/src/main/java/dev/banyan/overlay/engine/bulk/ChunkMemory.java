@@ -35,7 +35,7 @@ final class ChunkMemory {
         }
     }
 
-    /** Returns the frame of a verified chunk without retaining it; null if the chunk must be read from the file. */
+    /** Returns a chunk's frame without retaining it; null if it is only in the file. Call only for a verified chunk. */
     @Nullable
     ByteBuf find(int index) {
         ByteBuf frame = held.get(index);

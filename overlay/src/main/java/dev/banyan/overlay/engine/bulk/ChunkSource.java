@@ -7,9 +7,10 @@ import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
  * not send them. {@link LocalRecovery} tries its sources one after another; the time in which a source is active is its
  * <em>turn</em>.
  *
- * <p>During its turn, a source holds back the chunks that it may have, which keeps peers from sending them ({@link LocalRecovery#holdBack}).
- * It verifies each chunk against its digest, stores it and reports it ({@link LocalRecovery#reportFound}). If chunks are left for the next source,
- * the source calls {@link LocalRecovery#tryNextSource} once.
+ * <p>During its turn, a source holds back the chunks that it might be able to supply, which keeps peers from sending
+ * them ({@link LocalRecovery#holdBack}). It verifies each chunk against its digest, stores it and reports it ({@link
+ * LocalRecovery#reportFound}). If chunks are left for the next source, the source calls {@link
+ * LocalRecovery#tryNextSource} once.
  *
  * <p>All methods are called on the transfer's event loop and must not block. All methods except {@link #begin} may also
  * be called outside the source's turn, and re-entrantly while the source is calling {@link LocalRecovery}.

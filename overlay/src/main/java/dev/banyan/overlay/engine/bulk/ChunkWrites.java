@@ -35,7 +35,7 @@ final class ChunkWrites {
      * The thresholds at which a batch is written.
      *
      * @param fullBytes the size at which a batch is full
-     * @param delayNanosMax the maximum time that a chunk waits in a batch
+     * @param delayNanosMax the maximum time that a chunk waits for its batch to fill
      */
     record BatchLimits(long fullBytes, long delayNanosMax) {}
 
@@ -141,7 +141,7 @@ final class ChunkWrites {
                 e -> onWriteEnded(batch, () -> fail(e)));
     }
 
-    /** Writes each run of consecutive chunks at once. Runs on the disk pool. */
+    /** Writes the batch, joining consecutive chunks into one write unless they are large. Runs on the disk pool. */
     private void store(NavigableMap<Integer, ByteBuf> batch) throws StoreException {
         int countMax = header.chunkBytes() >= SEPARATE_WRITE_CHUNK_BYTES_MIN ? 1 : batch.size();
         for (List<Integer> run : ChunkRuns.of(List.copyOf(batch.keySet()), countMax)) {
@@ -202,7 +202,7 @@ final class ChunkWrites {
 
     /**
      * Writes the remaining chunks at the end of the transfer, so that they need not be received again after a restart. Then runs the
-     * callback, as {@link #writtenCallbacks} does.
+     * callback, as {@link #whenWritten} does.
      */
     void close(Runnable callback) {
         closed = true;

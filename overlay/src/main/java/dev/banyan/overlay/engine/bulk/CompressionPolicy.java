@@ -7,7 +7,7 @@ import java.util.Set;
 final class CompressionPolicy {
     /**
      * The rate below which links count as slow, so that compression pays off. It is about a quarter of the rate at
-     * which one CPU core compresses, so compressing needlessly costs little.
+     * which one CPU core compresses, so little time is lost if compression was unnecessary.
      */
     static final long SLOW_BITS_PER_SECOND = 320_000_000;
 
@@ -40,7 +40,10 @@ final class CompressionPolicy {
         this.mode = mode;
     }
 
-    /** Whether compression pays off on a link. {@code limitBitsPerSecond} is the lowest limit on the link, or {@link Long#MAX_VALUE} for none. */
+    /**
+     * Whether compression pays off on a link. {@code limitBitsPerSecond} is the lowest rate limit on the link, or
+     * {@link Long#MAX_VALUE} for none.
+     */
     boolean isWorthCompressing(boolean crossSite, long limitBitsPerSecond) {
         return switch (mode) {
             case ALWAYS -> true;

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 enum CompressionSupport {
     NO(0),
     YES(1),
-    /** The node has not loaded the zstd library yet, and does so when a peer asks. */
+    /** Not known yet, because the node has not tried to load the zstd library. It tries when a peer asks. */
     UNKNOWN(2);
 
     private final int code;

@@ -68,7 +68,7 @@ final class DiskQueue {
                 failed);
     }
 
-    /** The number of tasks of one kind that should run concurrently, so that threads remain for other kinds of work. */
+    /** The most tasks of one kind that a caller should run at once, so that threads remain for other kinds of work. */
     int concurrencyPerKind() {
         return Math.max(1, pool.threads() / 2);
     }
@@ -135,7 +135,7 @@ final class DiskQueue {
         postToLoop(() -> complete(callback));
     }
 
-    /** Posts a result to the event loop. If the loop has shut down, the result is no longer needed. */
+    /** Posts a result to the event loop. Drops it if the loop has shut down, as it is then no longer needed. */
     private void postToLoop(Runnable task) {
         try {
             loop.execute(task);

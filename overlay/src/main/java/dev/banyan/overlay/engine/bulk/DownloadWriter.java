@@ -77,7 +77,7 @@ public final class DownloadWriter {
         this.verifiedFile = file.verifyingView(index -> chunkDigests[index]);
     }
 
-    /** Whether the content's digest differs from its cache key, so that the copy has been discarded. */
+    /** Whether the content's digest differs from its cache key, in which case the copy has been discarded. */
     public boolean hasDigestMismatch() {
         return hasDigestMismatch;
     }
@@ -91,7 +91,8 @@ public final class DownloadWriter {
     }
 
     /**
-     * Verifies the prefix that an earlier download has left on disk. Must be called before {@link #append}.
+     * Verifies the prefix that an earlier download has left on disk, and commits the content if that prefix is all of
+     * it. Must be called before {@link #append}.
      *
      * @return the offset at which the download continues
      * @throws StoreException if this node cannot store the content
@@ -156,7 +157,7 @@ public final class DownloadWriter {
         }
     }
 
-    /** Hashes bytes that do not cross a chunk boundary, advances the position, and completes the chunk if they end it. */
+    /** Hashes bytes, which must lie in one chunk, and advances the position. Completes the chunk if they end it. */
     private void hashAndAdvance(byte[] bytes, int from, int length) throws StoreException {
         chunkDigest.update(bytes, from, length);
         checksum.update(bytes, from, length);

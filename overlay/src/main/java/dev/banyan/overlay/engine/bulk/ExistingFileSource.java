@@ -42,8 +42,9 @@ final class ExistingFileSource extends InPlaceSource {
     }
 
     /**
-     * Passes on the length of piped input, once it has ended, for comparison with the file's. Matching chunks alone do
-     * not prove that the content and the file are identical, because one may be a prefix of the other.
+     * Once piped input has ended, passes its length to {@link #existing}, for comparison with the file's length.
+     * Matching chunks alone do not prove that the content and the file are identical, because one may be a prefix of
+     * the other.
      */
     private void setIncomingLengthIfKnown() {
         if (hasPipedInputEnded && existing != null) {

@@ -24,7 +24,7 @@ final class GrowingContent {
         this.progress = progress;
     }
 
-    /** Notifies {@link TransferCore} as soon as the page is available. Does not block. */
+    /** Notifies {@link TransferCore} once the page is available, replacing any earlier request. Does not block. */
     void notifyWhenPageReady(int page) {
         awaitedPage = page;
         notifyIfReady();

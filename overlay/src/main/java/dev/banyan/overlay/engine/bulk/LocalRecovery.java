@@ -90,7 +90,7 @@ final class LocalRecovery {
         }
     }
 
-    /** Stops the sources, and runs the action once they have written every chunk that they found to the copy. */
+    /** Stops the sources, and runs the action once all chunks that they found have been written to the copy. */
     void finishSources(Runnable action) {
         finishFrom(sources.size() - 1, action);
     }

@@ -35,7 +35,7 @@ final class Pages {
     private TransferHeader header;
     private volatile byte[] @Nullable [] frames;
     private int heldCount;
-    /** The file's digest for piped input; null until the stream has ended. */
+    /** The file's digest for piped input; null until the input has ended. */
     private byte @Nullable [] streamDigest;
 
     Pages(TransferHeader header) {

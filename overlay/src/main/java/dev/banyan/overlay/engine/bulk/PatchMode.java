@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk;
 
 import dev.banyan.tree.config.Section;
 
-/** When a node spends CPU time on patches and compression to transfer fewer bytes: {@code banyan.bulk.patch}. */
+/** Specifies when a node spends CPU time on patches and compression to save bytes: {@code banyan.bulk.patch}. */
 public enum PatchMode {
     /**
      * The node uses patches and compression, unless the links are so fast that the transfer is quicker without them.

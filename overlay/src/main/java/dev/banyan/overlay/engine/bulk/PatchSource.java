@@ -36,8 +36,8 @@ final class PatchSource implements ChunkSource {
     private static final long RENEWAL_INTERVAL_NANOS = 500_000_000;
 
     /**
-     * In a download, one more leading chunk is released from the hold-back after each such interval, so that peers send it. Container
-     * runtimes read the download while it arrives, and give up after 30 s without a byte.
+     * In a download from an origin, the first chunk still held back is released after each such interval, so that peers
+     * send it. Container runtimes read the download while it arrives, and give up after 30 s without a byte.
      */
     private static final long CHUNK_RELEASE_INTERVAL_NANOS = 8_000_000_000L;
 

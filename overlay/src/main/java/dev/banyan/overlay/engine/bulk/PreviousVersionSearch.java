@@ -45,7 +45,6 @@ final class PreviousVersionSearch {
     private record Duplicate(int found, int missing) {}
 
     private final TransferHeader header;
-    /** The previous version. */
     private final SourceContent file;
 
     private final TransferFile copy;
@@ -151,7 +150,7 @@ final class PreviousVersionSearch {
         }
     }
 
-    /** Writes a batch of duplicate chunks. A disk image may contain thousands of identical chunks. */
+    /** Writes only one batch of the duplicates, because a disk image may contain thousands of identical chunks. */
     private void writeDuplicates(BitSet found) throws StoreException {
         ByteBuf content = Unpooled.buffer(header.chunkBytes(), header.chunkBytes());
         long remainingBytes = DUPLICATE_BYTES_PER_STEP;

@@ -62,7 +62,7 @@ final class ProgressPublisher {
     }
 
     /**
-     * Reports this node's state. Progress within the {@code Receiving} state is delayed until the next snapshot,
+     * Reports this node's state. Progress within the {@code Receiving} state is reported only with the next snapshot,
      * because each report costs a run of the group's transfer coordinator.
      */
     void stateChanged(MemberState state) {

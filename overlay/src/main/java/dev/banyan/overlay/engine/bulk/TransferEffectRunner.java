@@ -135,7 +135,7 @@ final class TransferEffectRunner {
             driver.handleInput((core, now) -> core.pageReady(now, page));
             return;
         }
-        // Check that the source's file is unchanged before sending the last page, without which no recipient commits.
+        // No recipient commits without the last page, so send that page only if the source's file is unchanged.
         // A later change is harmless, because changed chunks fail verification against the digests.
         disk.runAction(
                 () -> file.requireOriginalUnchanged(pages),

@@ -183,7 +183,7 @@ final class TransferFile {
         return checksums;
     }
 
-    /** Whether this node is the transfer's source. That includes a download, which is also written to a copy. */
+    /** Whether this node is the transfer's source. True also for a download, although that is written to a copy. */
     boolean isOriginal() {
         return source != null || isGrowingSource;
     }
@@ -274,8 +274,8 @@ final class TransferFile {
     }
 
     /**
-     * Syncs the chunks that have been stored so far. A failure is final, because the kernel reports it only once, and
-     * a later sync would succeed without the data.
+     * Syncs the chunks that have been stored so far. After a failure, all later use of the copy fails too, because the
+     * kernel reports the error only once, and a later sync would succeed although data was lost.
      */
     void sync() throws StoreException {
         try {
@@ -290,7 +290,7 @@ final class TransferFile {
         }
     }
 
-    /** Records the checksum of a chunk that this node expects to read and check again. */
+    /** Records a chunk's checksum, but only if this node expects to read and check the chunk again. */
     private void recordChecksum(int index, ByteBuf content) {
         boolean mayBeSmall = Math.max(header.bytesMin(), header.chunkOffset(index)) <= DirectFile.CACHED_BYTES;
         if (header.kind().cacheKey().isPresent() || (mayBeSmall && needsReadBack())) {
@@ -481,8 +481,9 @@ final class TransferFile {
     }
 
     /**
-     * Checks the digest of the whole copy. Then checks that no other program has changed the copy, by reading it back. A copy
-     * that is too large for the page cache is read in full only if its metadata suggests a change.
+     * Checks the digest of the whole copy. Then checks that no other program has changed the copy, by reading it back.
+     * A copy that is larger than {@link DirectFile#CACHED_BYTES} is read in full only if its metadata suggests a
+     * change.
      *
      * @throws StoreException of kind {@link StoreException.Kind#COPY_DAMAGED} if a chunk has changed
      */
@@ -502,8 +503,8 @@ final class TransferFile {
         if (incoming.existing().filter(ExistingFile::isIdentical).isPresent()) {
             return; // The identical content at the target is kept, and this copy is not committed.
         }
-        // Always read the first chunk. It reveals that another program has emptied or overwritten the file, which the
-        // metadata can miss.
+        // Always read the first chunk. It shows whether another program has emptied or overwritten the file, which the
+        // metadata does not always show.
         int count = header.fileBytes() > DirectFile.CACHED_BYTES && incoming.isUntouched() ? 1 : header.chunkCount();
         ByteBuf chunk = allocator.directBuffer(header.chunkBytes(), header.chunkBytes());
         try {

@@ -78,7 +78,7 @@ public final class TransferRunner {
             DirectoryStore directories,
             TransferListener listener) {}
 
-    /** A batch of disk writes may fill at most 1/n of the window, so that collecting it cannot stall a sender. */
+    /** Limits a write batch to 1/n of the window. Unwritten chunks occupy the window, and could stall a sender. */
     private static final int WRITE_BATCHES_PER_WINDOW = 16;
 
     private final Wiring wiring;
@@ -183,7 +183,7 @@ public final class TransferRunner {
      *     which still relays chunks to others
      * @param content the whole file, if it was sent inline
      * @param earlierCopiesClosed completes, on any thread, once earlier transfers have closed their partial copies in the directory;
-     *     the runner opens its own copy only then, and links that open earlier wait
+     *     the runner opens its own copy only then, and accepts no chunks until it has done so
      */
     public static TransferRunner receive(
             Wiring wiring,
@@ -197,8 +197,8 @@ public final class TransferRunner {
     }
 
     /**
-     * Sends content while this node downloads it from an origin, starting with the first chunk. The download can resume
-     * from a partial copy.
+     * Sends content while this node downloads it from an origin. Sending begins as soon as one chunk has arrived. The
+     * download can resume from a partial copy.
      *
      * @param earlierCopiesClosed as for {@link #receive}
      * @param fetch receives the writer on the transfer's event loop, and must perform the download on another thread
@@ -306,7 +306,7 @@ public final class TransferRunner {
         return links.newPort(peer, role, Optional.of(new BulkLinkPort.CrossSitePeer(site, limit)));
     }
 
-    /** Applies the planned parent of each stripe; empty where the plan names none. */
+    /** Sets this node's planned parent in each stripe. An element is empty if the plan names no parent. */
     public void setPlannedParents(List<Optional<NodeId>> parents) {
         driver.submit((core, now) -> core.setPlannedParents(now, parents));
     }
@@ -334,7 +334,7 @@ public final class TransferRunner {
         driver.execute(() -> sampler.sample(service).thenAccept(onSample));
     }
 
-    /** Returns the last statistics with current byte counts. A source counts every chunk that may have arrived. */
+    /** Returns the last periodic snapshot with updated byte counts, which include the chunks sent since then. */
     public TransferSnapshot snapshotWithCurrentCounts() {
         return progress.snapshotWithCurrentCounts();
     }

@@ -18,13 +18,14 @@
  *       an announcement, which also carries the content if the file is small (inline).
  *   <dt>Result<dd>A member's progress or final state. It is settled once it is final and the member's hook, the program
  *       that it runs for a received file, has ended. All results together form the outcome.
- *   <dt>Offer<dd>A transfer that members can still join, especially a finished one. To withdraw it is to end it early.
+ *   <dt>Offer<dd>A transfer that members can still join, especially a finished one. Withdrawal ends an offer early.
  *   <dt>Selection<dd>A set of recipients that is too large for the announcement, which carries only its size and
  *       selector.
  *   <dt>Piped input<dd>Content that the source sends while still reading it from a pipe. Until the input ends, the header
  *       states an upper bound of its length.
  *   <dt>Download<dd>A transfer of content that the source obtains from an origin, a server outside the group. A cache
- *       key identifies the content. The transfer is open: any member can join it. A preload also names recipients.
+ *       key identifies the content. The transfer is open: any member can join it. A preload is a download that also
+ *       names recipients.
  *   <dt>Manifest<dd>The list of a directory's entries, with which the directory's content begins.
  *   <dt>Supply<dd>A transfer of a stored version of a directory to members that have requested it.
  *   <dt>Dry run<dd>A transfer of digests only, in which each recipient reports how many bytes it would need.
@@ -47,9 +48,10 @@
  *       direction.
  *   <dt>Partial copy<dd>The temporary file of an unfinished transfer, with a state file that lists its chunks. The
  *   commit renames a complete copy to its final path, the target.
- *   <dt>Hold-back<dd>Keeping peers from sending chunks that local data may supply. It expires after
+ *   <dt>Hold-back<dd>Keeping peers from sending chunks that this node might find in its local data. It expires after
  *       {@code banyan.bulk.compare-patience} without progress.
- *   <dt>Delta, patch<dd>A delta transfer searches a previous version for whole chunks. A patch encodes the differences
+ *   <dt>Delta, patch<dd>In a delta transfer, a recipient reuses the whole chunks that it finds in a previous version. A
+ *   patch encodes the differences
  *       from a previous version, its base.
  * </dl>
  */

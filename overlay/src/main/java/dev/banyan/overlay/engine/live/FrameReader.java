@@ -251,6 +251,7 @@ final class FrameReader {
         return (int) in.number("stream alias", 1, Integer.MAX_VALUE);
     }
 
+    /** Reads an offset, or another number with the same range, such as a message number. */
     private long offset(String fieldName) throws LiveFormatException {
         return in.number(fieldName, 0, OFFSET_MAX);
     }

@@ -76,7 +76,7 @@ final class FrameSplitter {
             this.bytes = emptyBytes;
         }
 
-        /** Counts an entry, and returns whether it must start a new part. */
+        /** Counts an entry, and returns whether that entry must be the first of a new part. */
         boolean addStartsNewPart(Consumer<FrameWriter> entry) {
             FrameOut.Counter counter = new FrameOut.Counter();
             entry.accept(new FrameWriter(counter, false));

@@ -44,7 +44,7 @@ public final class LiveCodec {
     /** The maximum length of a node's name and of its address, in characters. The link handshake has the same limit. */
     static final int NODE_CHARS_MAX = 200;
 
-    /** The maximum size of a frame before it is split: enough for a report of 100,000 members with long names. */
+    /** The maximum total size of a frame that is split: enough for a report of 100,000 members with long names. */
     static final int REPORT_BYTES_MAX = 32 << 20;
 
     /** The lowest allowed payload limit, which fits a frame with the longest possible list entry. */
@@ -72,7 +72,7 @@ public final class LiveCodec {
      * Encodes a frame as payloads of type {@link #LIVE_CONTROL}, in order; usually there is only one. The payloads are
      * allocated by {@link Frame#allocateHead}, and the caller releases them.
      *
-     * @param version the protocol version negotiated for the link
+     * @param version the protocol version negotiated for the link; currently has no effect on the encoding
      * @throws IllegalArgumentException if a number is out of range or the frame is too large; no buffer needs to be
      *     released in that case
      */

@@ -20,7 +20,7 @@ public final class LiveDecoder {
     private @Nullable PartialReport partialReport;
 
     /**
-     * Decodes one payload, without changing its indices or its reference count.
+     * Decodes one payload, without consuming it or changing its reference count.
      *
      * @return the frame; null if the payload is part of a split {@link LiveFrame.Report} and more parts follow, or if
      *     the frame's kind is {@linkplain #hasKnownKind unknown}
@@ -46,7 +46,8 @@ public final class LiveDecoder {
     }
 
     /**
-     * Whether this version knows the frame's kind. Also true for an empty payload, which {@link #decode} must reject.
+     * Whether this Banyan version knows the frame's kind. Also true for an empty payload, which {@link #decode} must
+     * reject.
      */
     static boolean hasKnownKind(ByteBuf payload) {
         return !payload.isReadable() || FrameKinds.isKnown(payload.getUnsignedByte(payload.readerIndex()));

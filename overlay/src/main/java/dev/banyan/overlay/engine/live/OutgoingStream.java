@@ -19,7 +19,7 @@ public interface OutgoingStream {
     void write(ByteBuf messages);
 
     /**
-     * Requests an acknowledgement, which is passed to {@link PublisherListener#receipt}.
+     * Requests an acknowledgement of a message. The acknowledgement is passed to {@link PublisherListener#receipt}.
      *
      * @param number the number of a message that has already been submitted
      * @param end the end offset of that message in the stream

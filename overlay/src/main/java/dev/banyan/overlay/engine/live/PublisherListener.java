@@ -19,6 +19,6 @@ public interface PublisherListener {
      */
     void leaving(String reason);
 
-    /** The last callback of a failed publisher. Messages that were submitted but not written are lost. */
+    /** Called last, if the publisher fails. Messages that were submitted but not yet {@link #written} are lost. */
     void failed(String reason);
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamLog {
     private static final int RETAINED_OVERHEAD_MAX = 4;
 
-    /** The fraction of a retained buffer that must hold data. Socket reads fill their buffers only at high rates. */
+    /** The minimum fill of a buffer that is retained. Socket reads fill their buffers this far only at high rates. */
     private static final double RETAINED_FILL_MIN = 0.875;
 
     private static final int SLAB_BYTES_MIN = 1024;

@@ -19,7 +19,7 @@
  *       requests a topic or pattern, and 0 withdraws the request. The parent confirms a request once it has announced
  *       all matching streams.
  *   <dt>Low watermark, floor <dd>The offset up to which every subscribing member, unless departed, has received a
- *       stream. The root computes this offset, and freezes it while waiting for members to attach.
+ *   stream; the code calls it the floor. The root computes it, and freezes it while waiting for members to attach.
  *   <dt>Acknowledgement, receipt <dd>The notice to a publisher that the low watermark has passed a message. The notice counts
  *       the subscribers and lists the departed members.
  *   <dt>Departed, evicted, demoted, excluded <dd>A member has departed if it is no longer waited for: it has left, was
@@ -32,7 +32,7 @@
  *   <dt>Closed, lost <dd>A stream is closed if its publisher ended it, and lost if the root ended it because the
  *       publisher is missing. A lost stream resumes if its publisher returns.
  *   <dt>Stream table, archive, offer <dd>When the root sends {@code Forget}, an ended stream moves from the table of
- *       active streams to the archive. There, it is offered to neighbours, which can fetch it, until
+ *       active streams to the archive. There, neighbours are offered the stream and can fetch it until
  *       {@code banyan.live.retain} has elapsed.
  *   <dt>Touch, settle <dd>An input touches the streams and topics that it changes. The core then settles them: it
  *       updates their credit, deliveries and reports.

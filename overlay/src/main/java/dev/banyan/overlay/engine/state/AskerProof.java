@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * Proves who sent a query: the asker's signature of the query and of the responders' challenges (see {@link PermittedAskers}).
- * The proof is sent as a second query, the carrier. Responders send their responses to the original query as responses
- * to the carrier.
+ * The proof is sent as a second query, the carrier. A responder answers the original query by responding to the
+ * carrier.
  *
  * @param queryId the ID of the original query
  * @param tokens the hash of each challenge; see {@link #token}

@@ -14,8 +14,8 @@ import java.util.function.Function;
 
 /**
  * Sends {@link AskerProof}s to the responders that challenge this node to prove that it sent a query. One instance serves one query.
- * Each proof travels over the whole tree, so challenges are batched, with a doubling delay. A single batch at the end
- * of the query would let one silent member delay all proofs. Thread-safe.
+ * Each proof travels over the whole tree, so challenges are answered in batches, and the delay doubles with each batch.
+ * A single batch at the end of the query would let one silent member delay all proofs. Thread-safe.
  */
 final class ChallengeReplies {
     private static final long FIRST_BATCH_DELAY_MILLIS = 10;

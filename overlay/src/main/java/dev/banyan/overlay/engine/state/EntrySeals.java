@@ -78,7 +78,8 @@ public final class EntrySeals {
     /**
      * Whether the author's certificate chain, which once passed verification, has since been revoked or has lost its trusted CA.
      *
-     * @param wasCaRemoved whether a CA has been removed since the verification; only then is every chain checked, which is expensive
+     * @param wasCaRemoved whether a CA has been removed since the verification; if not, the expensive check is made
+     *     only for an owner that has a revocation
      */
     public boolean isDistrusted(Author author, boolean wasCaRemoved) {
         PeerTrust trust = signatures.tls().trust();

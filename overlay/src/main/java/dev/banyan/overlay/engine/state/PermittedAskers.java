@@ -20,7 +20,7 @@ final class PermittedAskers {
     /** Bounds how long a relay can delay an authentic query. */
     static final Duration CHALLENGE_LIFETIME = Duration.ofMinutes(1);
 
-    /** The maximum number of held queries. One more evicts the oldest. */
+    /** The maximum number of held queries. At this limit, a new query evicts the oldest. */
     static final int HELD_MAX = 1000;
 
     /** A refusal whose message is sent to the asker. */
@@ -61,8 +61,8 @@ final class PermittedAskers {
     }
 
     /**
-     * Verifies the {@link AskerProof} in a second query, and returns the held query. An invalid proof does not use up
-     * the challenge.
+     * Verifies the {@link AskerProof} in a second query, and removes and returns the held query that it signs. An
+     * invalid proof does not use up the challenge.
      */
     synchronized HeldQuery verifyAndRelease(StateMessage.Asked proofQuery) throws RefusedException {
         AskerProof proof;

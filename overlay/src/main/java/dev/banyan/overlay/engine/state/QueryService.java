@@ -55,7 +55,7 @@ public final class QueryService {
         /** Reports to the asker that this node's responder has failed. */
         void sendFailure(long id, String reason);
 
-        /** Delivers the responses that proved authentic. {@code waveOver} marks the last ones of a wave. */
+        /** Delivers the responses that proved authentic. {@code waveOver} marks the last ones of a wave (attempt). */
         default void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
 
         /** Names of all members that are known now. */
@@ -64,6 +64,7 @@ public final class QueryService {
         /**
          * Resolves member names and labels to member names.
          *
+         * @return the names; empty, meaning all members, if the argument is empty
          * @throws OverlayException if one of them matches no member
          */
         List<String> resolveNames(List<String> namesAndLabels);
@@ -94,7 +95,7 @@ public final class QueryService {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryService.class);
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
-    /** Added to the timeout for a fallback timer, which ends a query if the group has failed. */
+    /** This long after its timeout, a fallback timer ends a query, in case the group has failed and cannot end it. */
     private static final Duration FALLBACK_DELAY = Duration.ofSeconds(2);
 
     /** The maximum total length of the recipient names in one message. A longer list is split into several queries. */
@@ -292,7 +293,7 @@ public final class QueryService {
         register(topic, question -> response.apply(question.bytes()).thenApply(bytes -> Optional.of(new Value(bytes))));
     }
 
-    /** Starts a feature, which registers its responders, when a query with this prefix arrives. */
+    /** Arranges to start a feature, which registers its responders, once a query's topic has this prefix. */
     public void startOnQuery(String prefix, Lazy<?> feature) {
         featuresByTopicPrefix.put(prefix, feature);
     }
@@ -403,7 +404,7 @@ public final class QueryService {
 
     // ---- input from the group, on its event loop
 
-    /** Runs the responder for a query or, if it is restricted, challenges the asker to prove its identity. */
+    /** Runs a query's responder. A restricted one runs only after the asker has proved its identity in a challenge. */
     public void queryReceived(StateMessage.Asked query) {
         try {
             if (query.topic().equals(AskerProof.TOPIC) && signatures.node().canSign()) {
@@ -429,7 +430,7 @@ public final class QueryService {
         }
     }
 
-    /** Runs the responder. The reply goes to {@code carrier}: the query, or a later one with the asker's proof. */
+    /** Runs the responder, and replies to {@code carrier}: the query itself, or a later one with the asker's proof. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private void runResponder(
             StateMessage.Asked carrier, StateMessage.Asked query, Supplier<@Nullable Responder> lookUp) {

@@ -49,7 +49,10 @@ final class ResponseVerifier {
         this.namedRecipients = Set.copyOf(query.to());
     }
 
-    /** On the executor, passes the authentic responses, possibly none, to {@code onVerified}. Skipped if overloaded. */
+    /**
+     * Verifies responses on the executor, and passes the authentic ones, possibly none, to {@code onVerified}. Does
+     * nothing if the responses would exceed {@link #QUEUED_BYTES_MAX}.
+     */
     synchronized void submit(
             List<StateMessage.Answer> responses, Executor executor, Consumer<List<StateMessage.Answer>> onVerified) {
         long bytes =
@@ -108,7 +111,7 @@ final class ResponseVerifier {
             return recordRejection(member, Verdict.FORGED.reason());
         }
         Outcome outcome = envelope.outcome();
-        // This node's own response needs no check: the router drops any in its name that arrives over a link.
+        // A response in this node's name needs no check, because the router drops those that arrive over a link.
         Verdict verdict = member.equals(signatures.self())
                 ? Verdict.VALID
                 : signatures.verify(

@@ -140,6 +140,7 @@ final class SharedTable<T> implements StateTable<T> {
         }
     }
 
+    /** Returns the member's current value, or its absence, as one change; no change if it cannot be decoded. */
     private List<StateChange<T>> currentChangeOf(String member) {
         Tables.Row row = tables.get(name, member);
         if (row == null) {

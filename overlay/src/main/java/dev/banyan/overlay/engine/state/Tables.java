@@ -100,7 +100,7 @@ public final class Tables {
                 .toList();
     }
 
-    /** Returns a counter that increases after every change of a table, for caching what is derived from it. */
+    /** Returns a counter that increases after every change of a table, for caching data derived from the table. */
     public LongSupplier revisionOf(String table) {
         return revisions.computeIfAbsent(table, _ -> new AtomicLong())::get;
     }
@@ -155,7 +155,7 @@ public final class Tables {
         watches.remove(watch);
     }
 
-    /** Starts a lazy component once any member has a value in {@code table}. Call before the group starts. */
+    /** Arranges for the feature to start once a member has a value in the table. Call before the group starts. */
     public void startOnValue(String table, Lazy<?> feature) {
         featuresByTable.put(table, feature);
     }

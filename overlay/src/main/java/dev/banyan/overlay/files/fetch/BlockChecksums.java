@@ -8,7 +8,7 @@ import java.util.zip.CRC32;
 
 /**
  * Computes the checksums that are sent instead of the content to a local client that reads the cache file itself: one big-endian
- * CRC-32 per block, from the requested position on. A checksum is sent only once its block is verified and readable.
+ * CRC-32 per block, from the requested position on. A checksum is sent only after its block is verified and readable.
  */
 public final class BlockChecksums {
     /** The length of every block except the last. */

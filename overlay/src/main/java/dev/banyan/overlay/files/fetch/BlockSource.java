@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads downloaded content in blocks, from the cache or the origin. One thread reads; any thread may close it to abort a blocked read. */
 interface BlockSource extends AutoCloseable {
     /**
-     * Identifies a block of content without a validator, so that {@link DeliveredBlocks} can compare sources.
+     * Identifies a block, so that {@link DeliveredBlocks} can compare the sources of content that has no validator.
      *
      * @param digest its SHA-256
      * @param copy identifies the file or response from which the block was read

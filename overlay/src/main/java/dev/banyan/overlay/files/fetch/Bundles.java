@@ -35,7 +35,7 @@ public final class Bundles {
     private static final Logger LOG = LoggerFactory.getLogger(Bundles.class);
     private static final int JOBS_MAX = 32;
 
-    /** With fewer parts, a bundle would save less than its own lookup in the group costs. */
+    /** With fewer parts, looking for the bundle in the group would cost more than the bundle saves. */
     private static final int PARTS_MIN = 3;
 
     /** A received bundle occupies the cache beside its parts, so it may take at most the cache's limit divided by this. */
@@ -141,7 +141,7 @@ public final class Bundles {
         }
     }
 
-    /** Blocks while a job is about to store the content. */
+    /** Blocks while a job is about to store the content. Ends a lease that would block an ordinary download. */
     void awaitPart(String key) throws InterruptedIOException {
         Job job = jobsByPartKey.get(key);
         if (job != null) {
@@ -210,7 +210,7 @@ public final class Bundles {
         return fetches.requests().requireCache();
     }
 
-    /** Stores a blob. Returns whether the node has the blob now, or an ordinary transfer is delivering it. */
+    /** Stores a blob. Returns true if the node has the blob now, or if an ordinary transfer is delivering it. */
     private boolean cachePart(Bundle.Part part, byte[] content, From source) {
         String key = part.key();
         if (isCached(part)) {

@@ -49,7 +49,7 @@ public record CacheEntries(FetchRequests requests) {
         }
     }
 
-    /** Evicts the least recently used complete entries with this key prefix, until {@code countMax} remain. */
+    /** Evicts the complete entries with this key prefix, except the {@code countMax} last used and any in use. */
     public void trim(String prefix, int countMax) {
         List<String> keys = requests.requireCache().items().stream()
                 .filter(item -> item.whole() && item.key().startsWith(prefix))

@@ -67,7 +67,8 @@ final class CacheQueries {
         }
         openQueries.put(key, answer);
         if (download == null) {
-            // If no member has the content, the root only grants this node a lease, which it cannot use, so time out.
+            // If no member has the content, the root replies only with a lease. That is useless without a download, so
+            // the query needs a timeout.
             wiring.group().runOnLoop(OFFER_TIMEOUT, () -> failAsNotCached(key, answer));
         } else {
             pendingDownloads.put(key, download);

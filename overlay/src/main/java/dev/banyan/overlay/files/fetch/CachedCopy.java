@@ -33,7 +33,10 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
         this(() -> cache.open(key, () -> {}), bytes, () -> bytes, () -> From.STORE, onLost);
     }
 
-    /** {@code takeSource} consumes its value, so only the first {@link #from} calls it; read-ahead does not. */
+    /**
+     * Returns a copy whose {@link #from} comes from {@code takeSource}. That supplier yields its value only once, so it
+     * is not called until the first call of {@link #from}. Reading ahead therefore does not use up the value.
+     */
     CachedCopy withSource(Supplier<From> takeSource) {
         return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), onLost);
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class DeliveredBlocks {
     private final List<byte @Nullable []> digests = new ArrayList<>();
     private int blockBytes;
-    /** The file or response that all blocks came from; null if there were several. */
+    /** The file or response that all blocks came from; null if they came from several, or before the first block. */
     private @Nullable Object onlySourceCopy;
 
     /** Returns the block size that all readers must use. The first call sets it to {@code preferred}. */

@@ -20,7 +20,7 @@ final class Download {
     private static final Logger LOG = LoggerFactory.getLogger(Download.class);
 
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
-    /** Heartbeats stop this long after the last byte, so that another member can take over. */
+    /** Heartbeats stop while an unexpected silence lasts longer than this, so that another member can take over. */
     private static final Duration SILENCE_MAX = Duration.ofMillis(500);
 
     private final TransferHeader header;

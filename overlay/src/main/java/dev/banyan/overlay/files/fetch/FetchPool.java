@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bounded thread pool for tasks that can block for as long as a download lasts. It has no queue, because running
- * tasks that wait for a queued task could deadlock. Idle threads exit. Thread-safe.
+ * A bounded thread pool for tasks that can block for as long as a download lasts. It has no queue, because it would
+ * deadlock if all of its threads were waiting for queued tasks. Idle threads exit. Thread-safe.
  */
 final class FetchPool implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(FetchPool.class);
@@ -68,7 +68,7 @@ final class FetchPool implements Executor {
         }
     }
 
-    /** Runs the next step of ongoing work. While the pool is full, retries for a minute without occupying a thread. */
+    /** Runs a step of work already begun. If the pool is full, retries for up to a minute without blocking a thread. */
     static <T> CompletableFuture<T> supplyWhenFree(Supplier<T> step, Executor pool) {
         CompletableFuture<T> result = new CompletableFuture<>();
         attempt(result, step, pool, RETRIES_MAX);

@@ -43,7 +43,7 @@ public final class FetchRequests {
 
     @FunctionalInterface
     private interface MissHandler {
-        /** Requests content after a cache miss. Empty if it has entered the cache meanwhile. */
+        /** Requests content after a cache miss. Returns empty if the content has entered the cache meanwhile. */
         Optional<SharedCopy> join(CacheLookups.Lookup lookup) throws SharedCopy.Failure;
     }
 
@@ -97,7 +97,7 @@ public final class FetchRequests {
         });
     }
 
-    /** Like {@link #fetch(URI, FetchOptions)}, but fails without a download if the origin reports another length. */
+    /** Like {@link #fetch(URI, FetchOptions)}, but fails before downloading unless the origin reports this length. */
     public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
         return submit(() -> {
             OriginClient.ContentAndBody checked = resources.origin().check(OriginClient.request(uri, options));
@@ -226,7 +226,7 @@ public final class FetchRequests {
         });
     }
 
-    /** Opens an entry after reading all of it, and evicts it if it is damaged. Blocks. */
+    /** Opens a cache entry and verifies all of it. A damaged entry is evicted, and the call throws. Blocks. */
     CachedFile openVerified(String key) throws StoreException {
         CachedFile file = requireCache().open(key, () -> fetches.evicted(key));
         try {
@@ -244,7 +244,7 @@ public final class FetchRequests {
     }
 
     /**
-     * Runs a task on a client thread. The result fails with an {@link OverlayException}.
+     * Runs a task on the client pool. I/O and argument errors fail the result with an {@link OverlayException}.
      *
      * @throws OverlayException if the node has no cache
      */
@@ -296,7 +296,7 @@ public final class FetchRequests {
                 content.request().toString(),
                 options.onlyFromGroup() ? FetchRequest.Mode.GROUP_ONLY : mode);
         return findCachedOrElse(key, lookup -> {
-            // A preload must leave a copy in the cache.
+            // A preload must leave a copy in the cache, so a blob outside the cache does not satisfy it.
             Optional<SharedCopy> stored = preload == null ? findStoredBlob(key, isAuthorized) : Optional.empty();
             if (stored.isPresent()) {
                 return stored;
@@ -348,8 +348,8 @@ public final class FetchRequests {
                 .filter(known -> content.segment().isEmpty() && !isInUse(known) && !isInUse(key));
         String name = content.request().name();
         if (oldKey.isPresent() && content.representation().digest().isPresent()) {
-            // A validator proves less than a digest, so the old entry is verified against the digest instead of being
-            // renamed.
+            // The old key rests on an HTTP validator, which proves less than a digest. So import the old entry, which
+            // verifies the digest, instead of renaming it.
             if (requireCache().has(oldKey.get())
                     && !requireCache().has(key)
                     && requireCache().importFile(key, name, requireCache().path(oldKey.get()))) {
@@ -396,7 +396,7 @@ public final class FetchRequests {
         fetches.receivedWrongSegments(segments.firstKey());
     }
 
-    /** Removes a complete entry, and withdraws it from the group. Blocks. */
+    /** Removes a cache entry and withdraws it from the group, unless it is in use. Blocks. */
     void evict(String key) {
         if (!isInUse(key) && requireCache().removeEntry(key)) {
             fetches.evicted(key);

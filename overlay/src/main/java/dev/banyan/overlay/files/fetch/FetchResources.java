@@ -25,7 +25,7 @@ public final class FetchResources implements AutoCloseable {
     /** A client occupies a thread while its request is checked at the origin, and while it waits for or reads a block. */
     private static final int CLIENT_THREADS_MAX = 1024;
 
-    /** A group runs at most 256 downloads; the rest is for cache work and for downloads that are being abandoned. */
+    /** A group runs at most 256 downloads. The other threads serve cache work and downloads being abandoned. */
     private static final int DOWNLOAD_THREADS_MAX = 512;
 
     private final OriginSettings settings;
@@ -101,7 +101,10 @@ public final class FetchResources implements AutoCloseable {
         isTrustedRegistry = urls;
     }
 
-    /** Whether the request names a blob by digest at a trusted registry. Other servers could claim any digest. */
+    /**
+     * Whether the request names a blob by digest at a trusted registry. Only then does the origin's approval prove a
+     * right to read that blob, because other servers could claim any digest.
+     */
     boolean isAuthorizedByRegistry(OriginContent content) {
         HttpUrl url = content.request().url();
         return url.path().endsWith("/blobs/" + content.cacheKey().orElseThrow())

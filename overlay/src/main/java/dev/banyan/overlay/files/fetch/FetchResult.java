@@ -250,7 +250,7 @@ public final class FetchResult implements FetchedContent {
         return shared == null ? new OriginBlocks(this) : new SharedBlocks(shared, hasValidator);
     }
 
-    /** The content that the origin offered. Call only while the cache is bypassed. */
+    /** The content that the origin offered. Call only while reading from the origin or in segments. */
     OriginContent originContent() {
         return Objects.requireNonNull(content);
     }
@@ -258,8 +258,9 @@ public final class FetchResult implements FetchedContent {
     /**
      * Requests the content in segments, or from the origin.
      *
-     * @param offset 0 unless a validator identifies the content, or the client verifies its digest
-     * @throws IOException a {@link NotSharedException} if the origin now reports another length
+     * @param offset must be 0 unless a validator identifies the content or the client verifies its digest
+     * @throws IOException a {@link NotSharedException} if the origin reports another length before the version is
+     *     frozen
      */
     InputStream openSegmentsOrOrigin(long offset) throws IOException {
         Segments shared = segments;

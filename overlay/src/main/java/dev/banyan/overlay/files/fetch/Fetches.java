@@ -179,7 +179,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
     }
 
-    /** Whether the content may have entered the cache after a client missed it there. */
+    /** Whether the content may have entered the cache since the lookup failed to find it there. */
     private boolean mustLookAgain(CacheLookups.Lookup lookup) {
         return core.isCached(lookup.key()) || (lookup.isStale() && findPending(lookup.key()) == null);
     }
@@ -197,7 +197,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         applyLater(() -> core.onEvicted(key));
     }
 
-    /** Rejects requests for a file's first segment for a while, after the file failed its digest check. Any thread. */
+    /** Makes clients bypass the group for a while for a segmented file that failed its digest check. Any thread. */
     void receivedWrongSegments(String firstKey) {
         applyLater(() -> core.onWrongSegments(wiring.nowNanos(), firstKey));
     }
@@ -214,7 +214,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         applyLater(() -> core.isCached(key) ? List.of() : core.onEvicted(key));
     }
 
-    /** Ends a download of this node at an operator's request. Any thread. */
+    /** Ends a download that this node is running, at an operator's request. Any thread. */
     public void cancel(TransferId id, String reason) {
         group.runOnLoop(() -> headerOfDownload(id)
                 .ifPresentOrElse(
@@ -323,7 +323,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                     runnerWiring, transfer, store().directory(), predecessorsClosed, download::begin);
         }
         pending.copy.setFrom(From.GROUP);
-        // Without room the transfer starts anyway, and fails if the disk is really full.
+        // The transfer starts even if no room could be reserved, and fails only if the disk really is full.
         CompletableFuture<Void> ready =
                 CompletableFuture.allOf(predecessorsClosed, pending.roomReserved.exceptionally(_ -> null));
         return TransferRunner.receive(runnerWiring, transfer, store().directory(), Optional.empty(), ready);
@@ -378,11 +378,11 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 fetch);
     }
 
-    /** Returns the keys of the download's earlier versions. Blocks until complete manifests are in the cache. */
+    /** Returns the keys of the download's earlier versions. First waits for fully received manifests to be cached. */
     List<String> earlierVersionsOf(TransferHeader header) {
         DownloadHistory history = store().history();
         for (PendingFetch pending : pendingByName.values()) {
-            // The history needs the manifest, which may still be syncing when a client requests its layers.
+            // The history needs the manifest, which may not be synced to disk yet when a client requests its layers.
             if (pending.copy.isComplete() && pending.copy.isInUse() && history.isManifest(pending.copy.key())) {
                 try {
                     pending.copy.awaitCommit();

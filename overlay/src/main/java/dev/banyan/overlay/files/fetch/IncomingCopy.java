@@ -111,7 +111,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         notifyAll();
     }
 
-    /** Fails the waiting readers. Readers of complete content continue while its file is readable. */
+    /** Fails current and later readers. Readers of complete content continue while its file is readable. */
     synchronized void fail(Failure reason) {
         failure = failure == null ? reason : failure;
         notifyAll();

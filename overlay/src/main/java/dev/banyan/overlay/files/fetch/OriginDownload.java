@@ -13,16 +13,19 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Downloads exactly one version of some content, and resumes it after outages. One thread runs it; any thread may watch or cancel it. */
+/**
+ * Downloads some content and resumes after outages, never mixing versions. One thread runs it; any thread may watch or
+ * cancel it.
+ */
 public final class OriginDownload {
     private static final Logger LOG = LoggerFactory.getLogger(OriginDownload.class);
 
     private static final int BUFFER_BYTES = 256 * 1024;
 
-    /** Parallel ranges stay in use after a failure only if they delivered this many bytes before it. */
+    /** A failure of parallel ranges after this many bytes counts as sporadic. An earlier one ends their use. */
     private static final long SPORADIC_AFTER_BYTES = 1L << 30;
 
-    /** Lets an origin that limits connections per client notice that the ranges have been closed. */
+    /** The pause after parallel ranges fail, so that an origin with a connection limit notices they are closed. */
     private static final Duration FALLBACK_PAUSE = Duration.ofMillis(500);
 
     /** Receives the content in order. */
@@ -87,7 +90,7 @@ public final class OriginDownload {
         }
     }
 
-    /** Origins refuse ranges with all kinds of errors, so any error leads to a retry, after any Retry-After. */
+    /** Origins refuse ranges with all kinds of errors, so every error is retried. Throws only for a Retry-After. */
     private void copyRanges(InputStream ranges, Sink sink) throws IOException {
         long start = position;
         try {
@@ -109,7 +112,7 @@ public final class OriginDownload {
         }
     }
 
-    /** @param isSilenceNormal true for parallel ranges, where data pauses before each range */
+    /** @param isSilenceNormal true for parallel ranges, where no data arrives while the next range is awaited */
     private void drain(InputStream body, Sink sink, boolean isSilenceNormal) throws IOException {
         try (body) {
             byte[] part = new byte[(int) Math.min(BUFFER_BYTES, content.bytes())];
@@ -143,7 +146,7 @@ public final class OriginDownload {
         return position;
     }
 
-    /** Whether data arrived within this time, or the silence is expected. */
+    /** Whether data has arrived within the last {@code silenceMax}, or silence is expected at present. */
     public boolean isAlive(Duration silenceMax) {
         return expectsSilence || wiring.nanoClock().getAsLong() - lastDataNanos < silenceMax.toNanos();
     }

@@ -24,7 +24,7 @@ final class OriginProbe {
             OriginContent content,
             FetchResources resources,
             TransferWiring wiring) {
-        // The download rate limit applies only to links between members, so a download from the origin would evade it.
+        // A rate-limited node does not take over: its limit covers only links between members, not the origin.
         if (wiring.group().host().links().downLimitBitsPerSecond() > 0) {
             return;
         }

@@ -11,7 +11,7 @@ final class PendingFetch {
     final String name;
     /** May be used from any thread. */
     final IncomingCopy copy;
-    /** The request that a download uses, with its client's credentials; null if no client allows a download. */
+    /** The request for a download from the origin, with a client's credentials; null if no client allows one. */
     @Nullable
     OriginContent originRequest;
     /** Each member's upload limit for the download, in bits per second; 0 for no limit. */

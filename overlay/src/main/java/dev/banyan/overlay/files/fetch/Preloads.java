@@ -79,7 +79,8 @@ public final class Preloads {
     }
 
     /**
-     * Sends content to members, while this node downloads it or else once it is in the cache. Any thread.
+     * Sends content to members. If this node downloads the content from its origin, it sends during the download;
+     * otherwise it sends once the content is in its cache. Any thread.
      *
      * @param limit the rate at which each member may send it, in bits per second; 0 for no limit
      * @return completes when the transfer has started

@@ -30,7 +30,7 @@ final class SegmentReader extends BlockInputStream {
     /** How many times a failed segment is requested from the group again before the origin is used instead. */
     private static final int REJOINS_MAX = 2;
 
-    /** How long to wait for another member to offer a segment before using the origin, in case this one lags. */
+    /** How long to wait before using the origin, in case a member ahead of this reader can offer the segment. */
     private static final Duration PEER_WAIT = Duration.ofMillis(750);
 
     /** No segment is requested this close to the expiry of the credentials, to allow for the wait for a segment and for clock skew. */
@@ -96,7 +96,7 @@ final class SegmentReader extends BlockInputStream {
         return count;
     }
 
-    /** Returns one response for all remaining bytes. Origins check credentials only when a request starts, so it survives their expiry. */
+    /** Returns one response for the rest. Origins check credentials only at its start, so it outlasts their expiry. */
     private InputStream originResponse() throws IOException {
         InputStream body = originResponse;
         if (body == null) {

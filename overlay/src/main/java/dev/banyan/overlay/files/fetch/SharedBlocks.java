@@ -16,8 +16,8 @@ final class SharedBlocks implements BlockSource {
 
     /**
      * @param hasValidator whether the cache key has an HTTP validator. If not, {@link #read} returns each block's
-     *     digest, so that a source that differs is detected at once; a digest of the whole content would reveal it only
-     *     at the end
+     *     digest, so that a block source with different content is detected at once; a digest of the whole content
+     *     would reveal the difference only at the end
      */
     SharedBlocks(SharedCopy copy, boolean hasValidator) {
         this.copy = copy;

@@ -26,7 +26,7 @@ public interface SharedCopy {
         /** Waits until the bytes before {@code end} can be read, and returns the file that has them. */
         VerifiedFile await(long end) throws IOException;
 
-        /** Reports that the file could not be read. Returns normally if {@link #await} may find another file, and throws otherwise. */
+        /** Reports that the file could not be read. Throws unless {@link #await} might find another file. */
         void failed(VerifiedFile file, StoreException failure) throws Failure;
 
         @Override

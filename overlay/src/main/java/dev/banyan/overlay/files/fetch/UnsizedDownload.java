@@ -52,7 +52,7 @@ final class UnsizedDownload {
         this.requests = requests;
     }
 
-    /** Stores the entry unless the download is cancelled. Blocking. */
+    /** Stores the content, or an empty entry on failure. Stores nothing, and throws, if cancelled. Blocking. */
     void run() throws IOException {
         lastDataNanos = System.nanoTime();
         ContentCache store = requests.requireCache();

@@ -39,7 +39,10 @@ public final class DeploymentPrograms {
                         runOnce(role, invocation, UUID.randomUUID().toString()).ifPresent(listener));
     }
 
-    /** Runs a lifecycle hook. If the node dies, it terminates the hook at its next start. The result is reported as for {@link #runHealthCheck}. */
+    /**
+     * Runs a lifecycle hook. If the node dies while the hook runs, the hook is terminated when the node starts again.
+     * The result is reported as for {@link #runHealthCheck}.
+     */
     public void runLifecycleHook(Invocation invocation, Consumer<HookRun> listener) {
         String runId = UUID.randomUUID().toString();
         HookRecord record = new HookRecord(

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs hooks and health checks as processes, and ends them when the node stops. Thread-safe. */
 final class HookLauncher {
-    /** The time limit for one run of a health check. */
+    /** The time limit for one run of a health check, or of the program that prints diagnostics after a failure. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
 
     private final Duration hookTimeout;
@@ -63,13 +63,13 @@ final class HookLauncher {
         return variables;
     }
 
-    /** Terminates the running programs, and prevents further runs. */
+    /** Terminates the running programs. Any program that is run later is terminated as soon as it has started. */
     void stop() {
         stopping = true;
         running.forEach(HookProcess::stop);
     }
 
-    /** Prevents further runs, and leaves the running programs alive, as a crash would. */
+    /** Like {@link #stop}, but leaves the programs that are already running alive, as a crash would. */
     void abandon() {
         abandoned = true;
         stopping = true;

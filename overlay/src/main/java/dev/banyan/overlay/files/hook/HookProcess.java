@@ -20,7 +20,7 @@ final class HookProcess {
     /** Bounds the reads after the program has exited, because one of its children may keep writing. */
     private static final int READS_AFTER_EXIT_MAX = 64;
 
-    /** The kind of program, for error messages. {@code FAILURE_OUTPUT} prints diagnostics for a failure report. */
+    /** Selects the time limit and error texts. A {@code FAILURE_OUTPUT} program prints diagnostics after a failure. */
     enum Role {
         HOOK("the hook", " (banyan.receive.hook-timeout)"),
         HEALTH_CHECK("the health check", ""),
@@ -63,7 +63,7 @@ final class HookProcess {
         stopped = true;
     }
 
-    /** The end of the output, after {@link #run}. */
+    /** The last lines of the output. Call it after {@link #run} has returned. */
     List<String> output() {
         return output.lines();
     }
@@ -79,7 +79,7 @@ final class HookProcess {
         builder.environment().putAll(environment);
         builder.environment().remove("BANYAN_JOIN_TOKEN");
         builder.environment().remove("BANYAN_TOKEN");
-        // systemd would take the notifications of a hook for those of the node.
+        // Otherwise, systemd would mistake a hook's notifications for those of the node.
         builder.environment().remove("NOTIFY_SOCKET");
         return builder.start();
     }
@@ -143,7 +143,7 @@ final class HookProcess {
                 : "";
     }
 
-    /** Never waits: a program that the hook has left behind may hold the pipe open. */
+    /** Returns whether it read anything. Never blocks: a child that outlives the hook may hold the pipe open. */
     private boolean readAvailableOutput(InputStream stdout) throws IOException {
         int available = Math.min(READ_BYTES_MAX, stdout.available());
         if (available > 0) {

@@ -105,7 +105,10 @@ final class HookQueue {
         }
     }
 
-    /** Reports the run for an earlier transfer, without starting another. {@code last} is used if it has no record. */
+    /**
+     * Reports the run for an earlier transfer, without starting another. If no result is recorded or awaited, reports
+     * {@code last} if that has ended, and otherwise a failure.
+     */
     void reportEarlierRun(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
         Optional<HookRecord> record = records.find(target, transfer);
         Slot slot = slots.get(target);
@@ -186,7 +189,7 @@ final class HookQueue {
             } else {
                 records.write(record.withRunStarted(runId));
             }
-            // This run may undo the effect of an earlier successful one.
+            // This run may undo the effect of an earlier success, so knownResult must no longer find that success.
             removeOtherFinishedRecords(record);
             LOG.info("running the hook for {} from {}", record.target(), record.source());
             Optional<HookRun> result = launcher.run(HookProcess.Role.HOOK, invocation, runId);

@@ -7,7 +7,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The durable record of a hook run, written before the received content is renamed to its target. The components are JSON fields on disk.
+ * The durable record of a hook run, first written before the received content is renamed to its target. The components
+ * are JSON fields on disk.
  *
  * @param format the version of this record's format
  * @param target path of the received file or directory
@@ -65,7 +66,7 @@ record HookRecord(
         return Path.of(target);
     }
 
-    /** Whether this is a version of a directory that another version has replaced since. */
+    /** Whether the hook is for a version of a directory, and another version has since replaced that one. */
     boolean isReplacedVersion() {
         return !version.isEmpty() && !targetHasSameInode();
     }

@@ -13,7 +13,7 @@ import java.util.List;
  * @param timeout the time limit of one run
  */
 public record HookSettings(List<String> command, List<String> from, Duration timeout) {
-    /** The configuration keys of the hooks that only deployments run. They may be absent. */
+    /** The keys of the hooks that only deployments run. A configuration is allowed to omit these keys. */
     static final List<String> LIFECYCLE_HOOK_KEYS = List.of("before-rollout", "before-switch", "after-healthy");
 
     public HookSettings {

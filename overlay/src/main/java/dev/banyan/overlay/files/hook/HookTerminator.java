@@ -28,7 +28,7 @@ final class HookTerminator {
     private static final Duration CANCEL_GRACE = Duration.ofSeconds(1);
 
     private static final long POLL_MILLIS = 20;
-    /** How long to look for processes that were started while others were killed. */
+    /** How long to keep sending SIGKILL, because a process can start others just before it is killed. */
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
     private HookTerminator() {}
@@ -37,7 +37,7 @@ final class HookTerminator {
      * Sends SIGTERM to the processes of a run, and SIGKILL after {@link #GRACE}.
      *
      * @param runId the value of {@link #RUN_ID_VARIABLE}
-     * @param hookProcess the hook's process, unless it was started before the node restarted
+     * @param hookProcess the hook's process; empty if it was started before the node restarted
      */
     static void terminate(String runId, Stream<ProcessHandle> hookProcess) {
         Set<ProcessHandle> knownProcesses = hookProcess
@@ -48,7 +48,7 @@ final class HookTerminator {
         terminate(runId, knownProcesses, GRACE);
     }
 
-    /** Ends a run quickly, including descendants that have cleared their environment. */
+    /** Terminates a run with {@link #CANCEL_GRACE}, including descendants that have cleared their environment. */
     static void terminateQuickly(String runId, ProcessHandle hookProcess) {
         terminate(
                 runId,

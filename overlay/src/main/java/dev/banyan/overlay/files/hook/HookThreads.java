@@ -68,7 +68,10 @@ final class HookThreads {
         return deploymentPool;
     }
 
-    /** Waits for the submitted tasks. The scheduler ends last, because it records the results of the others. */
+    /**
+     * Shuts down the pools, and waits up to {@link #STOP_TIMEOUT} for each. The scheduler ends last, because it records
+     * the results of the others.
+     */
     void stop() {
         shutDownAndWait(transferPool);
         shutDownAndWait(deploymentPool);

@@ -45,7 +45,8 @@ public final class Hooks implements AutoCloseable {
      *
      * @param directory stores the records of runs; created on demand
      * @param nodeName the node's name, for thread names
-     * @param successListener gets a directory's path and version if its hook succeeds, maybe repeatedly; may block
+     * @param successListener gets a directory's path and version if its hook succeeds, possibly more than once for the
+     *     same run; may block
      */
     public Hooks(HookSettings settings, Path directory, String nodeName, BiConsumer<Path, String> successListener) {
         this.settings = settings;
@@ -154,7 +155,10 @@ public final class Hooks implements AutoCloseable {
         threads.runOnScheduler(() -> enqueue(pending, listener));
     }
 
-    /** As {@link #run} if the content was committed, and otherwise as {@link #forget}. While the node stops, the run stays pending. */
+    /**
+     * As {@link #run} if the content was committed, and otherwise as {@link #forget}. If the node is stopping, the run
+     * stays pending.
+     */
     public void runIfCommitted(PendingRun pending, Consumer<HookRun> listener) {
         threads.runOnScheduler(() -> {
             if (pending.record.targetHasSameInode()) {

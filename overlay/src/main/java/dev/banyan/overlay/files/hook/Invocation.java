@@ -31,7 +31,7 @@ public final class Invocation {
     private final AtomicBoolean cancelled;
     private volatile List<String> output = List.of();
 
-    /** A run of the configured hook; {@link #withProgram} names another program. */
+    /** Describes a run of the configured hook. Use {@link #withProgram} to run another program instead. */
     public Invocation(String source, Path target, String version, Map<String, String> variables) {
         this(source, target, version, variables, new Program(List.of(), Optional.empty()), new AtomicBoolean());
     }

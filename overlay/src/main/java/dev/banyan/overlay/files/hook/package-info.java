@@ -1,7 +1,7 @@
 /**
- * Runs the operator's hook for received files and directories, and the programs of deployments. A record on disk is
- * written before each commit, so that pending runs survive a restart. This package refers to members and transfers only
- * by strings.
+ * Runs the operator's hook for received files and directories, and the programs of deployments. Each pending run is
+ * recorded on disk before its commit, so that the run survives a restart. This package refers to members and transfers
+ * only by strings.
  *
  * <p>A <em>name</em>, or target, is the path under which a file or directory is received. A <em>commit</em> renames the verified
  * content to that path.

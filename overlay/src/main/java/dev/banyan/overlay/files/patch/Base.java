@@ -34,7 +34,8 @@ record Base(String id, boolean hasSameName, Opener opener) {
 
     /**
      * Identifies content by its length and a few samples, in constant time. Blocks.
-     * If two versions have the same fingerprint, the only cost is that the chunks in which they differ are transferred.
+     * Different versions can have the same fingerprint. If a patch is therefore applied to the wrong base, the only
+     * cost is that the wrongly restored chunks are transferred.
      */
     static String fingerprint(SourceContent content) throws StoreException {
         int length = (int) Math.min(SAMPLE_BYTES, content.sizeBytes());

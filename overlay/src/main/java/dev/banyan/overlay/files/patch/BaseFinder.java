@@ -23,7 +23,7 @@ record BaseFinder(Patches.Wiring wiring) {
     private static final Logger LOG = LoggerFactory.getLogger(BaseFinder.class);
     private static final int VERSIONS_MAX = 6;
 
-    /** The versions of a name in the receive directory, then those of names with another version number. */
+    /** The versions of a name in the receive directory, then those of names that differ only in a version number. */
     List<Base> findReceived(String name) {
         return wiring.receiveDirectory()
                 .get()

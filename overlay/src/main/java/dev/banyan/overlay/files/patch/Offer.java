@@ -22,7 +22,7 @@ import java.util.Optional;
 record Offer(TransferId transfer, String name, String target, PatchPolicy.Source source, List<Choice> choices) {
     static final int BASES_MAX = 4;
 
-    /** How often a source repeats its offer while members wait for it. */
+    /** How often a source repeats its offer while members wait for a patch that it is making. */
     static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(4);
 
     /**

@@ -14,14 +14,17 @@ import java.util.function.Consumer;
 /**
  * Asks the source of a transfer for an {@link Offer} of patches, if this member has a base (an earlier version). A
  * request is needed if the member joined after the offer was sent, or if the source of a download has no base of its
- * own and so sent none. Runs on the group's event loop.
+ * own and so sent no offer. Runs on the group's event loop.
  *
  * @param decline receives the reason why no offer will come
  */
 record OfferRequest(Patches.Wiring wiring, ReceivedOffers offers, TransferHeader header, Consumer<String> decline) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** Each query reaches the whole tree. Members delay theirs randomly, as the first makes the source offer to all. */
+    /**
+     * Each query reaches the whole tree, so members wait a random time before they ask. The first query makes the
+     * source send its offer to all members, and the others then need not ask.
+     */
     private static final int JITTER_MILLIS_PER_MEMBER = 10;
 
     private static final int JITTER_MILLIS_MAX = 5000;

@@ -89,7 +89,7 @@ record PatchCodecRunner(PatchResources resources, BooleanSupplier cancelled) {
         }
     }
 
-    /** Reads whole chunks, so that each is verified once. */
+    /** Reads whole chunks, so that no chunk is verified more than once. */
     private static final class ChunkInputStream extends BlockInputStream {
         private final VerifiedFile file;
         private final ByteBuf chunk;

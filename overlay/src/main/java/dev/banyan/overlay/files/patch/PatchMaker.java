@@ -51,7 +51,6 @@ final class PatchMaker {
         final CompletableFuture<Void> targetAvailable = new CompletableFuture<>();
         /** Completes when a member has chosen a patch. */
         final CompletableFuture<Void> patchChosen = new CompletableFuture<>();
-        /** The keys of the patches that members have chosen. */
         private final Set<String> wantedPatchKeys = new HashSet<>();
 
         private Offer offer;
@@ -78,7 +77,9 @@ final class PatchMaker {
 
     private final Patches.Wiring wiring;
     private final GroupContext group;
-    /** Kept because each call of {@code toCompletableFuture} would retain memory until the group ends. */
+    /**
+     * Cached, because each call of {@code toCompletableFuture} creates a future that is retained until the group ends.
+     */
     private final CompletableFuture<?> groupEnded;
 
     private final BaseFinder baseFinder;

@@ -49,7 +49,7 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder baseFinder, PatchMaker make
         String name = header.fileName();
         fingerprint(header, content).ifPresent(targetId -> {
             List<Base> bases = new ArrayList<>(baseFinder.findSent(name));
-            // Another node may have sent the last version.
+            // Another node may have sent the last version, so keep a place among the bases for a received version.
             List<Base> received = otherReceivedVersions(name, targetId);
             bases.addAll(Math.min(bases.size(), Offer.BASES_MAX - 1), received);
             transfer.onRetention(() ->
@@ -63,8 +63,8 @@ record PatchOffers(Patches.Wiring wiring, BaseFinder baseFinder, PatchMaker make
     }
 
     /**
-     * Keeps a copy as a future base if the transfer is slow or crosses sites. Copies during the transfer, because the
-     * file may be overwritten afterwards.
+     * Keeps a copy as a future base if the transfer crosses sites or outlasts {@link PatchPolicy#retentionDelay}. The
+     * copy is made during the transfer, because the file may be overwritten afterwards.
      */
     private void retainIfSlow(OutgoingTransfer transfer, PatchPolicy.Source sourceConditions) {
         TransferHeader header = transfer.header();

@@ -36,7 +36,7 @@ final class PatchPolicy {
         this.mode = mode;
     }
 
-    /** Records a measured download rate. A low rate proves nothing, because the sender or a CPU may have been the limit. */
+    /** Records a measured download rate. A low rate is ignored, as the sender or a CPU may have been the limit. */
     void recordDownloadRate(long nowNanos, long bitsPerSecond) {
         if (bitsPerSecond >= FAST_BITS_PER_SECOND) {
             lastFastDownloadNanos = OptionalLong.of(nowNanos);
@@ -63,9 +63,10 @@ final class PatchPolicy {
     }
 
     /**
-     * Returns how long a transfer must have run before its content is worth retaining as a base. That is the time to make and apply
-     * a patch, which cannot speed up a quicker transfer. The delay is zero if the source {@link Source#ignoresRates},
-     * or if the content is too small for members to measure whether their links are fast.
+     * Returns how long a transfer must have run before its content is worth retaining as a base. That is the time to
+     * make and apply a patch, because a transfer that takes less would gain nothing from one. The delay is zero if the
+     * source {@link Source#ignoresRates}, or if the content is too small for members to measure whether their links are
+     * fast.
      */
     static Duration retentionDelay(Source source, long bytes) {
         long patchNanos = (long) (bytes * 8e9 / FAST_BITS_PER_SECOND);

@@ -79,12 +79,15 @@ final class PatchReceiver {
         return isAwaitedBase(header) ? PatchSupplier.none(AWAITED_BASE_REASON) : new Request(header);
     }
 
-    /** Whether this node needs the content to make a patch of its own. It must then not wait for a patch, because the two sources could deadlock. */
+    /**
+     * Whether this node needs the content as the base of a patch that it makes. It must then not wait for a patch for
+     * that content, because two sources could end up waiting for each other's patches.
+     */
     private boolean isAwaitedBase(TransferHeader header) {
         return header.kind().cacheKey().filter(maker::awaitsBase).isPresent();
     }
 
-    /** Whether a patch may use disk space. Small unrequested patches may, as this node may have to relay them. */
+    /** Whether to store a patch. A small one is stored even if unrequested, as this node might have to relay it. */
     boolean mayStore(TransferHeader patch) {
         return patch.fileBytes() <= UNREQUESTED_BYTES_MAX
                 || requests.stream()
@@ -117,7 +120,7 @@ final class PatchReceiver {
 
     private final class Request implements PatchSupplier {
         private final TransferHeader header;
-        /** Null once the listener has received the outcome. */
+        /** Null before the request starts, and once the listener has received the outcome. */
         private @Nullable Listener waitingListener;
         /** The cache key of the patch that this request has asked the coordinator for; null until then. */
         private @Nullable String key;

@@ -36,7 +36,7 @@ public final class PatchResources {
     final DiskBudget budget;
     /**
      * Maps a content size to an executor. There is only one thread for small and one for large content, which bounds
-     * heap use. They are never interrupted, because that would close a transfer's files.
+     * heap use. These threads are never interrupted, because an interrupt would close a transfer's files.
      */
     final LongFunction<Executor> encoderForSize;
 

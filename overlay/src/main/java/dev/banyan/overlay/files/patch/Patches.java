@@ -30,7 +30,7 @@ public final class Patches implements PatchHandler {
     /** The query that carries an {@link Offer}. */
     public static final String OFFER_TOPIC = QueryService.RESERVED_PREFIX + "patch-offer";
 
-    /** Asks a source to repeat its offer. Holds the transfer's ID and, for a download, the cache keys of bases. */
+    /** The query for a repeated offer. Holds the transfer's ID and, for a download, the keys of the asker's bases. */
     public static final String REPEAT_OFFER_TOPIC = QueryService.RESERVED_PREFIX + "patch-repeat";
 
     private static final int MISSED_OFFERS_MAX = 512;
@@ -75,7 +75,7 @@ public final class Patches implements PatchHandler {
     /** The transfers whose patches were offered before this node joined the tree. */
     private final Set<TransferId> missedOffers = BoundedMap.newSet(MISSED_OFFERS_MAX);
 
-    /** Calls {@code wiring} when this node first offers a patch, or may receive one. */
+    /** Does not call {@code wiring} until this node first offers a patch, or may receive one. */
     public Patches(TransferWiring transfers, PatchMode mode, Supplier<Wiring> wiring) {
         this.transfers = transfers;
         this.mode = mode;
@@ -101,7 +101,7 @@ public final class Patches implements PatchHandler {
         });
     }
 
-    /** Repeats an offer, and answers one byte if there is one. Throws {@link IllegalArgumentException} if malformed. */
+    /** Repeats an offer; answers one byte if the offer exists. Throws {@link IllegalArgumentException} if malformed. */
     public CompletableFuture<byte[]> answerRepeatRequest(byte[] query) {
         FieldReader in = new FieldReader(query);
         boolean hasOffer = workers.get().maker.repeatOffer(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));

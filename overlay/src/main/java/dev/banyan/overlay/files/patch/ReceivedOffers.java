@@ -39,7 +39,7 @@ final class ReceivedOffers {
         return Optional.ofNullable(offers.get(id));
     }
 
-    /** Records an offer. The result completes on any thread, and never fails. */
+    /** Records an offer, and returns this member's decision. The future completes on any thread, and never fails. */
     CompletableFuture<Decision> add(Offer offer) {
         CompletableFuture<Decision> decision = of(offer.transfer())
                 .filter(earlier -> offer.repeats(earlier.offer()))

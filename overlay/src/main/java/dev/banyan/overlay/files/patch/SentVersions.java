@@ -57,7 +57,7 @@ final class SentVersions implements StorageArea {
     /** The last copy of each family that the writer has yet to finish. */
     private final Map<String, CompletableFuture<Void>> unfinishedCopies = new ConcurrentHashMap<>();
 
-    /** @param writer runs one task at a time; may reject it */
+    /** @param writer runs one task at a time, and can reject a task */
     SentVersions(Path directory, long bytesMax, Executor writer, DiskBudget budget) {
         this.budget = budget;
         this.directory = directory;

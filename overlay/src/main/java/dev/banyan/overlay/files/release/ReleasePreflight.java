@@ -35,7 +35,8 @@ public final class ReleasePreflight {
     /**
      * Starts to check a release. The returned supplier blocks until the recipients have responded, and gives the number of previous versions
      * to retain: the number in the options, or else the highest number in any recipient's last release. It throws an {@link
-     * OverlayException} if no recipients are named and the release would reach members that the last release excluded.
+     * OverlayException} if the release would reach members that the last release excluded, unless recipients are named
+     * or the options allow all members.
      *
      * @param recipients names of members; empty for all
      */
@@ -81,8 +82,8 @@ public final class ReleasePreflight {
     }
 
     /**
-     * Queries the members for their versions. If some members time out and no other member has the directory, the query is repeated
-     * with a longer timeout, because the directory would otherwise be treated as new.
+     * Queries the members for their versions. If some members time out and no responding member has the directory, the
+     * query is repeated with a longer timeout, because the directory would otherwise be treated as new.
      */
     static <V> CompletionStage<GatheredAnswers<List<V>>> queryWithRetry(
             Function<Duration, CompletionStage<GatheredAnswers<List<V>>>> query) {

@@ -48,7 +48,7 @@ public final class ReleaseStamps {
         return clock.latestMillis();
     }
 
-    /** Advances the clock to the clock reading of an announced transfer. Does not block. */
+    /** Advances the clock to at least this reading, such as that of an announced transfer. Does not block. */
     public void observe(long millis) {
         clock.observe(millis, System.currentTimeMillis());
         storedClock.raiseInBackground(millis);
@@ -64,9 +64,9 @@ public final class ReleaseStamps {
     }
 
     /**
-     * Returns the clock reading for a file that is sent now. It exceeds the readings of all available transfers,
-     * and is compared with no others. A node that is attaching to the tree blocks until it knows these transfers, for a
-     * few seconds at most. After that timeout, the file's order depends on the wall clock.
+     * Returns the clock reading for a file that is sent now. It exceeds the readings of all available transfers, which
+     * suffices because it is compared only with those. A node that is attaching to the tree blocks until it knows these
+     * transfers, for a few seconds at most. After that timeout, the file's order depends on the wall clock.
      *
      * @param isAlone whether the group has no other member to wait for
      */

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param includesSelf whether the sender is among the selected members
  */
 public record SentRollback(RollbackPlan plan, NodeId self, boolean includesSelf) {
-    /** Combines the other members' results with the sender's state, omitting failures where the directory is absent. */
+    /** Adds the sender's state to the others' results. Ignores failures of members that lack the directory. */
     public TransferOutcome combineResults(TransferOutcome others, MemberState own) {
         List<ResultEntry> entries = new ArrayList<>(others.entries());
         if (includesSelf) {

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Obtains the target version of a rollback if this member lacks it, by requesting a supply: a transfer that only stores
- * the version. The rollback itself activates the version, so the rollback's stamp and its sender's right to start hooks
- * apply. Any thread.
+ * the version. The rollback itself activates the version, so the activation uses the rollback's stamp, and runs hooks
+ * only if the rollback's sender may start them. Thread-safe.
  */
 public final class VersionSupply {
     private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
@@ -74,7 +74,7 @@ public final class VersionSupply {
     private final String self;
     private final ReceiveStorage storage;
     private final Supplier<? extends ReleaseSender> sender;
-    /** The awaited supplies by file name; at most one per rollback that involves this node, or running command. */
+    /** The awaited supplies by file name; at most one for each running command or rollback on this node. */
     private final Map<String, AwaitedSupply> awaited = new ConcurrentHashMap<>();
 
     private volatile Function<TransferHeader, Optional<Arrival>> deploymentAcceptor = _ -> Optional.empty();
@@ -159,7 +159,8 @@ public final class VersionSupply {
     }
 
     /**
-     * Requests a supply once, unless it is awaited already. Completes when its transfer has ended, or has not started in time. Never fails.
+     * Requests a supply, without retries. If it is already awaited, sends no request. Completes when its transfer has
+     * ended, or has not started in time. Never fails.
      *
      * @param contentId as in {@link Arrival}
      * @param isRequestedSupply whether an announced transfer with this file name is the requested supply

@@ -55,7 +55,7 @@ final class ReplayGuard {
      * The position of one transfer in the order of its source's transfers of a name.
      *
      * @param done whether the transfer has taken effect
-     * @param until when its signature and those of all earlier transfers have expired
+     * @param until the time by which its signature and those of all earlier transfers will have expired
      * @param keyId the ID of the signer's public key
      * @param certified when the validity of the signer's certificate starts
      */
@@ -89,7 +89,10 @@ final class ReplayGuard {
             return new Position(id, sentMillis, true, until, keyId, certified);
         }
 
-        /** Prefers send times to transfer numbers, because a directory's transfer is numbered only after its scan. */
+        /**
+         * Compares send times if both are known. Transfer numbers can be out of order, because a directory's transfer
+         * is numbered only after its scan.
+         */
         boolean isBefore(Position other) {
             if (id.incarnation() != other.id.incarnation()) {
                 return id.incarnation() < other.id.incarnation();
@@ -125,7 +128,7 @@ final class ReplayGuard {
     }
 
     /**
-     * Runs the step unless the transfer is a replay. The position is durable before the step starts.
+     * Runs the step, or throws if the transfer is a replay. The position is durable before the step starts.
      *
      * @param isHarmlessRepeat whether the step changes nothing if this same transfer has already taken effect
      */
@@ -182,7 +185,10 @@ final class ReplayGuard {
         return locks.get(Math.floorMod(key.hashCode(), NAME_LOCKS));
     }
 
-    /** A name's positions, in the order in which they took effect. Damaged lines are skipped, because they would block the name forever. */
+    /**
+     * A name's positions, in the order in which their steps started. Damaged lines are skipped, because failing on them
+     * would block the name forever.
+     */
     private List<Position> read(String key) throws StoreException {
         if (directory.isEmpty()) {
             synchronized (inMemory) {

@@ -17,8 +17,8 @@ final class SignatureRenewal implements Runnable {
     private TransferSignature lastSignature;
 
     /**
-     * @param statement the bytes to sign. They keep their original expiry, because {@link ReplayGuard} prevents a
-     *     replay only until then
+     * @param statement the bytes to sign. The expiry in them is not extended, because {@link ReplayGuard} prevents a
+     *     replay only until the original expiry
      */
     SignatureRenewal(NodeTls tls, byte[] statement, TransferSignature first, Consumer<TransferSignature> publish) {
         this.tls = tls;

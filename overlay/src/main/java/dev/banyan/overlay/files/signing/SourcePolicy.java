@@ -36,7 +36,7 @@ public final class SourcePolicy {
 
     private static final Logger LOG = LoggerFactory.getLogger(SourcePolicy.class);
 
-    /** A signature outlives its certificate by this time, because a transfer may run or be on offer across a renewal. */
+    /** A signature is accepted this long after its certificate expires, as a transfer or offer may span a renewal. */
     private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
 
     private final SourceSettings settings;
@@ -201,7 +201,10 @@ public final class SourcePolicy {
                     false, settings.signatureTimeout().toMillis(), TimeUnit.MILLISECONDS);
         }
 
-        /** Whether a transfer without content is authentic. Call after {@link #whenReady} has completed. Blocks briefly. */
+        /**
+         * Whether a transfer without content (a rollback) is authentic. Call after {@link #whenReady} has completed.
+         * Blocks briefly.
+         */
         public boolean isAuthentic() {
             try {
                 verify(header, new byte[0]);
@@ -236,7 +239,7 @@ public final class SourcePolicy {
             }
         }
 
-        /** One valid signature is enough. Otherwise, throws the failure of the first signature, preferring those from a trusted CA. */
+        /** Returns a valid signature. If none is valid, throws the first failure; trusted CAs' signatures go first. */
         private Accepted verify(TransferHeader finalHeader, byte[] digest) throws StoreException {
             List<StoreException> failures = new ArrayList<>();
             for (TransferSignature signature : signatures.stream()

@@ -19,7 +19,8 @@ public record SourceSettings(NodeNames from, List<String> hookFrom, Duration sig
     /**
      * Reads the section {@code banyan.receive}.
      *
-     * @param deployers the default senders if {@code from} is not set; empty if all members may send
+     * @param deployers if {@code from} is not set, only these nodes and those in {@code hook-from} may send; if this is
+     *     empty too, all members may
      */
     public static SourceSettings from(Section receive, Optional<NodeNames> deployers) {
         HookSettings hook = HookSettings.from(receive);
@@ -44,8 +45,9 @@ public record SourceSettings(NodeNames from, List<String> hookFrom, Duration sig
     }
 
     /**
-     * Whether a version that the source has sent or signed may be stored for a rollback. A rollback starts the hook,
-     * so if {@code from} allows every node, {@code hookFrom} decides.
+     * Whether a version that {@code source} has sent or signed may be stored for a rollback. A rollback to that version
+     * starts the hook, so if {@code from} allows every node and there is a hook, the source must be in {@code
+     * hookFrom}.
      */
     boolean allowsVersionsOf(String source) {
         return from.matchesEveryNode() ? hookFrom.isEmpty() || hookFrom.contains(source) : from.contains(source);

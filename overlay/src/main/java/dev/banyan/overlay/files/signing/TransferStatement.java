@@ -28,9 +28,11 @@ import java.util.Set;
  * @param kind a tag for the {@link TransferKind}, followed by the fields that are specific to that kind
  * @param digest the digest of all chunk digests, in hexadecimal digits; empty if there is no content
  * @param recipients the recipient names in the announcement
- * @param selected for a selection (too many recipients to announce), their name hashes in Base64; otherwise empty
+ * @param selected for a selection (too many recipients to announce), the hashes of the recipients' names in Base64;
+ *     otherwise empty
  * @param sentMillis the sender's clock reading, which orders the transfers that have the same {@code name}
- * @param validUntilMillis when the signer's certificate expires; signed, or a relay could attach a renewed one
+ * @param validUntilMillis when the signer's certificate expires; signed, so that a relay cannot attach a renewed
+ *     certificate
  */
 record TransferStatement(
         String cluster,
@@ -179,7 +181,7 @@ record TransferStatement(
                 && supply.name.lastIndexOf('@') == name.length()
                 && supply.name.startsWith(name)
                 && contentFields().equals(supply.contentFields())
-                // The supplying member may have stored the version without file ownership, but must not add it.
+                // The supplying member may have stored the version without owners, but must not add owners.
                 && (kind.contains(KindFields.OWNERS) || !supply.kind.contains(KindFields.OWNERS))
                 && hasContentOf(supply);
     }

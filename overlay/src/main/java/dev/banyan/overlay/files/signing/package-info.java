@@ -1,7 +1,8 @@
 /**
  * Signed transfers: what a source signs, and how a recipient verifies it and rejects replays.
  *
- * <p>It turns headers, digests and signatures into signatures and commit decisions; other packages transmit them.
+ * <p>This package signs headers and digests, and decides whether a received copy may be committed. Other packages
+ * transmit the signatures.
  */
 @NullMarked
 package dev.banyan.overlay.files.signing;

@@ -14,7 +14,7 @@ public interface FetchHandler {
     /** Called when the coordinator has chosen this node to supply content, from the origin or from its cache. */
     void onChosenAsSource(CoordinatorEffect.FetchOrigin grant);
 
-    /** Looks for content that another member wants: in the cache and, if its client is authorized, in all storage. */
+    /** Searches the cache for content that a member wants, and all storage if that member's client is authorized. */
     void lookUp(String key, boolean isAuthorized);
 
     /**

@@ -56,15 +56,16 @@ import org.apache.pekko.util.ByteString;
 /** Opens the content that the application sends, builds its header and submits it to the group. Any thread. */
 public final class FileSender implements ReleaseSender {
     /**
-     * The largest chunk size for a directory of small files, or one sent before. Larger chunks delay the start, because sending waits for
-     * a page of chunk digests. With 20,000 files and 8 members, chunks of 1 MiB took 8 % longer.
+     * The largest chunk size for a directory that consists of small files or has been sent before. Larger chunks delay
+     * the start, because sending waits for a page of chunk digests. With 20,000 files and 8 members, chunks of 1 MiB
+     * took 8 % longer.
      */
     private static final int DIRECTORY_CHUNK_BYTES_MAX = 256 * 1024;
 
     /** The ratio of a directory's size to its manifest's size at which its files average about 1 MiB, and so count as large. */
     private static final int LARGE_FILES_RATIO = 32_768;
 
-    /** The names of recipients may fill a quarter of an announcement, which may also contain a small file. */
+    /** Recipient names are limited to a quarter of the maximum announcement size, to leave room for a small file. */
     private static final int RECIPIENT_BYTES_DIVISOR = 4;
 
     private static final int SENT_NAMES_MAX = 1000;
@@ -94,7 +95,7 @@ public final class FileSender implements ReleaseSender {
     private final CompletableFuture<String> sessionEnded;
     private final Spool spool;
     private final PatchHandler.Offers patches;
-    /** The names that this node has sent, least recent first. Their recipients probably have a previous version. */
+    /** The file names that this node has sent, least recent first. Members probably have a version of these files. */
     private final Set<String> sentNames = BoundedMap.newSet(SENT_NAMES_MAX);
 
     public FileSender(
@@ -148,8 +149,9 @@ public final class FileSender implements ReleaseSender {
     }
 
     /**
-     * Sends like {@link #send(Path, String, SendOptions)}, and also warns about attributes of a single file that are not transferred. That check
-     * starts a process, which applications that send many small files should not pay for.
+     * Sends like {@link #send(Path, String, SendOptions)}, and also warns about attributes of a single file that are
+     * not transferred. The check is optional because it starts a process, which is too costly for applications that
+     * send many small files.
      *
      * @param fileName empty for the file's own name
      */
@@ -190,7 +192,8 @@ public final class FileSender implements ReleaseSender {
 
         OutgoingTransfer transfer = begin(fileName, content, content.metadata(), kind, recipients, options);
         transfer.addNotes(notes);
-        // Always keep a copy as a patch base: it shortens the next upload, and an upload cannot be overwritten.
+        // Always keep a copy as a patch base, because it shortens the next upload. Unlike a local file, uploaded
+        // content cannot be overwritten while it is copied.
         transfer.retain();
         return transfer;
     }
@@ -199,7 +202,7 @@ public final class FileSender implements ReleaseSender {
         return patches.lastSent(fileName);
     }
 
-    /** Adds a note that names the failed members that might otherwise be recipients of a new transfer. */
+    /** Adds a note to a new transfer that names the members that might be recipients if they had not failed. */
     public void warnOfUnreachable(Transfer transfer, SendOptions options) {
         if (transfer instanceof OutgoingTransfer outgoing) {
             outgoing.setUnreachableNotes(UnreachableNote.REPEAT.appendTo(
@@ -207,7 +210,10 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    /** The clock stamp that orders a new file. An edge node may not know the members yet, so never counts as alone. */
+    /**
+     * Returns the clock stamp that orders a new file. Unless this node is alone in the group, it first waits to learn
+     * of the available transfers. An edge node may not know the members yet, so it never counts as alone.
+     */
     private long fileStamp() {
         return stamps.nextForFile(members.count() <= 1 && !wiring.self().isEdge());
     }
@@ -311,8 +317,8 @@ public final class FileSender implements ReleaseSender {
         requireFileName(fileName, "piped input");
         failOnViolation(fileName, NameRules.current().violation(fileName));
         RecipientSet recipients = recipients(fileName, options);
-        // Take the stamp now, so that slow input does not supersede a later send that begins before its first chunk is
-        // complete.
+        // Take the stamp now, not when the first chunk is complete. Otherwise, slow input would supersede a later send
+        // that begins in the meantime.
         long stamp = fileStamp();
         FileMetadata metadata = FileMetadata.ofStream(options.streamMode());
         TransferTracer.Caller caller = traces.captureCaller();
@@ -391,7 +397,7 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    /** Fails and closes the content if it is empty, unless the options allow that. */
+    /** Closes the content and throws if the content is empty, unless the options allow empty content. */
     private void requireNotEmpty(
             String fileName, SourceContent source, Optional<DirectoryHeader> directory, SendOptions options) {
         try {
@@ -541,7 +547,7 @@ public final class FileSender implements ReleaseSender {
                 && SmallFilePolicy.isSmall(fileBytes, settings.fanOut());
     }
 
-    /** Whether the members are on a LAN that is neither limited nor known to be slow. */
+    /** Whether the members are on a LAN on which sending is neither rate-limited nor known to be slow. */
     private boolean isFastLan(SendOptions options) {
         return options.limitBitsPerSecond() == 0
                 && members.areOnLan()

@@ -57,7 +57,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs this node's transfers in one group: starts and ends their runners, dials and accepts their links, and reports their progress
- * to the {@link TransferCoordinator}. Each runner is assigned to one of the link event loops. This class runs on the group's event loop only.
+ * to the {@link TransferCoordinator}. Each runner is assigned to one of the link event loops. Unless stated otherwise,
+ * this class runs on the group's event loop.
  */
 public final class GroupTransfers implements TransferFeature, TransferActions, Announcer {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTransfers.class);
@@ -102,7 +103,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
     private String endReason = "";
 
-    /** Must not call {@code fetches} or {@code patches}, which depend on this object to send. */
+    /** The constructor must not call {@code fetches} or {@code patches}, because they send through this object. */
     public GroupTransfers(
             TransferWiring wiring,
             ReceiveStorage storage,
@@ -378,8 +379,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     private void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
         Run run = running.get(id);
         if (run != null && outcome.isPresent()) {
-            // Take a snapshot now: the last results can arrive before the next periodic one, and the byte counters are
-            // then reported as final.
+            // Take a snapshot now: the last results can arrive before the next periodic snapshot, and stale byte
+            // counters would then be reported as final.
             recordSnapshot(id, run.runner().snapshotWithCurrentCounts());
         }
         Sending send = sending.get(id);

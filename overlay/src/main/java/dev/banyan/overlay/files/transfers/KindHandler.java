@@ -47,7 +47,7 @@ interface KindHandler {
 
     default void stateChanged(MemberState state) {}
 
-    /** Called when the transfer ends. Returns whether a partial copy is kept. */
+    /** Called when the transfer ends. Returns whether the caller must keep the partial copy. */
     default boolean ended(CoordinatorEffect.End end) {
         return end.mayReturn();
     }

@@ -32,7 +32,10 @@ record KindHandlers(
                 : handlerOfKind();
     }
 
-    /** Whether this node, in any incarnation, is the source. False for a download, whose source may want it again. */
+    /**
+     * Whether this node, in any incarnation, is the source. Always false for a download, because its source might need
+     * to receive the content again.
+     */
     static boolean isOwnSend(TransferHeader header, NodeId self) {
         return !header.isOpen() && header.source().name().equals(self.name());
     }

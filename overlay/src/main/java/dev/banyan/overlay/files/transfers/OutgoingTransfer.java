@@ -205,7 +205,7 @@ public final class OutgoingTransfer implements Transfer {
         rollback = Optional.of(known);
     }
 
-    /** Sends the signature of the content's original source instead of this node's. Call before the transfer begins. */
+    /** Sets the original source's signature, to be sent instead of this node's. Call before the transfer begins. */
     void originalSignature(TransferSignature signature) {
         originalSignature = Optional.of(signature);
     }
@@ -238,7 +238,7 @@ public final class OutgoingTransfer implements Transfer {
         return allowsSkippedHooks ? all.withoutSkippedHooks() : all;
     }
 
-    /** Adjusts the results, omits the members without a receive directory, and updates the note about them. */
+    /** Returns the {@link #adjustedOutcome} without members that lack a receive directory; updates the note on them. */
     private TransferOutcome withoutRelayOnlyMembers(TransferOutcome othersOutcome) {
         TransferOutcome all = adjustedOutcome(othersOutcome);
         relayOnlyNote = RelayOnlyMembers.note(header, membersWithClockAhead, all);

@@ -59,10 +59,13 @@ public interface PatchHandler {
     /** A transfer was announced before this node joined the tree, so this node has missed its offer of patches. */
     void missedOffer(TransferHeader header);
 
+    /** Returns the supplier through which an incoming transfer can obtain a patch for its content. */
     PatchSupplier supplier(TransferHeader header);
 
+    /** Returns the sink for the content of a transfer that carries a patch. */
     ContentSink openSink(TransferHeader header);
 
+    /** Creates the runner that receives and relays a transfer that carries a patch. */
     TransferRunner receive(TransferRunner.Wiring parts, TransferCore core);
 
     /** Called for every transfer whose rate limit changes. */

@@ -28,7 +28,7 @@ final class PlannerThread {
         return LibraryThreads.endThreadsWithLastNode(executor);
     }
 
-    /** Runs a job, and then calls {@code done} on the same thread with the job's exception, or null. */
+    /** Queues a job. The planner thread runs it, and then calls {@code done} with the job's exception, or null. */
     static void run(Runnable job, Consumer<@Nullable RuntimeException> done) {
         EXECUTOR.execute(() -> {
             RuntimeException fault = null;

@@ -124,7 +124,7 @@ final class RecipientResults {
                 "");
     }
 
-    /** A recipient's result in a transfer that has ended. */
+    /** The result of a recipient whose state is final, or whose transfer has ended. */
     private static MemberResult finalResult(ResultEntry entry, String endReason) {
         String name = entry.node().name();
         return switch (entry.state()) {

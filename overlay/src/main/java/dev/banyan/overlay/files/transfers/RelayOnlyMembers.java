@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 
 /**
  * Removes the members without a receive directory from the results of a transfer to all members. Such members report a
- * failure, because older Banyan releases could not relay a new kind of result. The failure still counts if the transfer
- * names its recipients, or if no member has a receive directory.
+ * failure rather than a result of their own kind, which older Banyan releases could not relay. The failure still counts
+ * if the transfer names its recipients, or if no member has a receive directory.
  */
 final class RelayOnlyMembers {
     private static final int LISTED_MAX = 20;
@@ -25,7 +25,8 @@ final class RelayOnlyMembers {
 
     /**
      * Returns the current members whose incarnation (start time) is later than the transfer's send time, which means
-     * that their clock is or was ahead. Call it before the transfer is announced.
+     * that their clock is or was ahead. They would otherwise seem to have started after the transfer. Call it before
+     * the transfer is announced.
      */
     static Set<NodeId> withClockAhead(TransferHeader header, Supplier<List<NodeId>> members) {
         if (!header.isForAll() || !header.stamp().isKnown()) {

@@ -18,13 +18,13 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
     private static final int DELTA_CHUNKS_MAX = 16_384;
 
-    /** The minimum chunk size for a small group on a LAN; a fresh node needs 25 % less CPU time than with 64 KiB. */
+    /** The minimum chunk size for a small LAN group. A just-started node uses 25 % less CPU time than with 64 KiB. */
     private static final int LAN_CHUNK_BYTES_MIN = 256 * 1024;
 
     /** Doubling this size would save a little more CPU time, but double the memory that every recipient needs. */
     private static final int LAN_CHUNK_BYTES_MAX = 2 << 20;
 
-    /** The target chunk count for a small LAN group, whose two-level pipeline then fills in at most 5 % of the time. */
+    /** The target chunk count for a small LAN group. Filling its two-level pipeline takes at most 5 % of the time. */
     private static final int LAN_CHUNKS_MIN = 160;
 
     /**
@@ -51,7 +51,7 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
         return new SendSettings(
                 SpoolSettings.from(bulk.section("spool")),
                 CHUNK_BYTES_MAX,
-                // With more stripes a lost member interrupts a smaller share, and each chunk takes more hops.
+                // With more stripes, a lost member interrupts less of the file, but each chunk takes more hops.
                 bulk.intBetween(1, StripeSet.COUNT_MAX, "stripes", 4),
                 fanOut,
                 bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "retain-sent", 4L << 30));
@@ -78,11 +78,11 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
 
     private long pipeliningChunkBytes(long fileBytes, int stripes) {
         // Filling a pipeline of four levels should take little time: 4 x fan-out x chunk <= file / 10. With stripes,
-        // the bound is file / 40, because the whole transfer then takes only as long as sending one copy.
+        // it is 4 x stripes x chunk <= file / 40, because the transfer then takes only as long as sending one copy.
         return fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
     }
 
-    /** Rounds down to a chunk size of at most {@code bytesMax}. */
+    /** Clamps {@code bytes} between the minimum chunk size and {@code bytesMax}, and rounds down to a power of two. */
     static int roundToChunkSize(long bytes, int bytesMax) {
         return (int) Long.highestOneBit(Math.max(TransferHeader.CHUNK_BYTES_MIN, Math.min(bytesMax, bytes)));
     }
@@ -100,8 +100,8 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     }
 
     /**
-     * The chunk size for recipients that may have a previous version. The chunks are small, because each change costs a whole chunk.
-     * The price is CPU time: 1.6 times as much for a file of 1 GB.
+     * The chunk size for recipients that may have a previous version. The chunks are small, because even a small change
+     * requires a whole chunk to be sent. The price is CPU time: 1.6 times as much for a file of 1 GB.
      */
     int preferredChunkBytesForDelta(long fileBytes, int stripes, boolean onFastLan) {
         long minChunkBytes = onFastLan && fileBytes >= LAN_DELTA_FILE_BYTES_MIN

@@ -6,14 +6,15 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides which files a source on a LAN sends along the group's tree in a few large chunks. Stripes would save each
- * member from uploading a few copies, but cost every recipient a plan and four more connections, which takes longer. On
- * a slow LAN, those copies would take up to four times as long, so the uplink must be known to be fast. Thread-safe.
+ * member from uploading a few copies, but every recipient would need a plan and four more connections, which take
+ * longer than those copies. On a slow LAN, the tree would take up to four times as long as stripes, so the uplink must
+ * be known to be fast. Thread-safe.
  */
 final class SmallFilePolicy {
     /** The most bytes of a small file that a member sends to all its children together; 160 ms at 1 Gbit/s. */
     private static final long UPLOAD_BYTES_MAX = 20_000_000;
 
-    /** A smaller fan-out does not raise the size limit of small files, because it makes the tree deeper. */
+    /** A fan-out below this does not raise the size limit of small files, because such a tree is deeper. */
     private static final int FAN_OUT_MIN = 4;
 
     private static final int CHUNK_BYTES_MAX = 256 * 1024;

@@ -52,7 +52,7 @@ final class Spool {
 
     private static final int READ_BYTES = 64 * 1024;
 
-    /** Input is buffered up to this size, or for 250 ms, because only large writes bypass the page cache. */
+    /** Input stays in memory until it has this size or is 250 ms old, as only large writes bypass the page cache. */
     private static final int WRITE_BYTES = 2 << 20;
 
     private static final Executor AFTER_WRITE_DELAY = CompletableFuture.delayedExecutor(
@@ -175,7 +175,7 @@ final class Spool {
         /** Ends the stream when its transfer has ended. */
         private final SharedKillSwitch killSwitch;
 
-        /** Reused, because buffers that wait to be written would survive young collections and fill the old generation. */
+        /** Reused, because new buffers would survive young collections until written, and fill the old generation. */
         private final ByteBuf writeBuffer = Unpooled.buffer();
 
         private boolean isTimerSet;
@@ -226,6 +226,7 @@ final class Spool {
             }
         }
 
+        /** Writes the buffer to the file, and starts the transfer once the file has a complete chunk. */
         private void flush() throws IOException {
             diskClaim.beforeWrite(writeBuffer.readableBytes());
             file.append(writeBuffer.nioBuffer());

@@ -16,8 +16,8 @@ public final class TransferActivity {
     /**
      * The current values of the counters.
      *
-     * @param idle the longest time for which a running transfer has made no progress, on this node or, for a source, on any recipient;
-     *     zero if none is running
+     * @param idle the time since the last progress, for the running transfer where it is longest. At a source, progress
+     *     on any recipient counts; zero if none is running
      * @param receivedBytes payload received since this node joined the group, including duplicates
      * @param duplicateBytes received payload that this node already had
      * @param rejectedChunks chunks that arrived with a wrong digest

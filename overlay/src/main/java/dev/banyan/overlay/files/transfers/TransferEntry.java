@@ -33,7 +33,7 @@ record TransferEntry(
         Optional<TransferOutcome> results,
         long limitBitsPerSecond,
         Optional<HookRun> hook) {
-    /** @param localOutcome the outcome on this node; empty if undecided, or derived from the recipients' results */
+    /** @param localOutcome the outcome on this node; empty if it is undecided or the recipients' results decide it */
     record Stage(State state, String detail, Optional<Outcome> localOutcome) {}
 
     static TransferEntry begun(TransferHeader header, boolean source, Optional<Path> directory) {
@@ -117,7 +117,7 @@ record TransferEntry(
                 .orElse(List.of());
     }
 
-    /** The bytes that this node did not have to download; empty on the source, or without content. */
+    /** The bytes that this node did not have to download; empty on the source, or if the transfer has no content. */
     Optional<SavedBytes> saved() {
         return source || !hasContent(header)
                 ? Optional.empty()

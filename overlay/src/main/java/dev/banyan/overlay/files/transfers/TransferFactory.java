@@ -123,7 +123,10 @@ public final class TransferFactory {
         return crossSiteLimit;
     }
 
-    /** Completes when the transfers of the same file that are ending have closed their partial copies, so that a new one can resume them. */
+    /**
+     * Completes when each transfer of the same file that is ending has closed its partial copy, so that a new transfer
+     * can resume that copy.
+     */
     public CompletableFuture<Void> predecessorsClosed(TransferHeader header) {
         return CompletableFuture.allOf(running.stream()
                 .filter(entry ->

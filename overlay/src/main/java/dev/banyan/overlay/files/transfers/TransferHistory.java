@@ -50,7 +50,7 @@ public final class TransferHistory {
     /** See {@link RelayOnlyMembers#withClockAhead}; only for listed transfers. */
     private final Map<TransferId, Set<NodeId>> membersWithClockAhead = new LinkedHashMap<>();
 
-    /** Running downloads that have no transfer yet, because their length is unknown; at most one per thread. */
+    /** Running downloads that have no transfer yet, because their length is unknown. Each occupies a thread. */
     private final Map<TransferId, Supplier<TransferStatus>> unannounced = new LinkedHashMap<>();
 
     /** The transfers of which this node is only an extra relay, oldest first; at most {@link #endedMax}. They are not listed. */
@@ -93,12 +93,12 @@ public final class TransferHistory {
         return received.listen("the received files of group " + group, listener);
     }
 
-    /** Adds a listener for each verified file that differs from the previous one of its name. It is called on any thread and must not block. */
+    /** The listener gets each verified file that is new or changed under its name, on any thread; it must not block. */
     public void onReceived(Consumer<ReceivedFile> listener) {
         fileListeners.add(listener);
     }
 
-    /** Adds a listener for each transfer whose outcome on this node becomes known. It is called on any thread and must not block. */
+    /** The listener gets each transfer once its outcome on this node is known, on any thread; it must not block. */
     public void onTransferEnd(Consumer<TransferStatus> listener) {
         endListeners.add(listener);
     }
@@ -173,7 +173,7 @@ public final class TransferHistory {
         return Optional.ofNullable(entries.get(id)).flatMap(TransferEntry::saved);
     }
 
-    /** This node's savings in the last transfer of this name; empty if no such transfer is listed. */
+    /** This node's savings in the last transfer of this name that it received completely; empty if none is listed. */
     public synchronized Optional<SavedBytes> lastSavedBytes(String fileName) {
         return entries.values().stream()
                 .filter(entry -> entry.header().fileName().equals(fileName)
@@ -269,7 +269,7 @@ public final class TransferHistory {
         recordResults(id, results);
     }
 
-    /** Records new results of the recipients of a transfer of this node. */
+    /** Records the recipients' latest results for a transfer of which this node is the source. */
     synchronized void recordResults(TransferId id, TransferOutcome results) {
         activity.recordRecipientReport(id);
         Set<NodeId> ahead = membersWithClockAhead.getOrDefault(id, Set.of());

@@ -46,7 +46,8 @@ public record TransferWiring(
     /**
      * Returns the header of a new transfer in which this node sends downloaded content, or a patch, to the group.
      *
-     * @param concurrentCount the number of such transfers that run at once, at least 1; more allow larger chunks
+     * @param concurrentCount the number of such transfers that run at once, at least 1. The chunk size is chosen for
+     *     their combined size, so a higher count allows larger chunks
      */
     public TransferHeader downloadHeader(
             String name, long bytes, int concurrentCount, RecipientSet recipients, OriginFetch fetch) {

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects contacts from any number of members in constant memory: the oldest members, which are the same on every node,
- * and others chosen by a hash of their name and this node's name. The result does not depend on the order of the
- * offers, and a member that joins a group of N changes the result with a probability of about 32 / N.
+ * and others chosen by a hash of their name and this node's name. The result does not depend on the order of the calls
+ * of {@link #offer}, and a member that joins a group of N changes the result with a probability of about 32 / N.
  */
 final class ContactSample {
     static final int OLDEST_COUNT = 16;
     /** The number of contacts besides the oldest. This node counts as one, unless it is among the oldest or not dialable. */
     static final int OTHERS_COUNT = 16;
 
-    /** The order of contacts: core nodes first, then by incarnation. */
+    /** The order of contacts, which defines "oldest": core nodes before edge nodes, then by lowest incarnation. */
     static final Comparator<NodeId> BY_AGE = (a, b) -> {
         int byRole = Boolean.compare(a.isEdge(), b.isEdge());
         int byAge = byRole != 0 ? byRole : Long.compare(a.incarnation(), b.incarnation());
@@ -89,7 +89,7 @@ final class ContactSample {
         return true;
     }
 
-    /** Removes a member without replacing it, because the sample does not remember the members that it has rejected. */
+    /** Removes a member. No other takes its place, because the sample does not remember those that it has rejected. */
     void remove(NodeId member) {
         oldest.remove(member);
         byHash.remove(member);

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Until an edge node is known, the contacts are the cluster's list. Nodes of version 0.3.0 expect its order.
  *   <li>From then on, they are a {@link ContactSample} of the table and the cluster's list.
- *   <li>A node without a position in the tree adds the introduced members. Since they may be dead, it drops them once the table has arrived.
+ *   <li>A node without a position in the tree adds the introduced members. Since they may be dead, it drops them once
+ *   it is attached and the table supplies contacts.
  *   <li>The root appends members outside its tree, and polls them to find other roots.
  * </ul>
  */
@@ -215,7 +216,7 @@ final class Contacts {
         expected.add(self);
         expected.addAll(table.others());
         if (expected.size() == 1) {
-            // A root that has met nobody yet must not report a transfer as complete.
+            // Otherwise a root that has met nobody yet would expect only itself, and report a transfer as complete.
             expected.addAll(introductions.latestFirst());
         }
         return List.copyOf(expected);

@@ -27,7 +27,7 @@ final class Departure {
     private Step step = Step.NOT_LEAVING;
     private long deadlineNanos = TreeProtocol.NEVER;
 
-    /** @param ackTimeoutNanos the timeout for this node's published messages to be acknowledged */
+    /** @param ackTimeoutNanos the total time allowed for publishers to close and their messages to be acknowledged */
     Departure(GroupCore group, GroupActions actions, long ackTimeoutNanos) {
         this.group = group;
         this.actions = actions;

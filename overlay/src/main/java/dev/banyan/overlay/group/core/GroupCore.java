@@ -158,7 +158,10 @@ public final class GroupCore {
         return coordinator.outcome(id);
     }
 
-    /** The members to which this node could not open a bulk link within the last hour, oldest failure first; at most 32. */
+    /**
+     * The members that this node has reported as unreachable over a bulk link within the last hour, and has not reached
+     * since; oldest report first, at most 32.
+     */
     public List<NodeId> unreachablePeers(long now) {
         return coordinator.unreachablePeers(now);
     }
@@ -347,7 +350,7 @@ public final class GroupCore {
         finishInput();
     }
 
-    /** Sets the tree builder's candidates, which replace the previous ones. */
+    /** Sets the candidate parents that the tree builder proposes, which replace the previous ones. */
     public void setCandidates(long now, List<Candidate> nearestFirst) {
         beginInput(now);
         tellTree(new Input.CandidatesOffered(nearestFirst));
@@ -545,7 +548,7 @@ public final class GroupCore {
         }
     }
 
-    /** Cached, because the host asks after every input and few inputs concern the state. */
+    /** Cached, because the host asks for the wake time after every input, and few inputs concern the state engine. */
     private long stateWakeNanos() {
         if (!stateWakeCached) {
             stateWakeCached = true;
@@ -592,7 +595,7 @@ public final class GroupCore {
         finishInput();
     }
 
-    /** Follows {@link GroupActions#closePublishers}, once the last messages are in their streams' logs. */
+    /** The host has finished {@link GroupActions#closePublishers}: the last messages are in their streams' logs. */
     public void publishersClosed(long now) {
         beginInput(now);
         departure.publishersClosed();
@@ -726,7 +729,7 @@ public final class GroupCore {
         executeCoordinatorEffects(coordinator.leave(nowNanos));
     }
 
-    /** Lets the departure proceed. The sources of the given transfers have not confirmed this node's results. */
+    /** This node has left its transfers. The sources of those in the list have not acknowledged its results. */
     void transfersLeft(List<TransferId> unacknowledged) {
         deferred.add(() -> departure.transfersLeft(unacknowledged));
     }

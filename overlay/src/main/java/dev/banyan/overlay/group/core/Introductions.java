@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** The members that seed nodes have recently named. Responses are merged, because a new seed knows few members. */
+/** The members that seed nodes have recently named. Responses accumulate, because a new seed knows few members. */
 final class Introductions {
     static final int LIMIT = 64;
 
-    /** How long a member is kept, and polled if this node is a root, after a seed last named it. */
+    /** How long a member is kept after a seed last named it. A root may poll the member during this time. */
     private static final long RETENTION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final NodeId self;

@@ -18,7 +18,8 @@ import java.util.Optional;
  * @param linkAddress {@code host:port} of its link port; {@code outbound} if it only dials out
  * @param version the newest protocol version that it supports
  * @param site written as {@code I} (inferred) or {@code L} (labelled) and the URL-encoded path; a hyphen or no field means {@link Site#NONE}
- * @param buildVersion the member's Banyan release; absent from values written by 0.1.0, which 0.3.0 may relay
+ * @param buildVersion the member's Banyan release; read as 0.1.0 if absent, because 0.1.0 did not write it, and a 0.3.0
+ *     node might still relay such a value
  * @param connectivity omitted for {@link Connectivity#DIRECT}; otherwise two fields: the public address or a hyphen, and {@code metered} or a hyphen
  */
 public record MemberEntry(

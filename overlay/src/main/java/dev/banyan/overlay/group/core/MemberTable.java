@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the replicated member table, and keeps a {@link ContactSample} of it in constant memory and constant time per changed entry.
- * The sample is rebuilt from the whole table only if a contact departs, or if this node is or was behind NAT and its
- * site or connectivity changes.
+ * The sample is rebuilt from the whole table only if one of its members is removed, or if this node is or was behind
+ * NAT and its site or connectivity changes.
  *
  * <p>A member behind NAT is a contact only for its own network. Such members have a separate sample, so that a branch office
  * that has lost its uplink can form a tree however large the group is.
@@ -101,7 +101,7 @@ final class MemberTable {
         return edgeSeen;
     }
 
-    /** The sampled live members that can be contacts, except those behind NAT; see {@link ContactSample#membersByName}. */
+    /** The sampled live members that can be contacts, except those behind NAT; see {@link ContactSample#members}. */
     Collection<NodeId> candidates() {
         rebuildSamplesIfStale();
         return sample.members();

@@ -7,12 +7,15 @@ import java.util.concurrent.TimeUnit;
 /**
  * Detects an older live member with this node's name, such as the original of a cloned machine. Two live nodes keep
  * overwriting each other's entry in the member table; a dead one stops. A conflict between two core nodes is left to
- * Pekko Cluster, which may disagree about which is older.
+ * Pekko Cluster, which may disagree with this class about which node is older.
  */
 final class NameConflict {
     /** How long a conflict may last, so that a node that is being replaced can finish leaving. */
     private static final long TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** A conflict ends after this long without an overwrite. Below the tolerance, so two late ones are harmless. */
+    /**
+     * A conflict ends after this long without an overwrite. It is shorter than {@link #TOLERATED_NANOS}, so that two
+     * delayed overwrites alone cannot cause an error.
+     */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final NodeId self;

@@ -17,7 +17,7 @@ public record SiteSettings(String name) {
     /** The reserved state table in which each member writes its labels, one per line as {@code role=web}. */
     public static final String TABLE = "banyan.labels";
 
-    /** Reads the settings from the section {@code banyanSection}. */
+    /** Reads the settings from the top-level section {@code banyan}. */
     public static SiteSettings from(Section banyanSection) {
         String name = banyanSection.optionalText("site-label").strip();
         if (name.contains("=") || name.contains(",")) {

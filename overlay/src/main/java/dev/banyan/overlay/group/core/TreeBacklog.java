@@ -11,7 +11,8 @@ import java.util.Collection;
  * of all retained transfers. In a large group, that is more than a link may buffer, and would delay the root's heartbeats on a slow link.
  *
  * <ul>
- *   <li>Announcements wait while the link is not writable. Other messages wait only behind an announcement, so they keep their order: a
+ *   <li>Announcements wait while the link is not writable. Other messages, except for responses and plans, wait only
+ *   behind an announcement, which preserves the order: a
  *       neighbour knows a transfer before anything refers to it, and knows all transfers on offer when the first state message arrives.
  *   <li>Responses to queries may overfill the link a little, so that topic traffic does not delay a query. Beyond that
  *   they wait, because the
@@ -41,7 +42,7 @@ public final class TreeBacklog {
     /** The limit on queued plans. Beyond it, the oldest is dropped; transfers also work without a plan. */
     static final int PLANS_MAX = 512;
 
-    /** Queued parts per plan; enough for the routes of 100,000 members. A member requests a dropped route. */
+    /** The limit on queued parts per plan; enough for 100,000 members. A member whose route is dropped requests it. */
     private static final int PLAN_PARTS_MAX = 16_384;
 
     /** How many bytes of responses may be written to a link that is already full. A quarter of what the link tolerates by default. */
@@ -81,7 +82,7 @@ public final class TreeBacklog {
         }
     }
 
-    /** Writes a message, or queues it behind the announcements that are waiting. */
+    /** Writes a message, or queues it behind waiting announcements. A response may also wait for room on the link. */
     public void send(StateMessage message) {
         if (message instanceof StateMessage.Answers answers && !tryAdmitResponse(answers)) {
             responses.add(answers);

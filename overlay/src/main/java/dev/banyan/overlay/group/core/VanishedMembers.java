@@ -20,7 +20,7 @@ final class VanishedMembers {
     static final int LIMIT = 16;
 
     private static final long WAVE_DURATION_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** After a longer partition, only a seed can reunite the group. */
+    /** How long a wave is kept. After a longer partition, only a seed can reunite the group. */
     private static final long RETENTION_NANOS = TimeUnit.HOURS.toNanos(24);
 
     private record Wave(long beganNanos, TreeSet<NodeId> members) {}

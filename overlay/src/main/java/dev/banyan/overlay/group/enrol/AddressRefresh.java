@@ -22,9 +22,9 @@ final class AddressRefresh {
     private AddressRefresh() {}
 
     /**
-     * If the certificate issuer has moved, adds its new addresses to the edge seeds. Also replaces a detected local
-     * address that the machine has lost. An address that the machine still has is kept, because tokens and other nodes
-     * refer to it.
+     * If the certificate issuer has moved, adds its new addresses to the edge seeds. If this node's address was
+     * detected automatically and the machine no longer has it, detects a new one. An address that the machine still has
+     * is kept, because tokens and other nodes refer to it.
      *
      * @param detector returns the local address from which the given peers are reached
      */

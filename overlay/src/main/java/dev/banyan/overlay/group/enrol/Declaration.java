@@ -51,7 +51,8 @@ public record Declaration(String linkAddress, List<String> senders) {
     /**
      * Returns the declaration of a node that accepts hooks, files and deployments from these nodes.
      *
-     * @param topicSenders the names and patterns in its topic permissions, which are omitted first if there are too many senders
+     * @param topicSenders the names and patterns in the node's topic permissions; if there are too many senders, these
+     *     are omitted first
      */
     public static Declaration of(
             String linkAddress,

@@ -19,7 +19,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * A request to the issuer, the node that signs certificates. It is signed with the node's key, which proves that the sender has that key.
+ * A request to the issuer, the node that signs certificates. The requesting node signs it with its own key, to prove
+ * that it has that key.
  *
  * @param issuerKeyId binds the signature to one issuer
  * @param tokenId empty unless the purpose is {@link Purpose#JOIN}

@@ -19,7 +19,7 @@ public sealed interface EnrolResponse {
      * @param trusted the CAs that the issuer's node trusts
      * @param seedNodes control addresses for a core node
      * @param edgeSeeds link addresses for an edge node
-     * @param issuerTime the issuer's clock
+     * @param issuerTime the time on the issuer's clock, by which the node detects clock skew
      * @param deployers the default of {@code banyan.deploy.from}, as specified by the request's token
      */
     record Granted(

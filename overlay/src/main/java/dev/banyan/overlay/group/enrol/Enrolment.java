@@ -34,13 +34,14 @@ public final class Enrolment {
     private static final String ROOT = "banyan";
     private static final String CONFIG_ORIGIN = "chosen when the node joined";
 
-    /** A certificate must still be valid when TLS starts, which can take this long on a busy machine. */
+    /** A certificate that expires within this time is renewed first, as a busy node can take so long to start TLS. */
     public static final Duration STARTUP_MARGIN = Duration.ofSeconds(10);
 
     private Enrolment() {}
 
     /**
-     * Enrols the node if it has a token and no certificate, and renews an expired certificate. Blocks for up to {@code banyan.join.timeout}.
+     * Enrols the node if it has a token and no certificate, and renews a certificate that has expired or is about to.
+     * Blocks for up to {@code banyan.join.timeout}.
      *
      * @return the result of {@link #complete}
      * @throws OverlayException if no valid certificate can be obtained
@@ -69,7 +70,8 @@ public final class Enrolment {
 
     /**
      * Returns a warning if the configured token is not from the issuer of the stored identity. A CA rotation keeps the issuer's key, so it causes no warning.
-     * This is not an error, because the token may be outdated and the identity valid, for example after another issuer has adopted the CA.
+     * A foreign token is not an error, because the token may be outdated and the identity valid, for example after
+     * another issuer has adopted the CA.
      */
     public static Optional<String> foreignTokenWarning(Config config, Map<String, String> environment) {
         Section banyan = Section.at(config, ROOT);
@@ -114,7 +116,10 @@ public final class Enrolment {
                 && identity(banyan).filter(IdentityDirectory::hasCertificate).isEmpty();
     }
 
-    /** Replaces the defaults with the values of the stored identity, if there is one and no certificate is configured, and updates its addresses. Contacts no other node. */
+    /**
+     * Replaces the defaults with the values of the stored identity, if there is one, and updates its addresses. Does
+     * nothing if another certificate is configured. Contacts no other node.
+     */
     public static Config complete(Config config) {
         Section banyan = Section.at(config, ROOT);
         IdentityDirectory identity =

@@ -68,7 +68,7 @@ public record IdentityDirectory(Path path) {
         return Files.exists(files().certificate());
     }
 
-    /** Loads or generates the node's key. A retry with the same key does not count as another use of the token. */
+    /** Loads the node's key, or creates and stores it, so that a retried join is not another use of the token. */
     public KeyPair loadOrCreateKeys() throws IOException {
         Path file = files().key();
         if (!Files.exists(file)) {
@@ -122,7 +122,8 @@ public record IdentityDirectory(Path path) {
      * Sends the node's {@link Declaration} (its address and permitted senders) to the issuer, which also checks the
      * node's certificate. On success, stores the issuer's location.
      *
-     * @return false if the issuer refuses the certificate, for example after a revocation; true if it accepts it or is unreachable
+     * @return false if the issuer refuses the certificate, for example after a revocation; true if the issuer accepts
+     *     it, is busy or is unreachable
      */
     public boolean redeclare(IssuerLocation issuer, ProxySettings proxySettings, Declaration declaration)
             throws IOException {
@@ -177,7 +178,7 @@ public record IdentityDirectory(Path path) {
                         Content.of(files().certificate(), granted.chain())));
     }
 
-    /** False if the operator has put certificates from another source into this directory. */
+    /** Whether a join has stored its settings here. False if the operator has supplied the certificates instead. */
     boolean hasEnrolment() {
         return Files.exists(path.resolve("enrolment.conf"));
     }
@@ -194,7 +195,7 @@ public record IdentityDirectory(Path path) {
         return config;
     }
 
-    /** The recorded address; empty if the node joined by itself with a configured token, or with an older Banyan. */
+    /** The recorded address; empty if the node joined by itself with a configured token, or predates this record. */
     public Optional<Address> address() throws IOException {
         return read(ADDRESS, config -> new Address(config.getString("host"), config.getBoolean("detected")));
     }

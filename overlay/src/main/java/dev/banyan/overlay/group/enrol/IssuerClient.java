@@ -40,7 +40,10 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Sends requests to the certificate issuer. Nothing is sent before the server has proved that it has the pinned key. All methods block. */
+/**
+ * Sends requests to the certificate issuer. No request is sent before the server has proved that it has the pinned key.
+ * All methods block.
+ */
 public final class IssuerClient {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
     private static final int READ_TIMEOUT_MILLIS = 10_000;

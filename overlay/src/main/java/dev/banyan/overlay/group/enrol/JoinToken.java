@@ -47,18 +47,18 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
         return new JoinToken(HEX.formatHex(bytes, 0, ID_BYTES), HEX.formatHex(bytes, ID_BYTES, bytes.length), issuer);
     }
 
-    /** Derives an ID from a name. */
+    /** Derives a token ID from a name; the same name always gives the same ID. */
     public static String idOf(String name) {
         return Sha256.hex(name.getBytes(StandardCharsets.UTF_8)).substring(0, 2 * ID_BYTES);
     }
 
-    /** Whether the text looks like a token, and must therefore not be shown. */
+    /** Whether the text appears to contain a token, and must therefore not be shown. */
     public static boolean looksLikeToken(String text) {
         return text.contains(PREFIX);
     }
 
     /**
-     * Parses a token. White space and quotes are ignored, as is the rest of a join command.
+     * Parses a token. White space and quotes are ignored, as is a join command that surrounds the token.
      *
      * @throws IllegalArgumentException with a message for the user, which does not contain the text
      */

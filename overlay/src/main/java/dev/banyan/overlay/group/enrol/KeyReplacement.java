@@ -56,7 +56,7 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
         return next.orElseGet(() -> keyPairOf(current)).getPublic();
     }
 
-    /** Installs a certificate for the next key, or for the current one if the issuer runs an older Banyan. */
+    /** Installs a certificate. It is for the next key, unless there is none or the issuer runs an older Banyan. */
     public void finish(List<X509Certificate> chain) throws IOException {
         KeyPair certified = Stream.concat(next.stream(), Stream.of(keyPairOf(current)))
                 .filter(keys -> keys.getPublic().equals(chain.getFirst().getPublicKey()))
@@ -72,7 +72,7 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
         return new KeyPair(signer.certificate().getPublicKey(), signer.key());
     }
 
-    /** Writes the keys, the certificates or both, whichever the file already contains. */
+    /** Replaces the file with the keys, the certificates or both, depending on which kinds it already contains. */
     private static void write(Path path, List<KeyPair> keys, List<X509Certificate> chain) throws IOException {
         Path file = path.toRealPath();
         PemFile before = PemFile.read(file);

@@ -41,7 +41,7 @@ public final class LocalMachine {
         return Names.NODE.matcher(host).matches() ? host : sanitizedName(host);
     }
 
-    /** Replaces the characters that a node name cannot contain, and keeps only the end of a long text. */
+    /** Makes a valid node name of any text. Hyphens replace punctuation, and only the end of a long text is kept. */
     public static String sanitizedName(String text) {
         String label = text.replaceAll("[^A-Za-z0-9_]+", "-");
         label = label.substring(Math.max(0, label.length() - NAME_CHARS_MAX)).replaceAll("^[-_]+|-+$", "");
@@ -85,7 +85,10 @@ public final class LocalMachine {
                 .map(NetUtil::toAddressString);
     }
 
-    /** Uses the route to the proxy, if any. For a proxy on loopback, uses the route to the peer, unless only the proxy can resolve the peer's name. */
+    /**
+     * Uses the route to the peer's proxy, if any. If the proxy is on loopback or has no route, uses the route to the
+     * peer, but returns empty for a peer given by host name, because resolving that name is left to the proxy.
+     */
     private static Optional<InetAddress> sourceAddress(InetSocketAddress peer, ProxySettings proxySettings) {
         Optional<HttpProxy> proxy = proxySettings.proxyFor(peer);
         return proxy.flatMap(via -> sourceAddress(via.address()))

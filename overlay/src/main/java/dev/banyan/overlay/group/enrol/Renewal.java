@@ -56,7 +56,7 @@ public final class Renewal {
     private volatile @Nullable Function<byte[], EnrolResponse> localIssuer;
     private volatile boolean stopped;
 
-    // Guarded by this object, except for the volatile field.
+    // Guarded by this object, except that issuerAnnounced resets nextAttemptNanos without the lock.
     private Optional<Declaration> lastDeclaration = Optional.empty();
     private volatile long nextAttemptNanos = System.nanoTime();
     private long nextWarningNanos = System.nanoTime();

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** Finds the first route, direct or through a proxy, on which the issuer completes a handshake. Sends no token. Not thread-safe. */
 public final class RouteSearch {
-    /** The minimum wait for one route, its turn. A first TLS handshake can take this long in a new JVM. */
+    /** The minimum wait for a probe before the next route is tried. A JVM's first TLS handshake can take this long. */
     private static final long TURN_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
     private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
@@ -25,7 +25,10 @@ public final class RouteSearch {
     private final IssuerLocation issuer;
     private final List<ProxySettings> routes;
 
-    /** The latest probe of each route that has had a turn, in order of preference. A probe's result is its failure, or empty on success. */
+    /**
+     * The latest probe of each route tried so far, in order of preference. A probe's result is its failure, or empty on
+     * success.
+     */
     private final Map<ProxySettings, CompletableFuture<Optional<EnrolException>>> probes = new LinkedHashMap<>();
 
     /** @param routes in order of preference; at least one */
@@ -35,8 +38,9 @@ public final class RouteSearch {
     }
 
     /**
-     * Tries the routes in turn until one works, all have failed permanently, or the time is over. Each turn has a share of the time, and at
-     * least 2 s, so that a route that drops packets leaves time for the others. Blocks.
+     * Tries the routes in order until one works, all have failed permanently, or the timeout expires. Each probe is
+     * awaited for only a share of the timeout (2 to 15 s), so that a route that drops packets leaves time for the
+     * others. Blocks.
      *
      * @param onFirstRetry receives the reason for the first retry
      * @throws EnrolException with the failure of each route
@@ -60,7 +64,7 @@ public final class RouteSearch {
             probe.copy()
                     .completeOnTimeout(Optional.empty(), waitNanos, TimeUnit.NANOSECONDS)
                     .join();
-            // A preferred route may have succeeded after its turn.
+            // The probe of a preferred route may have succeeded since the wait for it ended.
             for (var tried : probes.entrySet()) {
                 if (tried.getValue().isDone() && tried.getValue().join().isEmpty()) {
                     return tried.getKey();
@@ -74,7 +78,7 @@ public final class RouteSearch {
         return probe.getNow(Optional.empty()).filter(EnrolException::mayRetry).isPresent();
     }
 
-    /** Starts a probe on a new thread, because a name lookup has no timeout. */
+    /** Starts a probe on a new thread, because its DNS lookup has no timeout and could block the search. */
     private CompletableFuture<Optional<EnrolException>> startProbe(ProxySettings route) {
         return CompletableFuture.supplyAsync(
                 () -> probe(route),

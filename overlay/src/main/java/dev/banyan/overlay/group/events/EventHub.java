@@ -39,7 +39,7 @@ public final class EventHub<T> {
 
     /**
      * @param placeholderFactory creates the placeholder for a number of missed events; null if there is none
-     * @param onMissed receives the running count at each missed event, if there is no placeholder
+     * @param onMissed without a placeholder, receives a consumer's total of missed events each time it misses one
      */
     public EventHub(int bufferMax, @Nullable LongFunction<T> placeholderFactory, LongConsumer onMissed) {
         this.bufferMax = bufferMax;

@@ -43,7 +43,7 @@ public final class GroupEvents {
         listeners.forEach(listener -> listener.accept(event));
     }
 
-    /** Adds a listener for all later events. It is called on any thread and must not block. */
+    /** Adds a listener for all later events. It is called by {@link #publish}, on any thread, and must not block. */
     public void onEvent(Consumer<OverlayEvent> listener) {
         listeners.add(listener);
     }

@@ -18,7 +18,7 @@ final class SlowReceivers {
     private final int countersMax;
     private final Map<Key, Long> counts = new LinkedHashMap<>();
 
-    /** @param self this node's name, under which its disconnected subscribers are counted */
+    /** @param self this node's name, under which local subscribers that were cut off for being slow are counted */
     SlowReceivers(String self, int countersMax) {
         this.self = self;
         this.countersMax = countersMax;

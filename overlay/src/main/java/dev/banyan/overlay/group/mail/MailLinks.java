@@ -137,7 +137,7 @@ final class MailLinks {
     private static final class ReleaseCheck implements MailScreen.Question {
         @Override
         public void ask(Link link) {
-            // No search for seeds uses the sequence number 0, so none mistakes the response for its own.
+            // A search for seeds never uses sequence number 0, so it cannot mistake this response for its own.
             send(link, MailCodec.encode(new SeedMessage.Check(0)));
         }
 
@@ -257,7 +257,9 @@ final class MailLinks {
             }
         }
 
-        /** Defers its work, because it can be called from within the pool, or on another thread. */
+        /**
+         * Defers its work to the loop, because it can be called during a {@link MailPool} call or on another thread.
+         */
         @Override
         public void closed(LinkEnd end) {
             later(() -> {

@@ -65,7 +65,10 @@ public final class MailService {
 
     private static final Logger LOG = LoggerFactory.getLogger(MailService.class);
 
-    /** Shorter than a mail link's idle timeout, but long enough for a full pool to evict the link as unused. */
+    /**
+     * The interval between keep-alives. It is shorter than a mail link's idle timeout, but long enough that the link
+     * counts as unused in between, so that a full pool can still evict it.
+     */
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(18);
 
     private final Wiring wiring;
@@ -242,7 +245,7 @@ public final class MailService {
             }
         }
 
-        /** Applies a seed's admission check to an edge node, which may have learnt of this core node elsewhere. */
+        /** Applies a seed's admission check to an edge node, which may not have contacted this core node as a seed. */
         private boolean tryAdmit(NodeId peer) {
             return !peer.isEdge()
                     || wiring.start()

@@ -12,7 +12,10 @@ import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the tree messages of one group: over Pekko remoting between core nodes, after any emulated delay, and otherwise over mail links. */
+/**
+ * Sends the tree messages of one group. Between two core nodes, they travel over Pekko remoting, after any emulated
+ * delay. Messages from or to an edge node travel over mail links.
+ */
 public final class ControlChannel implements TreePost {
 
     /** An ActorSystem and the references it resolved. */
@@ -32,7 +35,7 @@ public final class ControlChannel implements TreePost {
      * Creates a channel that has no ActorSystem yet.
      *
      * @param delayNanos the emulated one-way delay to a node, for tests; 0 for none
-     * @param delayTimer one thread, so that equal delays keep the order
+     * @param delayTimer must have a single thread, so that messages with equal delays keep their order
      * @param cachedRefsMax the capacity of the cache of resolved references
      * @param isRefused selects the senders whose messages are dropped; must not block
      */

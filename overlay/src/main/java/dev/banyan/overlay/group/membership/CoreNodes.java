@@ -66,7 +66,7 @@ public final class CoreNodes implements CoreCluster {
         directory.clusterChanged(isMember, others);
     }
 
-    /** Returns, at most once, the advice to use edge nodes because the cluster has many core nodes. */
+    /** Returns the advice to use edge nodes if the cluster has many core nodes. The advice is given only once. */
     synchronized Optional<String> takeSizeAdvice(int coreNodes) {
         Optional<String> advice = sizeAdviceGiven ? Optional.empty() : CoreDirectory.sizeAdvice(coreNodes);
         sizeAdviceGiven |= advice.isPresent();

@@ -17,14 +17,14 @@ public interface EdgeChannel {
         /** Reports this node's public address behind NAT; empty if the node is not behind NAT. */
         void natTested(String publicAddress);
 
-        /** The messages to a node that waited for a connection have just been sent. */
+        /** A connection to the peer has opened, and the messages that were queued for it have just been sent. */
         void connected(NodeId peer);
     }
 
     /** Starts a session, which lasts until this node leaves the tree. It replaces the previous session. */
     void open(NodeId self, Inbox inbox);
 
-    /** Sends a message at most once, in order for each pair of nodes. */
+    /** Sends a message. It is delivered at most once, and in order with the other messages to the same node. */
     void send(TreeMail mail);
 
     /** Reports a change of this node's position in the tree. {@link TreeEvent.Left} ends the session. */

@@ -48,7 +48,7 @@ public final class GroupAddress {
         return "pekko://" + system + "@" + address + "/user/" + actorName;
     }
 
-    /** The name of the {@link GroupContacts} actor, which is the same on all nodes. */
+    /** The name of the {@link GroupContacts} actor. All nodes use the same name. */
     public static String contactsName(String group) {
         return CONTACTS_PREFIX + "." + group;
     }

@@ -13,7 +13,8 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Makes a graceful leave take a few round trips instead of several seconds. Pekko lets a member go when all others have seen that it is
  * leaving, but gossips and runs the leader's actions only once a second. This class triggers those same steps as soon as they can succeed.
- * It decides nothing and adds no message type, so other nodes need not have it, but a leader without it stays slow.
+ * It decides nothing and adds no message type, so other nodes need not run it, but a leave stays slow if the leader
+ * does not.
  *
  * <p>Confined to the {@link Membership} actor.
  */
@@ -55,7 +56,7 @@ final class LeaveAccelerator {
         }
     }
 
-    /** A peer has shut down, so the leader may remove it. Pekko publishes no event for the peer's exit confirmation. */
+    /** A peer has shut down, so it can be removed. {@link #onEvent} is not called for the peer's exit confirmation. */
     void peerStopped() {
         triggerLeaderActions();
     }

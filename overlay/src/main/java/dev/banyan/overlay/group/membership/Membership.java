@@ -85,7 +85,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * between any two nodes, so their names and fields never change.
      *
      * @param address the sender's control address
-     * @param nobody a size-0 placeholder for the required field {@code cluster}, read only by the first 0.1.0 build
+     * @param nobody a size-0 placeholder for the required field {@code cluster}, which only the first 0.1.0 build reads
      * @param greeting absent if the sender runs that build
      */
     public record Hailed(
@@ -103,7 +103,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * The response to a discovery probe.
      *
      * @param nobody as in {@link Hailed}
-     * @param clockMillis the responder's clock, since the Unix epoch; absent from earlier versions
+     * @param clockMillis the responder's time since the Unix epoch; absent if it runs an earlier release
      */
     public record HailAnswered(
             String address,
@@ -600,8 +600,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         ClusterSize size = wiring.core().size();
         for (String address : addresses) {
             if (!releaseTests.failedRecentTest(now(), address)) {
-                // State the cluster's size only after the release test, because an outdated node would leave its
-                // cluster for a larger one.
+                // State the cluster's size only to a node that has passed the release test. An outdated node would
+                // leave its own cluster and try to join this one, if this one is larger.
                 Greeting own = greeting(
                         WireVersions.OWN, releaseTests.passedRecentTest(now(), address) ? size : placeholderCluster());
                 send(

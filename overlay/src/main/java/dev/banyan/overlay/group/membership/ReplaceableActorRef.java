@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A reference that outlives its actor. While the node's ActorSystem is replaced, it buffers messages in order for the next
- * actor. Thread-safe.
+ * A reference that outlives its actor. While the node's ActorSystem is being replaced, it buffers messages in order for
+ * the next actor. Thread-safe.
  */
 public final class ReplaceableActorRef<T> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplaceableActorRef.class);

@@ -78,8 +78,8 @@ public final class SeedCheck {
      *
      * @param system an ActorSystem that has the cluster's name, but has not joined the cluster
      * @param self the control address of that system
-     * @param tlsHandshake performs a handshake over a socket, closes it, and returns why a certificate is rejected; empty without
-     *     TLS
+     * @param tlsHandshake absent without TLS. Performs a handshake over a socket, closes the socket, and returns the
+     *     reason if a certificate is rejected
      */
     public static List<Diagnosis> diagnose(
             ControlSystem system,

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
  * Keeps durable records valid when the CA is replaced. The new CA signs the revocations again. It cannot sign a node's records, so it
  * lists their hashes in an endorsement, a record that makes exactly those records valid even where their signer's CA is not trusted.
  *
- * <p>Endorsements also keep records valid after their certificate has expired. A signature alone cannot, since it does
- * not prove that it was made before the expiry. The CA endorses the records whose certificates have expired, and then
- * announces the current time as its cutoff. Any other record of those certificates is rejected.
+ * <p>Endorsements also keep records valid after their certificate has expired. A signature alone cannot, since nothing
+ * proves that it was made before the expiry. The CA endorses the records whose certificates have expired, and then
+ * announces the current time as its cutoff. Any other record signed under those certificates is rejected.
  */
 public final class Endorsements {
     private static final String KEY_PREFIX = "endorsed/";
@@ -40,12 +40,12 @@ public final class Endorsements {
     private static final String CUTOFF_KEY = "expiry-cutoff";
     private static final String CUTOFF_FORMAT = "banyan expiry cutoff 1";
 
-    /** The limit on entries per author: its quota of records, plus the same number carried over from the previous endorsement. */
+    /** The most hashes in one endorsement: a node's quota of records, plus as many kept from the previous one. */
     private static final int ENTRIES_MAX = 128;
 
     private Endorsements() {}
 
-    /** Returns the records that these CAs have signed, certified or endorsed. Blocks. */
+    /** Returns the records that these CAs have signed or endorsed, or whose signer they have certified. Blocks. */
     public static List<DurableRecord> filterVerified(List<DurableRecord> records, List<X509Certificate> authorities) {
         PeerTrust trust = new PeerTrust(authorities);
         List<DurableRecord> signed = records.stream()
@@ -66,7 +66,8 @@ public final class Endorsements {
     }
 
     /**
-     * Signs and returns the revocations and endorsements that a node trusting only this CA lacks to accept all known records. Blocks.
+     * Signs and returns the revocations and endorsements that are still needed for all known records to be accepted by
+     * a node that trusts only this CA. Blocks.
      *
      * @param known verified records
      */

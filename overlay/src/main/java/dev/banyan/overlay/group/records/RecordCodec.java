@@ -51,8 +51,8 @@ public final class RecordCodec {
     }
 
     /**
-     * Returns the text of a record's file, in three lines: the format, the digest, and the record with a checksum in
-     * Base64. The checksum is needed because the digest does not cover the record's signature, its proof.
+     * Returns the text of a record's file, in three lines: the format, the digest, and the Base64 encoding of the
+     * record and its checksum. The checksum is needed because the digest omits the record's proof (its signature).
      */
     public static String toText(DurableRecord record) {
         return FILE_FORMAT + "\n" + record.stamp().digest() + "\n"
@@ -80,8 +80,8 @@ public final class RecordCodec {
         try {
             FieldReader in = new FieldReader(Checksum.verifyAndStrip(bytes));
             DurableRecord record = readRecord(in);
-            // Leftover bytes mean that the checksum was not recognised. A lost Base64 digit causes that, and garbles
-            // the proof too.
+            // Leftover bytes mean that the checksum was not recognised. Reject the record: a lost Base64 digit causes
+            // that, and also garbles the proof.
             if (in.hasMore()) {
                 throw new IllegalArgumentException("its checksum is unreadable");
             }

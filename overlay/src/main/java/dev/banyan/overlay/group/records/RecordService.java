@@ -73,7 +73,7 @@ public final class RecordService implements SideChannel {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordService.class);
 
-    /** Unprocessed messages per link. An honest peer has at most one batch of records and a few others in flight. */
+    /** Pending messages per link. An honest peer has at most one batch of records and a few other messages pending. */
     private static final int BACKLOG_MAX = 4 * RecordMessage.OFFER_MAX;
 
     private static final Duration THREAD_IDLE_TIMEOUT = Duration.ofSeconds(2);
@@ -96,7 +96,7 @@ public final class RecordService implements SideChannel {
     private final CompletableFuture<Boolean> damageRepaired = new CompletableFuture<>();
     private final CompletableFuture<Boolean> firstReconciliation = new CompletableFuture<>();
 
-    // Confined to the thread.
+    // Confined to the service's thread.
     private final Set<Path> damagedFiles = new HashSet<>();
     private final RecordCore core;
     private final Map<Integer, Link> linksByNumber = new HashMap<>();
@@ -178,7 +178,10 @@ public final class RecordService implements SideChannel {
         return firstReconciliation;
     }
 
-    /** Adds a receiver of all later changes, with an empty record for a deletion. It is called on the service's thread and must not block. */
+    /**
+     * Adds a receiver of all later changes, which gets an empty Optional for a deletion. It is called on the service's
+     * thread and must not block.
+     */
     public synchronized void watch(BiConsumer<RecordId, Optional<DurableRecord>> changes) {
         watcher = watcher.andThen(changes);
     }
@@ -202,7 +205,10 @@ public final class RecordService implements SideChannel {
         runOnThread(core::forgetRejections);
     }
 
-    /** Verifies and adds the CA-signed records that a CLI command has written to the node's directory. Blocks. */
+    /**
+     * Verifies and adds the CA-signed records that a CLI command has written to the node's directory. Blocks to read
+     * the files, but does not wait for the records to be added.
+     */
     public void importFiles() throws IOException {
         if (files.isPresent()) {
             List<DurableRecord> found = files.get().load();
@@ -217,7 +223,7 @@ public final class RecordService implements SideChannel {
         return callOnThread(() -> core.write(record));
     }
 
-    /** Completes with whether the last write of a record has failed, and is still being retried. */
+    /** Completes with whether the last write of a record to disk has failed, and is still being retried. */
     public CompletableFuture<Boolean> isUnsaved(RecordId id) {
         return callOnThread(() -> writer.isPresent() && writer.get().unsaved().contains(id));
     }
@@ -226,7 +232,8 @@ public final class RecordService implements SideChannel {
      * Writes a record of this node, with a higher sequence than any authorised author has for the key.
      *
      * @param body empty for a tombstone
-     * @return fails if the record is too large, or this node has exhausted its quota, has been revoked or has an expired certificate
+     * @return a future that fails if the record is too large, or this node has exhausted its quota, has been revoked or
+     *     has an expired certificate
      */
     public CompletableFuture<DurableRecord> write(String key, byte[] body, Predicate<String> authorised) {
         return callOnThread(() -> {

@@ -63,7 +63,7 @@ public final class RecordSignatures {
         }
     }
 
-    /** Returns the digests of the node's known records, which stay valid if its key is revoked now. */
+    /** Returns the digests of those records in {@code known} that stay valid if the node's key is revoked now. */
     public static List<String> digestsKeptOnRevocation(String node, Collection<DurableRecord> known) {
         return known.stream()
                 .map(DurableRecord::stamp)

@@ -35,7 +35,7 @@ public final class RecordVisits {
     private static final int QUEUED_MAX = 100_000;
     private static final int ACCEPTED_MAX = 128;
 
-    /** Keeps a malicious node from occupying all slots, and so blocking the record that revokes its certificate. */
+    /** Without this limit, a malicious node could occupy all slots and block the revocation of its certificate. */
     private static final int ACCEPTED_PER_PEER_MAX = 4;
 
     /** A visit is closed after this time. Any remaining records are exchanged in the next visit. */
@@ -133,7 +133,7 @@ public final class RecordVisits {
             outgoingVisits--;
         }
         visit.ended().complete(outcome);
-        // Dials that fail immediately would otherwise recurse through the whole queue.
+        // Dial on a pool thread. Otherwise, dials that fail immediately would recurse through the whole queue.
         Callbacks.POOL.execute(this::dialNext);
     }
 

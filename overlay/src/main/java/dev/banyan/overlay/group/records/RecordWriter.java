@@ -95,7 +95,7 @@ final class RecordWriter {
             files.write(record);
         }
         if (Files.notExists(spare) && FreeSpace.of(files.directory().toFile()).orElse(0) > FREE_BYTES_TO_CREATE_SPARE) {
-            // Random, so that a file system cannot compress it.
+            // Use random bytes, because a file that the file system compresses would reserve less space.
             byte[] content = new byte[SPARE_BYTES];
             ThreadLocalRandom.current().nextBytes(content);
             try {

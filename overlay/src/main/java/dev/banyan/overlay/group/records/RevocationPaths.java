@@ -32,7 +32,7 @@ public record RevocationPaths(
     private static final int REDUNDANCY = 2;
     private static final int SEEDS_MAX = 3;
 
-    /** Whether this node is a sentinel. Core nodes are preferred, because every revocation is sent directly to them. */
+    /** Whether this node is a sentinel. Core nodes are preferred as sentinels: they get every revocation directly. */
     public boolean isSentinel() {
         return sentinels().anyMatch(member -> member.name().equals(self));
     }
@@ -47,7 +47,10 @@ public record RevocationPaths(
                 .limit(REDUNDANCY);
     }
 
-    /** The link addresses of the other members, in a stable order that differs between nodes and so spreads their load. */
+    /**
+     * The link addresses of the other members that accept links and are not metered. The order is stable, but differs
+     * between nodes, so that they do not all choose the same members.
+     */
     public Stream<String> peerAddresses() {
         return peerAddresses(self);
     }

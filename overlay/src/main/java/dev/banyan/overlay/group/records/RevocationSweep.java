@@ -55,14 +55,17 @@ public final class RevocationSweep {
         this.stamp = stamp;
     }
 
-    /** Counts the peer as confirmed if it has stored the revocation. {@code isHeld} tests whether it has a record. */
+    /** Counts the peer as confirmed if it has stored the revocation. {@code isHeld} tests what the peer has stored. */
     public void onPeerHolds(String peer, Predicate<RecordStamp> isHeld) {
         if (isHeld.test(stamp)) {
             confirmed.add(peer);
         }
     }
 
-    /** Visits the nodes that have not confirmed: running nodes first and in every call, the others only once. Does not block. */
+    /**
+     * Starts visits to the nodes that have not confirmed, running nodes first. Running nodes are visited again in later
+     * calls, the others only once. Does not block.
+     */
     public Progress advance(
             Collection<Target> targets, Function<String, CompletableFuture<RecordVisits.Outcome>> visit) {
         Map<String, Boolean> seemsRunningSnapshot = Map.copyOf(seemsRunning);

@@ -4,7 +4,8 @@ package dev.banyan.overlay.group.status;
  * The bottleneck of one recipient in a running transfer.
  *
  * @param member the recipient
- * @param node where the cause is; for {@link Cause#UNKNOWN}, the node whose measurements are missing, or empty
+ * @param node the node at which the cause lies; for {@link Cause#LINK}, the sending end; for {@link Cause#UNKNOWN}, the
+ *     node whose measurements are missing, or empty
  * @param peer for {@link Cause#LINK}, the receiving end; otherwise empty
  * @param limit for {@link Cause#LIMIT}, the setting or option that limits the bandwidth; otherwise empty
  */

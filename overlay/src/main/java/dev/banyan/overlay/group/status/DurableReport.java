@@ -31,7 +31,7 @@ public record DurableReport(
      *
      * @param topic a topic name or a pattern
      * @param lag the number of messages that the subscriber has not processed, including expired ones
-     * @param lagComplete false if the lag may be higher, because a store could not be listed in time
+     * @param lagComplete false if the lag may be higher, because the contents of a store could not be listed in time
      */
     public record DurableSubscriber(
             String name, String node, String topic, boolean active, long lag, boolean lagComplete) {}

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The status of one node's store of durable topics, and of its durable subscribers.
  *
  * @param store null if the node stores no topics
- * @param lags the number of unprocessed messages by the name of the durable subscriber, as last measured; a request for
+ * @param lags for each durable subscriber's name, its number of unprocessed messages, as last measured; a request for
  *     metrics starts a new measurement
  */
 public record DurableStatus(@Nullable Store store, Map<String, Long> lags) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Collects metrics in insertion order. Values that are added under the same name are merged into one metric. */
+/** Collects metrics in insertion order. Values that are added under the same name are listed in one metric. */
 final class MetricList {
     private final Map<String, Metric> metricsByName = new LinkedHashMap<>();
     private SortedMap<String, String> commonLabels = new TreeMap<>();

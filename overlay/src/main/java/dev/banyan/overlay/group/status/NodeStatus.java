@@ -169,7 +169,7 @@ public record NodeStatus(
      * The status of the node's certificate. The subject and validity are those of the certificate in its chain that expires first.
      *
      * @param validUntil ISO 8601 in UTC
-     * @param daysLeft whole days until then; negative after expiry
+     * @param daysLeft whole days until {@code validUntil}; negative after expiry
      * @param renew whether renewal is due
      * @param problem why the certificate files on disk have not been loaded; null if they have
      * @param serial the serial number of the node's certificate, in hexadecimal digits
@@ -262,9 +262,9 @@ public record NodeStatus(
      * The node's position in the tree.
      *
      * @param root null if it follows no root yet
-     * @param parent null on the root
-     * @param attached whether it has received a recent root heartbeat
-     * @param parentRttMillis measured round-trip time to the parent; 0 on the root
+     * @param parent null on the root, and while the node searches for a parent
+     * @param attached whether it is the root, or has a parent and a recent root heartbeat
+     * @param parentRttMillis measured round-trip time to the parent; 0 without a parent
      * @param delayToRootMillis estimated one-way delay from the root along the tree
      * @param coordinateErrorP50 median relative error of recently predicted round-trip times; null before the first
      *     measurement

@@ -31,7 +31,7 @@ public record ControlSurvey(ControlSystem system, String group, Duration timeout
                         description.parent().isEmpty() && description.attached() ? description.members() : 0);
     }
 
-    /** The last change of the member's position; empty if it never had one. */
+    /** The last change of the member's position; empty if the member has never had a position. */
     public CompletionStage<Optional<OverlayEvent>> askLastChange(NodeId member) {
         return this.<SurveyMail.Explained>ask(member, SurveyMail.Explain::new).thenApply(PlacementMessages::toEvent);
     }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Converts the event that last changed a node's position in the tree to a message and back. Causes are strings, because
- * other Banyan releases may define more.
+ * Converts the event that last changed a node's position in the tree to a message and back. Causes are sent as strings,
+ * because other Banyan releases may define causes that this one does not know.
  */
 final class PlacementMessages {
     /** The detail of an {@code Orphaned} event is truncated to this length. */

@@ -18,8 +18,9 @@ import java.util.OptionalDouble;
 
 /**
  * Encodes and decodes the responses to survey queries along the tree, in the format of {@link DataOutput}. Decoders ignore trailing bytes, so a
- * later version can append fields. They throw an {@link IOException} for malformed input. Jackson is not used because every member responds
- * at once, and Jackson's first use for a type costs each JVM more than the rest of the survey.
+ * later version can append fields. They throw an {@link IOException} for malformed input. Jackson is not used because
+ * all members respond simultaneously, and Jackson's first use for a type costs each JVM more than the rest of the
+ * survey.
  */
 public final class SurveyCodec {
     private interface Content {

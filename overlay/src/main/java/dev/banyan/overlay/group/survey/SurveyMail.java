@@ -14,7 +14,7 @@ public sealed interface SurveyMail {
     /**
      * A member's position in the tree.
      *
-     * @param attached whether it has received a recent heartbeat of the root
+     * @param attached whether it is the root, or has a parent and has received a recent heartbeat of the root
      * @param coordinateErrorP50 the median relative error of recent round-trip predictions by network coordinates
      * @param fanOut the maximum number of children
      * @param members the size of its subtree, including itself

@@ -17,7 +17,7 @@ public final class SurveyResponder {
     /**
      * Creates the actor.
      *
-     * @param treeBuilder the tree builder
+     * @param treeBuilder watched only, so that this actor stops with it
      * @param position queries this node's position
      * @param lastPlacement why this node has its position
      */
@@ -29,7 +29,7 @@ public final class SurveyResponder {
             context.watch(treeBuilder);
             return Behaviors.receive(SurveyMail.class)
                     .onMessage(SurveyMail.Describe.class, question -> {
-                        // Completes on another thread, which only sends the reply.
+                        // The callback may run outside this actor's thread. That is safe, as it only sends the reply.
                         var _ = position.get().thenAccept(question.replyTo()::tell);
                         return Behaviors.same();
                     })

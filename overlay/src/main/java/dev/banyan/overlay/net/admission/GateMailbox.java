@@ -19,8 +19,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * {@link GatedListener}, and adds {@link KeepAlive} to outgoing connections.
  *
  * <p>Artery accepts any number of connections, allocates some 200 kB for each and never times one out, and it offers no
- * hook to change that. A proxy in front would leave Artery's port open to local users. Artery's request to the TCP
- * manager is the one place where public Pekko interfaces allow interception. Public for use in banyan-pekko.conf.
+ * hook to change that. A proxy in front of Artery would not suffice, because local users could still connect to
+ * Artery's own port. Artery's request to the TCP manager is the one place where public Pekko interfaces allow
+ * interception. Public for use in banyan-pekko.conf.
  */
 public final class GateMailbox implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
     /** Called by Pekko by reflection. */

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An HTTP connection is closed when it is idle: no bytes move, none wait for the peer to read, and the server has not
  * {@linkplain PortGate#allowIdleUntil exempted} it. A peer that reads slowly is thus not idle, unless its access has
- * been revoked; TCP detects if it has died.
+ * been revoked; a dead peer is detected by TCP.
  */
 final class GatedConnection extends AbstractActorWithTimers {
-    /** Timer ticks per idle timeout. Ticks are counted so that a pause of this process counts as only one. */
+    /** Timer ticks per idle timeout. Idle time is counted in ticks, so a pause of this process adds only one tick. */
     private static final int IDLE_TICKS = 8;
 
     private enum Timer {
@@ -32,7 +32,7 @@ final class GatedConnection extends AbstractActorWithTimers {
     private final PortGate gate;
     private int idleTicks;
 
-    /** The acknowledgement of the write that the socket has not accepted yet. A stream has at most one such write. */
+    /** The event with which the socket will acknowledge the stream's pending write, of which there is at most one. */
     private Tcp.@Nullable Event awaitedAck;
 
     /** Bytes received before the stream requested data. */

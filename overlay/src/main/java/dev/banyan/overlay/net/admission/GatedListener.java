@@ -175,7 +175,10 @@ final class GatedListener extends AbstractActorWithTimers {
         }
     }
 
-    /** Hands TLS connections over one at a time, because Pekko does not say for which one it creates an engine. */
+    /**
+     * Hands ready connections to the server. TLS connections go one at a time, because Pekko does not say for which one
+     * it creates an engine.
+     */
     private void handOver() {
         while (demand > 0
                 && !awaitingHandover.isEmpty()
@@ -278,7 +281,7 @@ final class GatedListener extends AbstractActorWithTimers {
         getTimers().cancel(connection);
     }
 
-    /** After a deliberate unbind, this actor and its connections stay alive, so that requests under way can finish. */
+    /** After a deliberate unbind, this actor lives until its last connection closes, so that requests can finish. */
     private void terminated(ActorRef actor) {
         if (actor.equals(server)) {
             unbinding = true;

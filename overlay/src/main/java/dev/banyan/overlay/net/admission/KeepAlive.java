@@ -14,9 +14,9 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Enables TCP keepalive, so that a connection ends when its peer has dropped it and the reset was lost, as in a partition or a power loss.
  *
- * <p>Pekko has no timeout for a TLS handshake. A client that waits in the handshake sends nothing, so it gets no reset,
- * and Artery (Pekko's transport) would keep the dead connection until its idle timeout of more than 5 minutes. An
- * authenticated incoming connection would stay open forever.
+ * <p>Pekko has no timeout for a TLS handshake. A client that waits in the handshake sends nothing, so it provokes no
+ * new reset, and Artery (Pekko's transport) would keep the dead connection until its idle timeout of more than 5
+ * minutes. An authenticated incoming connection would stay open forever.
  */
 final class KeepAlive extends Inet.AbstractSocketOption {
     private static final Logger LOG = LoggerFactory.getLogger(KeepAlive.class);

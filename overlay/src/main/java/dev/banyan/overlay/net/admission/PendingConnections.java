@@ -12,13 +12,14 @@ import java.util.random.RandomGenerator;
  *
  * <p>Always refusing the newcomer would let idle connections lock real peers out. So connections are grouped by host and by whether
  * they have sent anything, and the oldest one of the largest group is closed. Always closing the oldest would let no handshake finish
- * when hundreds of real peers connect at once. So a connection that has sent data keeps its slot for a grace period, unless its group
- * holds most slots.
+ * when hundreds of real peers connect at once. So a connection that has sent data keeps its slot for a grace period,
+ * unless its group holds more than half of the slots.
  *
  * <p>That dominant group may include a real peer that shares its address with a flood. With eviction in order of
  * arrival, every handshake of that peer would fail if it took longer than the flood needs to fill the slots. So each
- * connection ages at a random rate. With {@code s} slots, a handshake typically survives {@code s / 2} later arrivals,
- * and survives {@code n} arrivals with a probability of about {@code (s / 2n)^2}.
+ * connection ages at its own random rate, and the one that has aged most is closed. With {@code s} slots, a handshake
+ * typically survives {@code s / 2} later arrivals, and survives {@code n} arrivals with a probability of about {@code
+ * (s / 2n)^2}.
  *
  * <p>Not thread-safe.
  *
@@ -28,7 +29,7 @@ public final class PendingConnections<C> {
     /** Default number of slots of a port. */
     public static final int LIMIT = 128;
 
-    /** Grace period in which a busy node completes {@link #LIMIT} TLS handshakes. */
+    /** The grace period for TLS: long enough for a busy node to complete {@link #LIMIT} handshakes. */
     public static final Duration TLS_GRACE = Duration.ofSeconds(2);
 
     /** The key by which connections are grouped. */

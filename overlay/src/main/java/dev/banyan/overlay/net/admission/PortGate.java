@@ -42,7 +42,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
     }
 
     /**
-     * Creates the gate of an HTTP server, which must report {@link #onRequest} and {@link #markAuthenticated}.
+     * Creates the gate of an HTTP server, which must call {@link #onRequest} and {@link #markAuthenticated}.
      *
      * @param name the port's name in the log
      * @param timeout longest time to the next request of an unauthenticated connection, and longest silence of any
@@ -52,7 +52,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
         return new PortGate(name, Handshake.HTTP_REQUEST, timeout);
     }
 
-    /** Restarts this peer's timeout and clears its revocation check. The connection can still be evicted. */
+    /** Clears the revocation check. An unauthenticated connection gets a new timeout, but can still be evicted. */
     public void onRequest(InetSocketAddress peer) {
         setRevocationCheck(peer, () -> false);
         tellListener(new GatedListener.RequestReceived(peer));
@@ -68,13 +68,16 @@ public final class PortGate extends Inet.AbstractSocketOption {
         tellListener(new GatedListener.AuthenticatedUpToQuota(peer, quota));
     }
 
-    /** Lets the connection from this peer be silent until a stage completes. An unauthenticated connection still times out. */
+    /** Lets this connection be silent until {@code response} completes. If unauthenticated, it still times out. */
     public void allowIdleUntil(InetSocketAddress peer, CompletionStage<?> response) {
         idleAllowedUntil.put(peer, response);
         response.whenComplete((_, _) -> idleAllowedUntil.remove(peer, response));
     }
 
-    /** Sets the test for revoked credentials. While it is true, back-pressure does not prevent the idle timeout. */
+    /**
+     * Sets the test for revoked credentials. A connection whose writes are back-pressured is normally exempt from the
+     * idle timeout, but not while this test is true.
+     */
     public void setRevocationCheck(InetSocketAddress peer, BooleanSupplier isRevoked) {
         revocationChecks.replace(peer, isRevoked);
     }

@@ -18,7 +18,7 @@ public final class Baseline {
     /** The protocol version that 0.3.0 shares with older nodes. */
     private static final int SHARED_VERSION = 5;
 
-    /** Advertised to an older core node, which cannot be told why it is refused, so that it reports being too old. */
+    /** An older core node cannot be told why it is refused. Given these versions, it reports that it is too old. */
     public static final WireVersions VERSIONS_FOR_OLDER_NODES =
             new WireVersions(SHARED_VERSION + 1, WireVersions.OWN.newest());
 

@@ -10,8 +10,9 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Keeps the first 0.1.0 build from joining the cluster. That build sends no discovery probe, so it is recognized by the
- * absence of {@link #KEY}. Pekko calls this check, and logs its message; the refused node exits.
+ * Keeps the first 0.1.0 build from joining the cluster. That build sends no discovery probe, so it cannot be refused
+ * during discovery. It is recognized by the absence of {@link #KEY}. Pekko calls this check, and logs its message; the
+ * refused node exits.
  */
 public final class JoinCheck extends JoinConfigCompatChecker {
     /** The setting in which all later builds state their protocol versions. */

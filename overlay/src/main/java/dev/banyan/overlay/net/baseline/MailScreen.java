@@ -16,9 +16,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses mail links to older nodes (before 0.3.0). Later releases also use protocol version 5, so a link of that
- * version is held back from its listener until the peer's response to a {@link Question} shows its release. Unlike
- * dialling the peer, this works for edge nodes that accept no links. Confined to the mail links' event loop.
+ * Refuses mail links to older nodes (before 0.3.0). Both older and later releases use protocol version 5, so a link of
+ * that version is held back from its listener until the peer's response to a {@link Question} shows its release. Unlike
+ * a test that dials the peer, this also works for edge nodes that accept no links. Confined to the mail links' event
+ * loop.
  */
 public final class MailScreen {
     /** The evidence that a frame gives about its sender's release. */
@@ -33,7 +34,7 @@ public final class MailScreen {
         SUPPORTED
     }
 
-    /** A request to which older nodes respond differently. */
+    /** A request to which older nodes respond differently from supported ones. */
     public interface Question {
         /** Sends the request. */
         void ask(Link link);
@@ -150,7 +151,7 @@ public final class MailScreen {
 
         @Override
         public void closed(LinkEnd end) {
-            // A node that leaves may send its last mail and close the link without responding.
+            // Deliver the held frames: a node that leaves might send its last mail and close without responding.
             if (hold != null && !hold.frames().isEmpty()) {
                 releaseToListener();
             }

@@ -74,7 +74,7 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
             ByteBuffer into = encrypted.nioBuffer(0, bytes);
             SSLEngineResult result;
             do {
-                // The engine returns early if it had a message of its own to send.
+                // If the engine emits only a message of its own, it consumes no plaintext and must be called again.
                 result = engine.wrap(records, into);
             } while (result.getStatus() == SSLEngineResult.Status.OK
                     && result.bytesConsumed() == 0

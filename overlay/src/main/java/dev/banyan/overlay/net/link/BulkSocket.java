@@ -37,7 +37,7 @@ final class BulkSocket {
     private long sentBytes;
     private long bytesAtLastReceipt = -DATA_BYTES_MIN;
 
-    /** The time of the last sample at which no data was waiting, or data was waiting only for a slow reader. */
+    /** The time of the last sample that ended an idle period, or found no data waiting except for a slow reader. */
     private long lastUnblockedNanos;
 
     private boolean sampling;

@@ -157,7 +157,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /**
      * The time of the last read on any connection with this peer. Connections created after this connection's last read
-     * do not count, because the peer may have restarted or changed its address.
+     * do not count: the peer may have restarted or changed its address, so they do not show that this one is alive.
      */
     long lastReadFromPeerNanos() {
         long latest = lastReadNanos;
@@ -215,7 +215,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Moves the connection to another event loop. Nothing may be received during the move, so call this only while the
+     * Moves the connection to another event loop. No data must arrive during the move, so call this only while the
      * peer is waiting for a response from this node.
      *
      * @param afterMove runs on the target loop, even if the connection has closed in the meantime
@@ -301,7 +301,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Whether an emulated partition holds back the peer's data. False while closing, because the data is then discarded anyway. */
+    /** Whether an emulated partition holds back the peer's data. False in {@link Draining}, which discards it. */
     boolean isPartitioned() {
         return emulatedPeer != null && !(stage instanceof Draining) && runtime.isPartitionedFrom(emulatedPeer);
     }
@@ -360,7 +360,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** If called off the event loop, which {@link #moveToLoop} can change, submits the task to it and returns true. */
+    /** If called off the channel's current loop (see {@link #moveToLoop}), submits the task to it and returns true. */
     private boolean forwardToLoop(Runnable task) {
         boolean isOtherThread = !loop().inEventLoop();
         if (isOtherThread) {

@@ -185,8 +185,8 @@ final class DelayBackoff {
     }
 
     /**
-     * Resets the target. If the link has a rate limit, it also drains the whole queue, as LEDBAT++ does, so that a
-     * standing queue is never mistaken for the path's minimum delay.
+     * Resets the target. If the link has a rate limit, it also drains the whole queue (up to the maximum target), as
+     * LEDBAT++ does, so that a standing queue is never mistaken for the path's minimum delay.
      */
     private void beginEpoch(long queueNanos) {
         targetNanos = TARGET_NANOS;

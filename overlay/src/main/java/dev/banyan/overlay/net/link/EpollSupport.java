@@ -5,7 +5,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollSocketChannel;
 import java.util.Optional;
 
-/** Detects Netty's epoll transport. Its classes are an optional dependency, so check here before using them. */
+/** Detects Netty's epoll transport. Its classes are an optional dependency, so use them only if it is available. */
 final class EpollSupport {
     /** The reason why the transport cannot be loaded; empty if it is available. */
     static final Optional<String> UNAVAILABILITY_CAUSE = load();

@@ -27,7 +27,7 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
      */
     static final HostLookup RANDOM_ADDRESS = new HostLookup(true);
 
-    /** The size of the pool. An unresponsive name server delays other lookups only if it blocks this many threads. */
+    /** The size of the pool. Lookups that hang delay the other lookups only if this many hang at once. */
     private static final int THREADS_MAX = 16;
 
     private static final int IDLE_SECONDS = 1;

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** Parses and formats host names, IPv4 addresses, and IPv6 addresses with or without brackets. Resolves no names. */
 public final class Hosts {
-    /** The syntax of a host name. As in URIs, underscores are not allowed. */
+    /** The syntax of a host name. As in the host of a {@link java.net.URI}, underscores are not allowed. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9.-]{1,255}");
 
     private static final Pattern ALL_ZEROS = Pattern.compile("0+(\\.0+)*");
@@ -75,7 +75,7 @@ public final class Hosts {
                                 + "; wait for its network, change the address in the configuration, or repeat 'banyan join' or 'banyan init' with --address");
     }
 
-    /** Returns advice for the operator if a node cannot listen because it may not bind a port below 1024. */
+    /** Returns advice for the operator if a node lacks the permission to listen on a port below 1024. */
     static Optional<String> privilegeAdvice(int port, Throwable failure) {
         return String.valueOf(failure.getMessage()).contains("Permission denied")
                 ? Optional.of(

@@ -107,9 +107,10 @@ public interface Link {
     void countIgnoredMessage();
 
     /**
-     * Closes the link after the frames already sent, and passes the reason to the peer in a BYE frame. The listener is
-     * notified with {@link LinkReason#CLOSED_HERE}. The socket is closed after {@code LinkSettings.closeTimeout} at the
-     * latest. A {@link LinkKind.Mail} link closes its socket at once, so its unsent frames may be lost.
+     * Closes the link after writing the frames that {@link #send} has accepted, and passes the reason to the peer in a
+     * BYE frame. The listener is notified with {@link LinkReason#CLOSED_HERE}. The socket is closed after {@code
+     * LinkSettings.closeTimeout} at the latest. A {@link LinkKind.Mail} link closes its socket at once, so its unsent
+     * frames may be lost.
      */
     void close(String reason);
 

@@ -34,7 +34,7 @@ public final class LinkCounters {
     private final PeerCounters peers;
 
     /**
-     * @param peersMax the limit above which disconnected peers are evicted; see {@link PeerCounters}
+     * @param peersMax the number of counted peers above which disconnected ones are evicted; see {@link PeerCounters}
      */
     LinkCounters(int peersMax) {
         peers = new PeerCounters(peersMax);
@@ -154,7 +154,7 @@ public final class LinkCounters {
         return ignoredMessages.sum();
     }
 
-    /** The byte counts by peer name, over all links and restarts. Disconnected peers may be evicted. */
+    /** The byte counts by peer name, over all links and restarts of that peer. Disconnected peers may be evicted. */
     public SortedMap<String, PeerBytes> peers() {
         return peers.snapshot();
     }

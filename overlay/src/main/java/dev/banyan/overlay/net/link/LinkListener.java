@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Receives the events of one link. All calls run sequentially on the link's event loop and must not block. The order
- * is: {@code opened} at most once, then the other events, and finally {@code closed} exactly once. If an outgoing
+ * Receives the events of one link. Events are reported sequentially on the link's event loop; no method may block. The
+ * order is: {@code opened} at most once, then the other events, and finally {@code closed} exactly once. If an outgoing
  * connection attempt fails, only {@code closed} is called, on any event loop of the {@link LinkService}, or on the
  * calling thread if that service has stopped. An exception from a listener closes its link, but does not affect the
  * node.

@@ -8,16 +8,16 @@ import java.util.OptionalLong;
 
 /**
  * The failure detector of one end of a link: decides when to ping, when to suspect the peer and when to close. A state
- * machine without I/O that takes the time with every call and returns actions. The caller performs them. Not thread-safe.
+ * machine without I/O that is given the current time and returns actions. The caller performs them. Not thread-safe.
  *
  * <p>The peer is suspected after it has been silent for {@code suspect-after}, and the link is closed after
  * {@code dead-after} ({@link LivenessSettings}). Any received byte ends a silence, even within a frame, so a long frame
- * on a slow link causes no suspicion. Pings only ensure that there is traffic. At the full rate, a link pings when it
- * has sent nothing for {@code ping-after}, and at least once per {@code ping-every}. An idle link sends less frequent
- * keep-alives instead ({@link #setKeepAlive}).
+ * on a slow link causes no suspicion. For this purpose, pings merely ensure that there is traffic. At the full rate, a
+ * link pings when it has sent nothing for {@code ping-after}, and at least once per {@code ping-every}. An idle link
+ * sends less frequent keep-alives instead ({@link #setKeepAlive}).
  *
  * <p>After a pause of this process (garbage collection, suspension), the peer's bytes are still unread in the kernel.
- * The time by which {@link #takeDueActions} is called late therefore does not count as the peer's silence.
+ * If {@link #takeDueActions} is called late, the delay therefore does not count as the peer's silence.
  *
  * <p>Congestion does not postpone suspicion, but it postpones closing the link: see {@link #reportCongestion} and
  * {@link #receivedOnOtherLink}.
@@ -140,8 +140,8 @@ public final class LinkLiveness {
     }
 
     /**
-     * Sets whether this node is short of CPU time. If that changed, returns true, and the caller must send {@link #STARVED} or
-     * {@link #RECOVERED}.
+     * Sets whether this node is short of CPU time. If that changed, returns true, and the caller must send a pong that
+     * carries {@link #STARVED} or {@link #RECOVERED}.
      */
     public boolean setStarved(long nowNanos, boolean nowStarved) {
         boolean changed = starved != nowStarved;

@@ -65,7 +65,7 @@ public final class LinkLoops {
     }
 
     /**
-     * Runs a task at the end of the event loop's current turn (iteration), so that its writes can be flushed together.
+     * Runs a task at the end of the event loop's current turn (iteration), for example to flush all writes of the turn.
      *
      * <p>End-of-turn tasks run in order until none remain, so a task must not resubmit itself here indefinitely. Call
      * only on the loop. On a loop without turns, such as Netty's {@link DefaultEventLoop}, the task is queued like any

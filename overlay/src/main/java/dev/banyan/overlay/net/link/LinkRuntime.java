@@ -39,7 +39,7 @@ final class LinkRuntime {
     private final FaultLog faults = new FaultLog();
     final RefusedPeers refusedPeers = new RefusedPeers();
 
-    /** This node's identities in the groups where they differ from {@link #identity}. */
+    /** This node's ID in each group that it has rejoined. In other groups, {@link #identity} applies. */
     final ConcurrentHashMap<String, NodeId> selfByGroup = new ConcurrentHashMap<>();
 
     final Set<Connection> connections = ConcurrentHashMap.newKeySet();
@@ -179,7 +179,7 @@ final class LinkRuntime {
 
     /**
      * Whether this handshake may reach a machine other than its addressee, because different networks behind NAT reuse
-     * the same private addresses. Such a failure is not logged as a fault.
+     * the same private addresses. A handshake that fails for this reason is not logged as a fault.
      */
     boolean mayBeMisdirected(Hello hello) {
         return hello.group().equals(LinkKind.Mail.DIAL_BACK)

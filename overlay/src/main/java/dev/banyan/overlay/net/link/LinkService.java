@@ -235,7 +235,7 @@ public final class LinkService implements AutoCloseable {
         runtime.starved = condition;
     }
 
-    /** Sets whether this node is behind NAT. If so, a dial that reaches the wrong machine is not logged as a fault. */
+    /** Sets whether this node is behind NAT. If so, misdirected dials to edge nodes are not logged as faults. */
     public void setBehindNat(boolean value) {
         runtime.behindNat = value;
     }
@@ -250,14 +250,14 @@ public final class LinkService implements AutoCloseable {
     }
 
     /**
-     * Returns the message with which a peer refused this node because its certificate is revoked; empty if there was no
-     * such refusal, or a link has opened since. The peer's statement is not verified.
+     * Returns the message with which a peer refused this node because this node's certificate is revoked; empty if
+     * there was no such refusal, or a link has opened since. The peer's statement is not verified.
      */
     public Optional<String> revocationNotice() {
         return runtime.revocationNotice;
     }
 
-    /** Whether all links have slowed their pings. Mail links, which have no pings, are not counted. */
+    /** Whether all links are idle, and so send only keep-alives. Mail links, which have no pings, are not counted. */
     public boolean isIdle() {
         return runtime.fullRateLinks.get() == 0;
     }
@@ -381,7 +381,7 @@ public final class LinkService implements AutoCloseable {
         }
     }
 
-    /** Removes the identity set by {@link #setSelfInGroup}, because that incarnation has left the group. */
+    /** Undoes {@link #setSelfInGroup} once {@code self} has left the group. A later incarnation's identity stays. */
     public void removeSelfInGroup(NodeId self, String group) {
         runtime.selfByGroup.remove(group, self);
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param handshakeTimeout the maximum time from connecting to the end of the handshake
  * @param closeTimeout the maximum duration of a link's graceful close
  * @param maxConnections the maximum number of connections, dialled and accepted
- * @param maxPendingHandshakes the maximum number of accepted connections with an unfinished handshake
+ * @param maxPendingHandshakes the maximum number of accepted connections whose hello has not been validated
  * @param countedPeers the maximum number of peers with their own byte counters; connected peers always keep their
  *     counters, even if that exceeds the maximum
  * @param controlFrameLimit the maximum payload of a control frame, in bytes

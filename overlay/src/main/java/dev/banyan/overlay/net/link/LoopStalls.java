@@ -16,7 +16,7 @@ public final class LoopStalls {
 
     private final LongAdder count = new LongAdder();
     private final LongAdder nanos = new LongAdder();
-    /** The end of each loop's last counted stall, because several connections may report the same stall. */
+    /** The end of each loop's last stall, so that a stall that several connections report is counted only once. */
     private final Map<EventExecutor, Long> countedUntil = new ConcurrentHashMap<>();
 
     LoopStalls() {}

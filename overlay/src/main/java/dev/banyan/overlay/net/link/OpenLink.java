@@ -675,9 +675,9 @@ final class OpenLink implements Link, Stage {
         unsent.addAndGet(bye.readableBytes());
         end(end);
         if (isMail()) {
-            // Close the socket without waiting for the peer. Otherwise, sockets that are still closing would not count
-            // towards the limit on the number of mail links. Unsent control messages may be lost, which is acceptable
-            // because their delivery is at-most-once.
+            // Close the socket without waiting for the peer. Sockets that are still closing do not count towards the
+            // limit on mail links, so they could otherwise accumulate. Unsent control messages may be lost, which is
+            // acceptable because their delivery is at-most-once.
             outbound.flush();
             outbound.discard();
             connection.closeWithFrame(bye);

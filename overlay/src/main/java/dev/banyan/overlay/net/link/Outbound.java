@@ -54,7 +54,7 @@ abstract class Outbound {
     /** Writes one or more buffers in order and takes ownership of them. */
     abstract void write(List<ByteBuf> buffers);
 
-    /** Flushes now instead of at the end of the turn. */
+    /** Flushes now instead of at the end of the turn. Bytes that still wait for a pacer are not affected. */
     final void flush() {
         channel.flush();
     }
@@ -140,6 +140,7 @@ abstract class Outbound {
         private final ArrayDeque<Runnable> onEmpty = new ArrayDeque<>();
         private final AtomicLong queuedBytes = new AtomicLong();
         private final int weight;
+        /** The bytes that have been requested from the pacers and not yet granted by all of them. */
         private long requestedBytes;
         private boolean discarded;
 

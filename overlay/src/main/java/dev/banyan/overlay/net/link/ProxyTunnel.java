@@ -53,7 +53,7 @@ final class ProxyTunnel extends ChannelDuplexHandler {
     /**
      * Adds a tunnel handler to a connection that is about to connect to the proxy.
      *
-     * @param timeout the maximum time from connecting to the proxy until the end of its response
+     * @param timeout the maximum time from the established connection to the end of the proxy's response
      */
     static void install(Connection connection, ConnectExchange exchange, Duration timeout) {
         ProxyTunnel tunnel = new ProxyTunnel(exchange, timeout, connection.channel());

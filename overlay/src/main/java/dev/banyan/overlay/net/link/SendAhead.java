@@ -14,7 +14,7 @@ final class SendAhead {
 
     private static final long WINDOW_NANOS = 200_000_000;
 
-    /** A measurement window at least this long includes a pause in sending, so it does not show the link's rate. */
+    /** A measurement window this long is assumed to include a pause in sending, and so not to show the link's rate. */
     private static final long PAUSE_NANOS = 1_000_000_000;
 
     private final long aheadNanos;

@@ -8,7 +8,7 @@ interface Stage {
     /** Handles a frame that the current {@code FrameRules} allow. The stage must release it. */
     void onFrame(Frame frame);
 
-    /** Called when the bytes received from the peer violate the protocol. No further frames follow. */
+    /** Called when the bytes received from the peer violate the protocol, or TLS fails. No further frames follow. */
     void fault(LinkReason reason, String detail);
 
     /** The last call: the socket has closed. Unless the stage has finished or been aborted, the connection was lost. */

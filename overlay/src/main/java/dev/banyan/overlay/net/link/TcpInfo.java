@@ -78,7 +78,7 @@ final class TcpInfo {
         return struct.getLong(120) - proxyRequestBytes;
     }
 
-    /** Total bytes acknowledged, with an estimate for selective acknowledgements. */
+    /** {@link #ackedBytes} plus an estimate of the bytes that have only been acknowledged selectively (SACK). */
     long deliveredBytes() {
         return ackedBytes() + unsignedIntAt(28) * segmentBytes();
     }

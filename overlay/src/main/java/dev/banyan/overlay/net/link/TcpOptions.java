@@ -27,7 +27,7 @@ final class TcpOptions {
 
     private TcpOptions() {}
 
-    /** Returns the state of the connection, or null if it is unavailable. */
+    /** Returns the kernel's {@code TCP_INFO} for the connection, or null if that cannot be read. */
     static @Nullable TcpInfo info(Channel channel) {
         try {
             return isOpenEpoll(channel) ? new TcpInfo(channel.config().getOption(INFO), ProxyTunnel.of(channel)) : null;

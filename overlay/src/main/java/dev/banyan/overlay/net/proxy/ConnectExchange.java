@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Encodes one CONNECT request to an HTTP proxy and parses the response (RFC 9110, 9.3.6). Error messages quote only the response's
- * status code. Performs no I/O; not thread-safe.
+ * Encodes one CONNECT request to an HTTP proxy and parses the response (RFC 9110, 9.3.6). Error messages quote nothing
+ * of the response but its status code. Performs no I/O; not thread-safe.
  */
 public final class ConnectExchange {
     /** The maximum total size of the response headers, including those of interim responses. */

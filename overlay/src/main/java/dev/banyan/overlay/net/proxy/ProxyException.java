@@ -19,7 +19,7 @@ public final class ProxyException extends IOException {
                 proxy, "cannot be reached (" + reason + "); check its address and that it is running", false);
     }
 
-    /** Whether the proxy has rejected the request by its policy, so that a retry cannot succeed. */
+    /** Whether the proxy has refused the credentials or the destination, so that a retry cannot succeed. */
     public boolean isPermanent() {
         return permanent;
     }

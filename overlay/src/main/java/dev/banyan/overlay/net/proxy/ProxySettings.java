@@ -24,7 +24,7 @@ public record ProxySettings(Optional<HttpProxy> proxy, HostPatterns noProxy) {
 
     private static final String NONE = "none";
 
-    /** Reads and checks the section {@code banyan.link}. Ignores the environment. */
+    /** Reads and checks the section {@code banyan.link}. Ignores environment variables. */
     public static ProxySettings from(Section link) {
         String url = link.has("proxy") && !isConfigured(link) ? NONE : link.text("proxy", NONE);
         List<String> noProxy = link.texts("no-proxy", List.of());

@@ -24,7 +24,7 @@ public final class ProxyUrls {
         String url = proxy.contains("://") ? proxy : "http://" + proxy;
         int start = url.indexOf("://") + "://".length();
         int end = Math.max(start, url.lastIndexOf('@'));
-        // A proxy URL has no path, so these characters can only belong to a password.
+        // A proxy URL has no path, so before the last '@' these characters can only belong to the login.
         String login = url.substring(start, end)
                 .replace("/", "%2F")
                 .replace("?", "%3F")

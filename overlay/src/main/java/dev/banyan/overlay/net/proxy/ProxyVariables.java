@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Reads the proxy variables of the environment for {@code banyan join}. A running node never uses them for links. */
+/** Reads the proxy variables of the environment for CLI commands. A running node never uses them for links. */
 public final class ProxyVariables {
     private static final List<String> NAMES =
             List.of("https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY", "http_proxy");
@@ -21,7 +21,7 @@ public final class ProxyVariables {
      * Returns the distinct proxies that apply to at least one of the targets, in order of precedence.
      *
      * @param noProxy patterns in addition to those of {@code no_proxy}
-     * @param onSkipped receives a message for each variable that names no HTTP proxy
+     * @param onSkipped receives a message for each variable whose value is not the URL of an HTTP proxy
      */
     public static List<ProxySettings> read(
             Map<String, String> environment,

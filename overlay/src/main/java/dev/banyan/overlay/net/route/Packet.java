@@ -24,7 +24,7 @@ record Packet(int kind, boolean bulk, @Nullable NodeId to, List<Integer> ahead, 
 
     static final int TO_MEMBER = 1;
     static final int ALONG_PATH = 2;
-    /** Returns the start of an undeliverable packet to its sender. */
+    /** A packet that carries the start of an undeliverable packet's payload back to its sender. */
     static final int NOT_FOUND = 3;
 
     /** The bit of the encoded {@code kind} that marks a low-priority packet, which other packets may overtake. */

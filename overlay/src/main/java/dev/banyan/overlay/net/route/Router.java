@@ -18,7 +18,10 @@ public final class Router {
     /** The maximum total size of the packets queued for one link. Further packets are dropped. */
     static final int QUEUED_BYTES_MAX = 16 << 20;
 
-    /** The number of queued bytes to write whenever a link becomes writable, before live streams can fill the link again. */
+    /**
+     * The queued bytes to write whenever a link becomes writable, even if it is full again, so that live streams cannot
+     * starve packets.
+     */
     private static final int BATCH_BYTES = 32 << 10;
 
     /** This member's view of the tree. */
@@ -112,7 +115,7 @@ public final class Router {
         neighbours.remove(link);
     }
 
-    /** Writes a few waiting packets, and returns whether {@link #resume} should follow after the other traffic has had its turn. */
+    /** Writes a batch of packets. If more remain, returns true; call {@link #resume} after other traffic has run. */
     public boolean linkWritable(int link) {
         Neighbour neighbour = neighbours.get(link);
         if (neighbour == null) {
@@ -122,7 +125,7 @@ public final class Router {
         return neighbour.queuedBytes > 0;
     }
 
-    /** Writes waiting packets while the link has room. */
+    /** Writes queued packets while the link has room. */
     public void resume(int link) {
         Neighbour neighbour = neighbours.get(link);
         if (neighbour != null) {

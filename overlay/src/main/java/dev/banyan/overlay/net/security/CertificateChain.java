@@ -14,7 +14,10 @@ public final class CertificateChain {
 
     private CertificateChain() {}
 
-    /** Returns the key's certificate, followed by those of its issuers that are listed; empty if none has the key. */
+    /**
+     * Returns the key's certificate and then its chain of issuers, as far as the list has them; empty if no certificate
+     * matches the key.
+     */
     public static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> certificates) {
         return certificates.stream()
                 .filter(certificate -> matches(key, certificate))

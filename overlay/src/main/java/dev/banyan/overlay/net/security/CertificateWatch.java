@@ -138,7 +138,7 @@ public final class CertificateWatch {
         return tls.expiry();
     }
 
-    /** The error that prevents the use of the current files, if any. */
+    /** The error from the last attempt to reload {@link #files()}; empty if that succeeded. */
     public Optional<String> loadError() {
         return loadError;
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param at the end of its validity
  */
 public record Expiry(String subject, Instant since, Instant at) {
-    /** Renewal is due this long before the expiry. */
+    /** Renewal is due at most this long before the expiry. */
     private static final Duration RENEWAL_LEAD = Duration.ofDays(30);
 
     /** For short-lived certificates, which are renewed automatically, renewal is due only in the last third of the validity. */

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * and verifying take up to 2 ms. Thread-safe.
  */
 public final class MessageSignatures {
-    /** The type of a signed message. The names are part of the signatures and of the metrics. */
+    /** The type of a signed message. The constants' names are part of the signed bytes and of the metrics. */
     public enum Kind {
         /** A state value or a label, or its removal. */
         STATE,
@@ -107,7 +107,7 @@ public final class MessageSignatures {
         return tls().signer().sign(bytesToSign(kind, group, author, content));
     }
 
-    /** Checks that a node has signed content. Its certificate must be valid now. Call only if {@link #canSign}. */
+    /** Checks that {@code author} signed the content, with a certificate valid now. Call only if {@link #canSign}. */
     public Verdict verify(Kind kind, String group, String author, byte[] content, Proof proof) {
         return verify(kind, group, author, content, proof, Instant.now());
     }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param patterns the entries; an empty list matches no node
  */
 public record NodeNames(List<String> patterns) {
-    /** @throws IllegalArgumentException if an entry can match no name; the message says which */
+    /** @throws IllegalArgumentException if an entry cannot match any valid name; the message names it */
     public NodeNames {
         for (String pattern : patterns) {
             if (!Names.NODE.matcher(pattern.replace('*', 'x')).matches()) {

@@ -17,8 +17,9 @@ import javax.net.ssl.SSLException;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 
 /**
- * Mutual TLS 1.3 between the nodes of a cluster. Callers check the peer's node name with {@link CertificateNames}; host names are not verified. The
- * credentials can be replaced at run time. Open connections then continue, unless {@link #trust} no longer accepts their peer. Thread-safe.
+ * Mutual TLS 1.3 between the nodes of a cluster. Callers must check the peer's node name with {@link CertificateNames};
+ * host names are not verified. The credentials can be replaced at run time. Open connections then continue, unless
+ * {@link #trust} no longer accepts their peer. Thread-safe.
  */
 public final class NodeTls implements AutoCloseable {
     /**
@@ -127,7 +128,7 @@ public final class NodeTls implements AutoCloseable {
     /** Returns the engines for the control channel (Pekko remoting), which use the same credentials with the JDK's TLS. */
     public SSLEngineProvider controlEngines() {
         servesControlChannel = true;
-        current().credentials().jdkContexts(); // Reports unusable credentials before the first connection.
+        current().credentials().jdkContexts(); // Throws now, not at the first connection, if they are unusable.
         return ControlTls.of(() -> current().credentials().jdkContexts(), trust);
     }
 

@@ -68,7 +68,7 @@ public record PemFile(Path file, List<Block> blocks) {
     /**
      * Reads a PEM file.
      *
-     * @throws IOException if the file cannot be read, or has nothing in PEM; the message says what to do
+     * @throws IOException if the file cannot be read, or is neither PEM nor DER; the message says what to do
      */
     public static PemFile read(Path file) throws IOException {
         byte[] bytes;

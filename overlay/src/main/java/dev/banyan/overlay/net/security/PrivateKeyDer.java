@@ -20,7 +20,7 @@ final class PrivateKeyDer {
     private static final int CURVE = 0xA0;
 
     private static final byte[] PKCS8_VERSION = {INTEGER, 1, 0};
-    /** The algorithm identifier of RSA: OID 1.2.840.113549.1.1.1 without parameters. */
+    /** The algorithm identifier of RSA: OID 1.2.840.113549.1.1.1 with NULL parameters. */
     private static final byte[] RSA = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
     /** The OID of EC keys, 1.2.840.10045.2.1. In an algorithm identifier, the curve's OID follows it. */
     private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");

@@ -23,7 +23,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
         chain = List.copyOf(chain);
     }
 
-    /** Reads a key and its certificates, which may have expired. The message of a failure names the file. */
+    /** Reads a key and its certificates, even if they have expired. The message of a failure names the file. */
     public static Signer read(Path keyFile, Path certificateFile) throws IOException {
         List<X509Certificate> certificates = PemFile.readCertificates(certificateFile);
         PrivateKey key;

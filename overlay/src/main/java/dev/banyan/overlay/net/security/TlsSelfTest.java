@@ -42,8 +42,8 @@ final class TlsSelfTest {
     }
 
     /**
-     * Finds a fully qualified form of the node's name, to suggest in the error. It is not accepted for the short name,
-     * which hosts in other domains may have too.
+     * Finds a fully qualified form of the node's name, to suggest in the error. A certificate for that form does not
+     * authenticate the short name, because hosts in other domains may have the same short name.
      */
     private static Optional<String> findQualifiedName(Set<String> names, String node) {
         return names.stream()

@@ -26,7 +26,7 @@ final class TrustProbe {
                         ownContext.getSocketFactory().createSocket(connected, null, connected.getPort(), true)) {
             socket.startHandshake();
             isPeerTrusted = true;
-            // In TLS 1.3 the server checks the client's certificate after the client has finished.
+            // In TLS 1.3 the server checks the client's certificate after the client's handshake has returned.
             // The server (Pekko's Artery transport) sends no data, so the read times out if it accepts the certificate.
             return socket.getInputStream().read() < 0 ? Optional.of(REJECTED_BY_PEER) : Optional.empty();
         } catch (SSLException e) {

@@ -195,7 +195,10 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** Whether credentials for this URL may be sent to {@code other}: true for the same server, or an upgrade from HTTP to HTTPS. */
+    /**
+     * Whether this URL's credentials may go to {@code other}: the same server, or the same host on an upgrade from HTTP
+     * port 80 to HTTPS port 443.
+     */
     public boolean sharesCredentialsWith(HttpUrl other) {
         boolean isUpgrade = !isSecure() && port == HTTP_PORT && other.isSecure() && other.port == HTTPS_PORT;
         return host.equals(other.host) && (isUpgrade || (scheme.equals(other.scheme) && port == other.port));
@@ -221,7 +224,7 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
         return URI.create(scheme + "://" + (userInfo.isEmpty() ? "" : userInfo + "@") + authority() + target());
     }
 
-    /** The decoded last segment of the path; empty if the path ends with a slash. */
+    /** The decoded path after its last slash, which may be an encoded one; empty if the path ends with a slash. */
     public String lastSegment() {
         String decoded = PercentEncoding.decode(path, false);
         return decoded.substring(decoded.lastIndexOf('/') + 1);

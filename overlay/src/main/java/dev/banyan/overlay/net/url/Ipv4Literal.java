@@ -16,7 +16,7 @@ final class Ipv4Literal {
         return NUMERIC.matcher(host).matches();
     }
 
-    /** An address in dotted decimal, or a host name unchanged; empty for an address that is out of range. */
+    /** An address in dotted decimal, or a host name unchanged; empty if a number is out of range or invalid octal. */
     static Optional<String> canonicalHost(String host) {
         if (!isAddress(host)) {
             return Optional.of(host);

@@ -37,7 +37,7 @@ public final class ConfigFile {
     /** The parser's advice on quoting, which assumes knowledge of the grammar and is longer than the error. */
     private static final Pattern QUOTING_ADVICE = Pattern.compile("\\s*\\(if you (intended|want) .*", Pattern.DOTALL);
 
-    /** A drive letter that is not quoted, or whose backslash is not doubled. */
+    /** Matches a Windows path that is not quoted, or whose first backslash is not doubled. */
     private static final Pattern BAD_WINDOWS_PATH =
             Pattern.compile("[=\\[,]\\s*[A-Za-z]:[\\\\/]|\"[A-Za-z]:\\\\[^\\\\]");
 
@@ -117,7 +117,7 @@ public final class ConfigFile {
     private record Includes(
             Path including, int depth, @Nullable ConfigIncluder fallbackIncluder)
             implements ConfigIncluder, ConfigIncluderFile {
-        /** An included name without an extension is tried with each of these; earlier extensions take precedence. */
+        /** Appended to an included name that ends in none of them. All files found are merged; earlier ones win. */
         private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
 
         @Override

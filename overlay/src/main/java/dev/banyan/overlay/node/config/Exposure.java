@@ -110,7 +110,7 @@ public final class Exposure {
                 : parsed.getAddress().isLoopbackAddress();
     }
 
-    /** Warns of the default loopback link address, with which an edge node can dial out but cannot be reached. */
+    /** Warns if an edge node has a remote seed but advertises a loopback address (the default), so is unreachable. */
     private static void warnOfUnreachableEdge(NodeSettings settings) {
         String advertised = settings.link().listen().advertisedAddress(1);
         if (isEvidentlyLoopback(advertised)

@@ -57,7 +57,7 @@ public final class NodeConfig {
      * Reads a HOCON file. In descending precedence, values come from {@code overrides}, the file, system properties and
      * the defaults. Only the overrides and the file are checked for unknown keys.
      *
-     * @param file all its keys must be below {@code rootSection}
+     * @param file all its keys must be below {@code banyan}
      * @param overrides each {@code KEY=VALUE}, where the value is HOCON or else a plain string; the last one for a key
      *     wins
      * @throws ConfigException if the file cannot be read or parsed, or has an unknown key; values are not validated
@@ -226,7 +226,7 @@ public final class NodeConfig {
         checkHookAndCredentials(settings);
     }
 
-    /** Returns settings to validate. Before the node has joined, checks its token and fills in dummy values. */
+    /** Returns settings to validate. If the node has yet to join, checks its join token and fills in dummy values. */
     private static OverlaySettings forValidation(OverlaySettings configured) {
         refuseUnknownKeys(configured.config());
         if (!Enrolment.isPending(configured.config(), System.getenv())) {

@@ -77,7 +77,7 @@ public final class NodeDirectories {
         return path.toAbsolutePath().normalize();
     }
 
-    /** Throws if a directory is unusable, or is missing and could not be created. Creates nothing. */
+    /** Throws if a directory is unusable, or is missing and would be impossible to create. Creates nothing. */
     void check() {
         faults(existing -> Files.isWritable(existing) && Files.isExecutable(existing)).stream()
                 .findFirst()

@@ -125,7 +125,7 @@ public record NodeSettings(
                 authorized,
                 banyan.positiveDuration("close-timeout", Duration.ofSeconds(10)),
                 // A lower value counts more delays as local pauses, so a busy machine detects failed neighbours later.
-                // With a higher value, the node mistakes its own pauses for failures of its neighbours.
+                // With a higher value, the node overlooks more of its own pauses, and blames its neighbours for them.
                 banyan.durationBetween(LOCAL_PAUSE_MIN, LOCAL_PAUSE_MAX, "local-pause", Duration.ofMillis(250)),
                 LinkSettings.from(banyan.section("link"), edge.isEdge()),
                 MembershipSettings.from(banyan.section("membership")),
@@ -205,7 +205,8 @@ public record NodeSettings(
     }
 
     /**
-     * Reads a list of addresses in normalized form, because a node recognises its own address among the seeds by comparing strings.
+     * Reads a list of addresses and normalizes them, because a node recognises its own address among the seeds by
+     * comparing strings.
      *
      * @param usualPort for the example in the error message
      */

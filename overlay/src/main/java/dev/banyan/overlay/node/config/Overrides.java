@@ -53,7 +53,7 @@ final class Overrides {
         }
     }
 
-    /** Treats a value that is not valid HOCON as a string, so that {@code host:port} needs no second pair of quotes. */
+    /** Treats a value that is not valid HOCON as a string, so that {@code host:port} needs no HOCON quotes. */
     private static ConfigValue value(String text, ConfigOrigin origin) {
         try {
             Config parsed = ConfigFactory.parseString(

@@ -21,7 +21,7 @@ import java.util.Map;
 
 /** Configures a node's ActorSystem from Banyan's settings and Pekko's defaults, ignoring the application's Pekko settings. */
 public final class PekkoConfig {
-    /** Restores defaults that another library's reference.conf may override, and keeps Pekko from exiting the application's JVM. */
+    /** Restores defaults that a library's reference.conf might override, and keeps Pekko from exiting the JVM. */
     private static final Config ISOLATION = ConfigFactory.parseString("""
             pekko {
               jvm-exit-on-fatal-error = off
@@ -108,7 +108,7 @@ public final class PekkoConfig {
                 .resolve();
     }
 
-    /** Keeps Banyan's own roles beside the application's, because peers take a node without them for an old release. */
+    /** Keeps Banyan's own roles beside the application's, because peers treat a node without them as an old release. */
     private static ConfigValue roles(NodeSettings settings, Config config) {
         List<String> roles = new ArrayList<>(Membership.rolesOf(settings.name()));
         if (config.hasPath("banyan.pekko.cluster.roles")) {

@@ -483,8 +483,8 @@ final class ClusterControlPlane implements ControlPlane {
 
     /**
      * Completes when the two candidates for cluster leader have received this node's exit confirmation, which lets the leader remove
-     * this node at once. A round trip to each proves that, because messages arrive in order. Artery's own shutdown flush is given
-     * too short a timeout for this purpose, because it uses up the whole timeout if any peer has already stopped.
+     * this node at once. A round trip to each proves receipt, because messages arrive in order. Artery's own shutdown
+     * flush cannot do this: its timeout is kept short, because it waits the full time if any peer has already stopped.
      */
     private static CompletionStage<Done> flushExit(ActorSystem<?> system) {
         CompletableFuture<?>[] roundTrips = StreamSupport.stream(
@@ -507,7 +507,7 @@ final class ClusterControlPlane implements ControlPlane {
         }
     }
 
-    /** Returns whether all actors have stopped in time. */
+    /** Terminates an ActorSystem, and returns whether all its actors have stopped in time. */
     private boolean stop(ControlSystem ending, Duration timeout) {
         ActorSystem<?> system = ending.system();
         suppressWarnings(system);

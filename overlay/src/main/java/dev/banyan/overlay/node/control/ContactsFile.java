@@ -41,8 +41,9 @@ final class ContactsFile {
     }
 
     /**
-     * Returns the contacts, skipping damaged lines. Returns no contacts if all seeds have been replaced: the node may have been
-     * moved to another cluster, and must not bridge the two clusters.
+     * Returns the contacts, skipping damaged lines. Returns no contacts if {@code seeds} and the file's seeds are both
+     * non-empty and have none in common: the node may have been moved to another cluster, and must not bridge the two
+     * clusters.
      *
      * @throws IllegalArgumentException if the format is unknown
      */

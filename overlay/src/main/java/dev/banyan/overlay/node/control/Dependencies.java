@@ -11,7 +11,7 @@ public final class Dependencies {
     private static final Pattern VERSION = Pattern.compile("1\\.(\\d{1,4})\\..*");
     private static final int MINOR_MIN = 7;
 
-    /** @param type a class that the node loads anyway, in a package that no other module has */
+    /** @param type a class of the module that the node loads anyway, in a package that no other module has */
     private record PekkoModule(String artifact, String type) {}
 
     private static final List<PekkoModule> COMMON_MODULES = List.of(

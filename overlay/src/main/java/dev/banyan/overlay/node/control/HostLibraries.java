@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the Netty, Jackson and SLF4J that a node shares with its application; {@link Dependencies} checks Pekko. A
- * library's jars often work despite differing versions, so they are then tested, not refused. The test runs before the
- * node starts any thread, because Pekko would exit the JVM on a {@link LinkageError}.
+ * Checks the Netty, Jackson and SLF4J that a node shares with its application; {@link Dependencies} checks Pekko. If
+ * the jars of one library differ in version, they are tested instead of refused, because such a mix often works. The
+ * test runs before the node starts any thread, because Pekko would exit the JVM on a {@link LinkageError}.
  *
  * <p>This class must load without any of these libraries.
  */
@@ -191,7 +191,7 @@ public final class HostLibraries {
                 error);
     }
 
-    /** A separate class, because bytecode verification of its methods loads Jackson's classes. */
+    /** A separate class, so that the outer one loads without Jackson: verifying these methods loads its classes. */
     private static final class Jackson {
         record Sample(String text, Optional<Long> number, List<Double> values) {}
 

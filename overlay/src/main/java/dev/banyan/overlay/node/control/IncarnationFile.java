@@ -71,7 +71,7 @@ record IncarnationFile(Path file) {
         }
     }
 
-    /** A flipped bit changes one digit, whereas a newer value from an earlier release differs in several. */
+    /** A flipped bit changes one digit, whereas a newer number written by an earlier release differs in several. */
     private static boolean looksLikeBitFlip(long stored, long copied) {
         String one = Long.toString(stored);
         String other = Long.toString(copied);

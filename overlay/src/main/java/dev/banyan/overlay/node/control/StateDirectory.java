@@ -29,7 +29,10 @@ public final class StateDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
     private static final int SMALL_FILE_BYTES_MAX = 64;
 
-    /** Added if the clock was set back. A power of ten could undo a damaged digit and repeat an incarnation. */
+    /**
+     * Added to the stored incarnation if the clock was set back. Not a power of ten, because adding that could cancel
+     * out a damaged digit of the stored number, and so repeat an incarnation.
+     */
     private static final long INCARNATION_STEP_MILLIS = 5_000;
 
     private static final long DISK_FULL_BELOW_BYTES = 1 << 20;
@@ -196,8 +199,9 @@ public final class StateDirectory implements AutoCloseable {
      * Returns an incarnation that is greater than the last one: the wall clock, unless that was set back.
      *
      * <p>If two runs had the same incarnation, other members would drop the messages and values of the second run. After the clock
-     * was set back, adding only 1 is therefore not enough: the result could equal the true last incarnation, if its last digit is
-     * damaged on disk, or a version number that the last run has already given to its state values.
+     * was set back, adding only 1 is therefore not enough: if the last digit is damaged on disk, the result could equal
+     * the true last incarnation. It could also equal a version number that the last run has already given to its state
+     * values.
      */
     public static long incarnationAfter(long last, long nowMillis) {
         return nowMillis >= last ? Math.max(nowMillis, last + 1) : last + INCARNATION_STEP_MILLIS;

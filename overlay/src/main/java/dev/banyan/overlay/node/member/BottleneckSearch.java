@@ -46,7 +46,8 @@ final class BottleneckSearch {
     /** A supplier of the node under examination, its sample, and its view of the link between the two. */
     private record SupplierLink(String name, TransferSample sample, Peer link) {
         /**
-         * Whether another peer gets over twice this rate. That rules out the uplink and limits, shared by all links.
+         * Whether the supplier sends to another peer at over twice this link's rate. That rules out its uplink and its
+         * rate limits as the cause, because all its links share them.
          */
         boolean servesOthersFaster() {
             return sample.peers().stream()
@@ -70,7 +71,10 @@ final class BottleneckSearch {
         return new Result(search.preferCopiesCap(found), List.copyOf(search.wanted));
     }
 
-    /** Blames the source's upload cap rather than a relay's full uplink: uncapped, the source would send the rest. */
+    /**
+     * If a relay's uplink is full while the source is held back by its limit on copies, blames that limit: without it,
+     * the source would send what the relay cannot.
+     */
     private Bottleneck preferCopiesCap(Bottleneck found) {
         boolean isCapped = found.cause() == Cause.UPLINK
                 && !found.node().equals(source)
@@ -146,7 +150,7 @@ final class BottleneckSearch {
         for (Peer peer : peers) {
             TransferSample peerSample = sample(peer.name());
             // A supplier that is ahead counts as delayed even without a backlog, because a few requested chunks fit
-            // into the network's buffers. The source is always ahead, so it counts only if no other peer sends.
+            // into the network's buffers. The source is always ahead, so its lead counts only if no other peer sends.
             boolean hasMore = peer.receivedBytesPerSecond() > 0
                     && isAhead(peerSample, nodeSample)
                     && (!peer.name().equals(source) || peer.receivedBytesPerSecond() == receiveRate(nodeSample));
@@ -198,8 +202,8 @@ final class BottleneckSearch {
     }
 
     /**
-     * Whether most of a node's busy links, and at least two, are backlogged while it sends near its peak rate. At a much lower
-     * rate, the backlogs may be due to slow peers.
+     * Whether most of a node's busy links, and at least two, are backlogged while no rate limit applies and it sends at
+     * half its peak rate or more. At a lower rate, the backlogs may be due to slow peers.
      */
     private static boolean isUplinkFull(TransferSample sample) {
         long busy = sample.peers().stream()

@@ -32,7 +32,7 @@ final class BottleneckSurvey {
     /** A busy node needs seconds for its first sample, because it loads the codec. */
     private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(6);
 
-    /** Covers all rounds. Shorter than the default timeout of an admin request. */
+    /** The limit for all rounds together. Shorter than the default timeout of an admin request. */
     private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
     private final String self;

@@ -212,7 +212,7 @@ public final class GroupMember implements Group {
         return features.state.unsignedMembers();
     }
 
-    /** The sorted patterns that another member has in {@code banyan.topic.from}, but this node lacks. */
+    /** The sorted patterns that another member has in {@code banyan.topic.from}, and none of this node's covers. */
     public List<String> topicsRestrictedElsewhere() {
         return features.services.signing().restrictedOnlyBy(features.members.names());
     }
@@ -486,7 +486,7 @@ public final class GroupMember implements Group {
         return Callbacks.onCallbackThread(features.bottlenecks.get().find(TrafficSurvey.parse(transferId)));
     }
 
-    /** As {@link #traffic}, with the sites of the recipients. */
+    /** As {@link #traffic}, with the sites of the live members and of the failed recipients. */
     public CompletionStage<SurveyedTraffic> surveyTraffic(String transferId) {
         return Callbacks.onCallbackThread(features.traffic.get().ask(transferId, sites()));
     }

@@ -15,13 +15,13 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Remembers group members that became unreachable without leaving, even after their removal. Thread-safe. */
+/** Remembers group members that became unreachable without leaving, even once the group drops them. Thread-safe. */
 final class LostMembers {
     private static final Duration RETENTION = Duration.ofHours(24);
     private static final int MEMBERS_MAX = 1000;
     private static final Set<String> LEAVING = Set.of("Leaving", "Exiting");
 
-    /** Cluster members that are or were in the group, which can drop a failed member before the cluster does. */
+    /** Cluster members that are or were in the group. The group can drop a failed member before the cluster does. */
     private final Set<String> seenInGroup = new HashSet<>();
     /** By name; oldest first. */
     private final Map<String, LostMember> lost = new LinkedHashMap<>();

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the {@link LostMembers} in the state directory, because the group cannot tell a restarted node about members that are already removed. A node
- * must also work with a full disk, so I/O errors are logged and not thrown. Blocking and thread-safe.
+ * must work even with a full disk, so I/O errors are logged and not thrown. Blocking and thread-safe.
  */
 final class LostMembersFile {
     private static final Logger LOG = LoggerFactory.getLogger(LostMembersFile.class);

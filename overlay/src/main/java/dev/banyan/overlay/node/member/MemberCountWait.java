@@ -19,7 +19,7 @@ import org.apache.pekko.Done;
  */
 final class MemberCountWait {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-    /** The local list lags behind the root, so the root is asked once the list lacks at most this many members. */
+    /** The local list lags, so the root is asked once the list is at most this far short of the wanted count. */
     private static final int LAG_MEMBERS = 16;
     /** The root is asked at the latest after this many skipped polls. */
     private static final int SKIPPED_MAX = 20;
@@ -54,7 +54,7 @@ final class MemberCountWait {
         this.hasLeft = hasLeft;
     }
 
-    /** Starts polling; call once. The result fails with an {@link OverlayException} on a timeout. */
+    /** Starts polling; call once. Fails with an {@link OverlayException} on a timeout, or if this node has left. */
     CompletableFuture<Done> await(Duration atMost) {
         poll();
         return countReached.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(_ -> {

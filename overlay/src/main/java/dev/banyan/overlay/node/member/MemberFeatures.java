@@ -32,12 +32,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Creates and connects the features of a {@link GroupMember}. They outlive a session (one join of the group), which has
- * its own {@link SessionFeatures}. A {@link Lazy} feature must not be loaded before its first use, so refer to its
- * methods in lambdas and not by method references. Any thread.
+ * Creates and connects the features of a {@link GroupMember}. They outlive a session (one join of the group); the
+ * features of a single session are in {@link SessionFeatures}. A {@link Lazy} feature must not be loaded before its
+ * first use, so refer to its methods in lambdas and not by method references. Any thread.
  */
 final class MemberFeatures {
-    /** The query by which a member names the topics whose publishers it restricts, so that others sign on them. */
+    /** The query by which a member announces its restricted topics, so that their publishers sign the messages. */
     private static final String SIGNED_TOPICS = QueryService.RESERVED_PREFIX + "signed-topics";
 
     private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(5);
@@ -94,7 +94,7 @@ final class MemberFeatures {
         this.state = new StateBinding(
                 this, groupName, valueBytesMax, new QuerySignatures(host.signatures(), groupName, self));
         SignedStreams streams = signedStreams(host);
-        // Created before the sessions, which would have to be stopped if the store cannot be opened.
+        // Create this before the sessions, so that there are none to stop if the store cannot be opened.
         this.durableTopics = new DurableTopics(new DurableTopics.Wiring(
                 self,
                 groupName,
@@ -197,7 +197,7 @@ final class MemberFeatures {
         return service;
     }
 
-    /** Lets the records and queries of other members start the features that they concern. */
+    /** Arranges for each lazy feature to start when a record or query for it arrives from another member. */
     private void startFeaturesOnDemand() {
         services.deployments().startOnRecord(deployments);
         QueryService queries = state.queries();

@@ -59,7 +59,7 @@ final class MemberLabels {
         return known;
     }
 
-    /** Expands each label in the list to the names of the members that have it. See {@link Recipients#resolve}. */
+    /** Returns the members that a list of names, labels and conditions selects. See {@link Recipients#resolve}. */
     List<String> selectedBy(List<String> recipients) {
         return Recipients.resolve(recipients, byMember());
     }

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/** Applies the events of a member's lifecycle to its features: its first position in the tree, the replacement of a session, and its end. Any thread. */
+/**
+ * Applies the events of a member's lifecycle to its features: its first position in the tree, the replacement of a
+ * session, and the end of its membership. Any thread.
+ */
 final class MemberLifecycle implements GroupLifecycle.Listener {
     private final MemberFeatures features;
     private final LongSupplier nanoClock;

@@ -72,7 +72,7 @@ final class MemberList {
         return found.get();
     }
 
-    /** By name, the version of Banyan that each member runs. Omits incarnations without a table entry. */
+    /** Each member's Banyan version, by name. Omits a member whose newest incarnation has no table entry. */
     Map<String, String> versions() {
         Map<NodeId, String> versionsById = new HashMap<>();
         tables.forEach(

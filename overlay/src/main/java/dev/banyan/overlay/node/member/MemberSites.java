@@ -28,7 +28,7 @@ final class MemberSites {
 
     /** Maps each live member whose table entries have arrived to its site, or to "" if it has no site. */
     SortedMap<String, String> sitesOfLiveMembers() {
-        // Read before the tables, so that a concurrent change causes another rebuild.
+        // Read the revisions before the tables, so that a concurrent change causes another rebuild.
         long revision = memberRevision.getAsLong() + labelRevision.getAsLong();
         Snapshot last = snapshot;
         if (last == null || last.revision() != revision) {

@@ -30,8 +30,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Changes and lists the {@link Pins} of members, which protect cached files from eviction, and responds to such queries. Any member may
- * change pins, just as any member may preload files. Thread-safe; no method blocks.
+ * Changes and lists the {@link Pins} of members, which protect cached files from eviction, and responds to the queries
+ * that change or list this node's pins. Any member may change pins, just as any member may preload files. Thread-safe;
+ * no method blocks.
  */
 public final class PinSurvey {
     static final String PREFIX = QueryService.RESERVED_PREFIX + "pin-";
@@ -84,7 +85,8 @@ public final class PinSurvey {
     }
 
     /**
-     * Pins files on the selected members other than this node, after all of them have confirmed that the files fit. See {@link Pins#pin}.
+     * Pins files on the selected members other than this node, after all that respond have confirmed that the files
+     * fit. See {@link Pins#pin}.
      *
      * @param to names and labels; empty for all members
      * @return the percentage of each member's cache that is pinned now. Fails with an {@link OverlayException} if a member refuses
@@ -156,7 +158,7 @@ public final class PinSurvey {
         return ask(listQueries, prefix, to);
     }
 
-    /** Sends a query. Failed responders count as silent, so {@code without} lists only members too old for pins. */
+    /** Sends a query. Failed responders count as silent, so {@code without} lists only members that predate pins. */
     private static <Q, A> CompletionStage<GatheredAnswers<A>> ask(Questions<Q, A> questions, Q query, List<String> to) {
         return questions
                 .query(query, TIMEOUT, to)

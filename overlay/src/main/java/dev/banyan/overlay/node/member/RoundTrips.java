@@ -52,7 +52,7 @@ final class RoundTrips {
      */
     CompletionStage<SortedMap<String, RoundTrip>> to(List<NodeId> members) {
         try {
-            // Request the measured times first, so that this task does not queue behind the responses to the query.
+            // Read the measured times before sending the query, so that the read does not queue behind the responses.
             CompletableFuture<SortedMap<String, RoundTrip>> measured =
                     readAttachment(attachment -> to(members, Map.of(), attachment));
             CompletableFuture<SortedMap<String, RoundTrip>> all = coordinates

@@ -93,7 +93,7 @@ final class SessionSignatures implements StateSignatures {
                 reason);
     }
 
-    /** Re-signs this member's entries after a certificate renewal, and drops those of now distrusted authors. */
+    /** Re-signs this member's entries after a certificate renewal. Drops all entries of authors no longer trusted. */
     private void reviewTrust() {
         if (reviewing) {
             return;

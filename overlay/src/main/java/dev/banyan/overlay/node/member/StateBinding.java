@@ -27,7 +27,7 @@ final class StateBinding implements QueryService.Group {
     private final QueryService queries;
     private final UnsignedMembers unsigned = new UnsignedMembers();
 
-    /** @param member is not used during construction */
+    /** @param member is only stored here, so it need not be fully constructed */
     StateBinding(MemberFeatures member, String group, int valueBytesMax, QuerySignatures signatures) {
         this.member = member;
         this.tables = new Tables(group, valueBytesMax, (table, value) -> Callbacks.onCallbackThread(put(table, value)));
@@ -47,7 +47,7 @@ final class StateBinding implements QueryService.Group {
         return new Actions(group, links);
     }
 
-    /** Returns the sorted names of the other members that have no signed entry in the member table. */
+    /** Returns the sorted names of the other members, and rejected owners, without a signed member table entry. */
     List<String> unsignedMembers() {
         return unsigned.find(member.members.names(), member.self, tables);
     }

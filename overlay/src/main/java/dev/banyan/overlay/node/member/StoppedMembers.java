@@ -14,10 +14,11 @@ import java.util.function.Supplier;
 
 /**
  * Remembers the members that an OS signal has stopped, as in a reboot. Such a member would seem to have left for good,
- * so it first writes a marker to a state table, which the others retain for {@code banyan.state.grace}. Thread-safe.
+ * so it first writes a marker to a state table. The others retain the marker for {@code banyan.state.grace}.
+ * Thread-safe.
  */
 final class StoppedMembers {
-    /** Enough for a reboot, but short: a listed member fails sends, even if an autoscaler has removed it. */
+    /** Enough for a reboot, but short: a listed member makes sends fail, even if an autoscaler has removed it. */
     static final Duration RETENTION = Duration.ofMinutes(15);
 
     private static final String TABLE = Tables.RESERVED_PREFIX + "stopping";

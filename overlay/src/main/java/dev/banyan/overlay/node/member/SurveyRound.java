@@ -70,7 +70,7 @@ final class SurveyRound<A> {
         sendQueuedAndEndIfDone();
     }
 
-    /** The tree is slow or has not reached everybody: asks the missing members directly. */
+    /** Asks the missing members directly. Called when the tree query is slow or has not reached every member. */
     synchronized void askMissing() {
         missing.forEach(this::queue);
         sendQueuedAndEndIfDone();

@@ -95,8 +95,8 @@ final class Surveys {
     }
 
     /**
-     * Asks a member for the last change of its position in the tree, with the reason. The response is empty if the member never had a position, and fails
-     * with an {@link OverlayException} on a timeout.
+     * Asks a member for the last change of its position in the tree, with the reason. The response is empty if the
+     * member never had a position. The stage fails with an {@link OverlayException} on a timeout.
      *
      * @return empty if no member of that name is known
      */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * Tracks and stores the <em>lost</em> members, which failed without leaving, so that transfers, deployments and image
  * pushes can report them. The cluster and the member table forget a failed member after about a minute, so the node
- * polls both. Thread-safe; only the constructor, {@link #close} and {@link #abandon} block.
+ * polls both to record it in time. Thread-safe; only the constructor, {@link #close} and {@link #abandon} block.
  */
 public final class UnreachableMembers {
     /** A revoked member is disconnected, and noticed as lost, within this time. */
@@ -106,7 +106,7 @@ public final class UnreachableMembers {
         save();
     }
 
-    /** Returns the names of the nodes outside this node's cluster: the edge nodes, or all if this is one. */
+    /** Returns the names of the nodes outside this node's cluster: the edge nodes, or, on an edge node, all nodes. */
     private Set<String> outsideCluster(List<NodeId> nodes) {
         return nodes.stream()
                 .filter(member -> isEdge || member.isEdge())
@@ -131,7 +131,7 @@ public final class UnreachableMembers {
         }
     }
 
-    /** Stores the list for the last time. Call before the node closes its links, which makes all members unreachable. */
+    /** Stores the list for the last time. Call before the node closes its links, or all members would seem lost. */
     public void close() {
         file.ifPresent(stored -> {
             observeTable();

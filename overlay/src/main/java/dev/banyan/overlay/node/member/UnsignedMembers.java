@@ -35,7 +35,10 @@ final class UnsignedMembers {
         }
     }
 
-    /** Returns the other members and rejected owners without a signed entry, sorted. Drops outdated rejections. */
+    /**
+     * Returns the sorted names of the other members and {@link #rejectedOwners} that have no signed entry. Forgets the
+     * rejected owners that now have one.
+     */
     synchronized List<String> find(Collection<String> members, String self, Tables tables) {
         Set<String> unsigned = new TreeSet<>(members);
         unsigned.addAll(rejectedOwners);

@@ -20,8 +20,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Skips the Spring Boot auto-configurations that would match only because Banyan depends on Netty and Jackson 2. The
- * class path does not tell who added a library, so the application is assumed to use the library if it has a module of
- * it that Banyan does not need, or sets a related property.
+ * class path does not tell who added a library, so the application is assumed to use a library if the class path has
+ * one of its modules that Banyan does not need, or if a related property is set.
  */
 final class DependencyFilter
         implements AutoConfigurationImportFilter, Condition, BeanClassLoaderAware, BeanFactoryAware, EnvironmentAware {
@@ -42,7 +42,10 @@ final class DependencyFilter
             "netty-transport-native-epoll",
             "netty-transport-native-unix-common");
 
-    /** Spring Boot's Jackson 2 support adds the first two. No package prefix, because shading would relocate it. */
+    /**
+     * Classes that show that the application has Jackson 2 modules of its own; Spring Boot's Jackson 2 support adds the
+     * first two. The names omit the package prefix, because shading would rewrite a full class name.
+     */
     private static final List<String> OTHER_JACKSON_2_MODULES = List.of(
             "datatype.jdk8.Jdk8Module",
             "module.paramnames.ParameterNamesModule",
@@ -93,7 +96,7 @@ final class DependencyFilter
         };
     }
 
-    /** Whether a web application has Gson or JSON-B. If it lacks Jackson's modules too, it excluded them on purpose. */
+    /** Whether this is a web application with Gson or JSON-B. One without Jackson's modules has excluded Jackson. */
     private boolean hasReplacedJackson() {
         return isPresent("org.springframework.web.servlet.DispatcherServlet")
                 && (isPresent("com.google.gson.Gson") || isPresent("jakarta.json.bind.Jsonb"));

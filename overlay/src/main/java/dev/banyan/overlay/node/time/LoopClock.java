@@ -42,7 +42,8 @@ public final class LoopClock implements NodeClock {
 
     /**
      * @param pauseThreshold the clock stops when the loop has not ticked for this long
-     * @param onPause receives the length of each such stop, on an event loop
+     * @param onPause receives, on an event loop, the length of each stop that lasts more than half the threshold. Of
+     *     the clocks that share a tick, only the first reports stops
      */
     public LoopClock(Duration pauseThreshold, Consumer<Duration> onPause) {
         this.tickNanos = pauseThreshold.toNanos() / 2;

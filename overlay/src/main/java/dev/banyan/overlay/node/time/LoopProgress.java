@@ -3,13 +3,14 @@ package dev.banyan.overlay.node.time;
 import java.util.function.LongSupplier;
 
 /**
- * Derives a clock and an overload signal from how late an event loop runs a periodic tick. Each tick lets the clock advance until the next one is
- * overdue; then the clock stops until that tick has run. On a loop with a backlog, all timeouts and retries therefore slow down together.
+ * Derives a clock and an overload signal from how late an event loop runs a periodic tick. The clock advances until a
+ * tick is overdue, and then stops until that tick has run. On a loop with a backlog, all timeouts and retries therefore
+ * slow down together.
  *
  * <p>One thread at a time ticks; any thread reads. Arguments are in nanoseconds of a monotonic clock that never stops.
  */
 final class LoopProgress {
-    /** The derived clock runs until {@code stopsNanos}, and lags the monotonic clock by the sum of its pauses. */
+    /** The derived clock stops at the monotonic time {@code stopsNanos}, and lags by the sum of its pauses. */
     private record State(long stopsNanos, RunningClock.Pauses pauses) {}
 
     private final long toleranceNanos;

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Creates the timers of a node. A timer has one thread, which sleeps until its next task is due. With {@code
- * banyan.light}, all timers of the JVM share that thread, so tasks must not block.
+ * banyan.light}, all timers of the JVM share one thread, so tasks must not block.
  */
 public final class NodeTimer {
     /** A thread ends this long after its last task. */

@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the pauses of a JVM. Nodes extend their timeouts by each pause, so a warning is logged only if the process
- * loses much of its time. A pause that several nodes of the JVM report counts once. Thread-safe.
+ * Logs the pauses of a JVM. An occasional pause is harmless, because nodes extend their timeouts by its length. A
+ * warning is therefore logged only if the process is paused for much of the time. A pause that several nodes of the JVM
+ * report counts once. Thread-safe.
  */
 public final class PauseLog {
     private static final Logger LOG = LoggerFactory.getLogger(PauseLog.class);

@@ -21,7 +21,7 @@ public final class RunningClock implements NodeClock {
     /** Ticks per pause threshold. More would measure a pause more exactly, but wake an idle node more often. */
     private static final int TICKS_PER_THRESHOLD = 2;
 
-    /** An idle node ticks this many times less often. Its timeouts are longer, so it can overlook a short pause. */
+    /** An idle node ticks this many times less often. It may miss a short pause, but its timeouts are longer too. */
     private static final int IDLE_SLOWDOWN = 8;
 
     /** The number of pauses, and their total length. */
@@ -44,7 +44,8 @@ public final class RunningClock implements NodeClock {
      * Creates a clock that equals its source until {@link #startTicking}.
      *
      * @param source monotonic time that does not stop
-     * @param pauseThreshold a longer gap between reads counts as a pause
+     * @param pauseThreshold a longer gap between reads counts as a pause; on an idle node, the limit is higher by as
+     *     much as the tick period is longer
      * @param onPause receives the length of each pause, on the thread that detects it
      */
     public RunningClock(LongSupplier source, Duration pauseThreshold, Consumer<Duration> onPause) {
@@ -89,7 +90,7 @@ public final class RunningClock implements NodeClock {
                 // A tick may have shortened the period meanwhile.
                 continue;
             }
-            // Late readers agree on the pause by compare-and-set; otherwise, time could go back between two readers.
+            // Readers that find the tick overdue agree on the pause by compare-and-set; otherwise, time could go back.
             Pauses pauses = known.pauses();
             long overdueNanos = gapNanos - known.periodNanos();
             long pausedNanos = overdueNanos > thresholdNanos - tickNanos() ? overdueNanos : 0;

@@ -9,7 +9,7 @@ import java.time.Duration;
  * <p>One thread at a time ticks; any thread reads. Times are from a monotonic clock that includes process pauses.
  */
 final class Starvation {
-    /** A node is starved while its ticks are this late on average. */
+    /** A node is starved while its ticks are at least this late on average. */
     private static final long STARVED_LAG_NANOS = Duration.ofMillis(80).toNanos();
 
     /** Caps each lag, whose weight in the average is 1/{@link #LAG_DIVISOR}, so that one pause is not starvation. */

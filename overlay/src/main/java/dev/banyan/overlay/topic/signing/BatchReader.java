@@ -60,7 +60,7 @@ public final class BatchReader {
     /** The remaining bytes of a message that is being dropped. */
     private long skipBytes;
 
-    /** The size of the last authentic batch, so that the buffer for the next one need not grow. */
+    /** The size of the last authentic batch; used to size the next buffer, so that it need not grow. */
     private int expectedBytes;
 
     private long number;
@@ -71,7 +71,7 @@ public final class BatchReader {
         this.owner = owner;
     }
 
-    /** Continues after message number {@code after}. Discards the held messages unless that was the last one read. */
+    /** Continues after message number {@code after}. Keeps the held messages only if that equals {@link #number()}. */
     public void restartAfter(long after) {
         if (after != number || malformed) {
             held.clear();
@@ -101,7 +101,7 @@ public final class BatchReader {
 
     /**
      * Whether messages are held with no sign that a signature will follow: none has the {@link SignatureHeader}, and no
-     * incomplete message remains. This can happen if reading starts in the middle of a stream.
+     * incomplete message remains. Unsigned messages are held if reading starts in the middle of a stream.
      */
     boolean holdsMessagesOutsideBatch() {
         return !held.isEmpty() && filledBytes == scanned && held.stream().noneMatch(Held::beginsBatch);

@@ -8,8 +8,8 @@ import dev.banyan.overlay.net.security.Proof;
 import java.nio.ByteBuffer;
 
 /**
- * A publisher's signature of consecutive messages. It lists their digests, so each message can be verified without the others, and it includes the
- * certificates, so that it can be verified for as long as the messages exist.
+ * A publisher's signature of consecutive messages. It lists their digests, so that each message can be verified without
+ * the others. It includes the certificates, so that the signature can be verified for as long as the messages exist.
  *
  * @param last the number of the last message, which carries the signature
  * @param digests the SHA-256 of each message, in order
@@ -22,7 +22,7 @@ record BatchSignature(long last, byte[] digests, Proof proof) {
     /** Chosen so that a batch's digests fill at most half of the largest message header that Banyan 0.3.0 accepts. */
     static final int MESSAGES_MAX = 1024;
 
-    /** The size limit of a batch of several messages. Recipients buffer a batch until its signature arrives. */
+    /** The size limit of a batch, which recipients buffer until its signature arrives. A lone message may be larger. */
     static final int BYTES_MAX = 512 << 10;
 
     private static final int VERSION = 1;

@@ -21,7 +21,7 @@ public final class BatchVerifier {
     /** A publisher's clock may be ahead of the CA's, and a message may be in transit when its certificate expires. */
     private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
 
-    /** The size of the cache of results, which saves each subscription from verifying the same signature again. */
+    /** The size of the cache of results, which lets all subscriptions share one verification of a signature. */
     private static final int CACHED_CHECKS_MAX = 1024;
 
     private final String group;
@@ -47,7 +47,7 @@ public final class BatchVerifier {
         return publisherRules.permits(stream.topic(), stream.publisher().name());
     }
 
-    /** Counts messages of a stream that is not {@linkplain #permits permitted}. */
+    /** Counts messages as rejected because their stream is not {@linkplain #permits permitted}. */
     public void countUnlisted(StreamId stream, int count) {
         rejected(stream, count, unlistedReason(stream));
     }
@@ -77,7 +77,7 @@ public final class BatchVerifier {
 
     /**
      * Returns a reader for the stored messages of a stream. It also accepts a certificate whose CA is no longer
-     * trusted, if the publisher recorded it in the {@link SigningDirectory} while the CA was.
+     * trusted, if the publisher recorded it in the {@link SigningDirectory} while that CA was still trusted.
      *
      * @param storedAt supplies when a trusted store received the current bytes, or {@link Instant#MAX} for an untrusted store. Messages stored before
      *     their publisher was revoked remain valid.
@@ -120,7 +120,7 @@ public final class BatchVerifier {
         if (trust.revocationsCovering(signer).stream().anyMatch(revocation -> !storedAt.isBefore(revocation.at()))) {
             return Optional.of(Refusal.of(MessageSignatures.Verdict.REVOKED));
         }
-        // The publisher can backdate a message, but not the time at which a trusted store received it.
+        // Check both times: the publisher can backdate a message, but not its arrival at a trusted store.
         return expiryRefusal(signature, Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(publishedMicros)))
                 .or(() -> storedAt.equals(Instant.MAX) ? Optional.empty() : expiryRefusal(signature, storedAt));
     }

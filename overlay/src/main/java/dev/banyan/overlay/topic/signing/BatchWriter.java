@@ -15,7 +15,7 @@ import java.util.function.Function;
 
 /** Turns the messages of one stream into signed batches. Not thread-safe. */
 final class BatchWriter {
-    /** The value of the {@link SignatureHeader} in the first message of a batch. */
+    /** The value of the {@link SignatureHeader} in the first message of a batch of several messages. */
     private static final byte[] BATCH_START = {};
 
     private final StreamId stream;
@@ -28,7 +28,7 @@ final class BatchWriter {
         this.signer = signer;
     }
 
-    /** Returns views of the whole messages in a buffer. */
+    /** Returns one view for each message in a buffer, which must contain only whole messages. */
     static List<ByteBuffer> split(ByteBuf messages) {
         ByteBuffer all = messages.nioBuffer();
         List<ByteBuffer> split = new ArrayList<>();
@@ -41,7 +41,7 @@ final class BatchWriter {
     }
 
     /**
-     * Signs messages in as few batches as their limits allow.
+     * Signs messages in as few batches as the limits of a {@link BatchSignature} allow.
      *
      * @param previousNumber the number of the message that precedes these in the stream
      * @param batches takes ownership of each batch

@@ -32,7 +32,7 @@ final class DeliveredMessages {
         this.skewMicros = TimeUnit.MICROSECONDS.convert(clockSkew);
     }
 
-    /** Whether a message is at or below its stream's mark. Without a mark, compares publication times instead. */
+    /** Whether a message is at or below its stream's mark or, if there is no mark, no newer than the evicted marks. */
     boolean isReplay(StreamId stream, long number, long publishedMicros) {
         HighWaterMark mark = marks.get(withoutAddress(stream));
         return mark == null

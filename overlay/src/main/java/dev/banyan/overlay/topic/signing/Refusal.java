@@ -5,7 +5,8 @@ import dev.banyan.overlay.net.security.MessageSignatures;
 /**
  * The reason for rejecting a signed batch of messages.
  *
- * @param mayBeForged whether somebody other than the publisher may have made the signature, in which case the real signature can still follow
+ * @param mayBeForged whether the signature might not be the publisher's, in which case the publisher's real signature
+ *     can still arrive
  */
 record Refusal(String reason, boolean mayBeForged) {
     static Refusal of(String reason) {

@@ -8,8 +8,9 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reserved header of signed batches, which precedes all other headers of a message. It is empty in the first message of a batch, and contains the {@link
- * BatchSignature} in the last one. Other messages do not have it.
+ * The reserved header of signed batches, which precedes all other headers of a message. It contains the {@link
+ * BatchSignature} in the last message of a batch. If the batch has several messages, the header is empty in the first
+ * one, and absent from those in between.
  */
 public final class SignatureHeader {
     /** The control character keeps this name distinct from the header names that applications use. */
@@ -60,8 +61,8 @@ public final class SignatureHeader {
     }
 
     /**
-     * Completes the digest of a message. The digest covers whether the message has this header. Otherwise a relay could strip the header,
-     * and a store would confirm a message that its readers reject.
+     * Completes the digest of a message. The digest covers whether the message has this header. Otherwise a relay could
+     * strip the header unnoticed, and a store would confirm a message that the store's readers later reject.
      */
     static byte[] finishDigest(MessageDigest digest, boolean hasHeader) {
         digest.update((byte) (hasHeader ? 1 : 0));

@@ -46,7 +46,10 @@ public final class SignedStreams implements LiveStreams {
             long heldBytesMax,
             int endedMax) {}
 
-    /** The limit under the blocking policy. The protocol then bounds genuine messages, so only forgeries reach it. */
+    /**
+     * Replaces {@link Wiring#heldBytesMax} under the blocking policy. The protocol then bounds the genuine messages, so
+     * only forgeries reach this limit.
+     */
     private static final long BLOCKING_HELD_BYTES_MAX = 3L * MessageFormat.BODY_BYTES_MAX;
 
     private final LiveStreams delegate;
@@ -101,7 +104,7 @@ public final class SignedStreams implements LiveStreams {
 
     /**
      * Announces this node's new restrictions, once. A subscription waits for the result, because until then publishers
-     * may send unsigned messages, which it would reject.
+     * might send unsigned messages, which the subscription would reject.
      */
     private synchronized CompletionStage<?> announceOnce() {
         if (announcement == null) {

@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks which topics must be signed, and with which certificates they were signed, in records that are replicated to all nodes. A
  * <em>declaration</em> lists the topics that a node restricts with {@code banyan.topic.from}, so that publishers sign
- * them without being configured to. Each publisher also records its certificates, so that its stored messages stay
- * valid after the issuing CA is no longer trusted. No record grants a permission. Thread-safe.
+ * them without being configured to; a node omits the topics that another node has already declared. Each publisher also
+ * records its certificates, so that its stored messages stay valid after the issuing CA is no longer trusted. No record
+ * grants a permission. Thread-safe.
  */
 public final class SigningDirectory {
     /** The node's durable records. */
@@ -52,13 +53,16 @@ public final class SigningDirectory {
     /** Per publisher; limited by the size of a record. */
     private static final int CERTIFICATES_MAX = 200;
 
-    /** A node accepts records from a limited number of authors, and most of that quota must remain for deployments. */
+    /**
+     * The maximum number of nodes that record certificates. A node accepts records from a limited number of authors,
+     * and most of that quota must remain for deployments.
+     */
     private static final int PUBLISHERS_MAX = 1024;
 
     /** The maximum time for which a node's first message waits for the records. After that, the message is signed as a precaution. */
     private static final Duration RECORDS_WAIT = Duration.ofSeconds(1);
 
-    /** The longest random delay before declaring a pattern that another node withdrew, so that few nodes do so. */
+    /** The longest random delay before declaring a withdrawn pattern, so that most nodes see another do it first. */
     private static final Duration REDECLARE_JITTER = Duration.ofSeconds(2);
 
     private final String self;
@@ -198,7 +202,7 @@ public final class SigningDirectory {
                 .toList();
     }
 
-    /** Whether a node has recorded a certificate. The record outlasts a CA rotation, as the new CA endorses it. */
+    /** Whether a node has recorded a certificate. The record outlasts a CA rotation: the new CA endorses the record. */
     boolean hasRecorded(String node, X509Certificate certificate) {
         return certificates
                 .getOrDefault(CertificateNames.normalized(node), List.of())

@@ -26,7 +26,7 @@ final class SigningStream implements OutgoingStream {
     /** The pause after a batch of several messages, unless the next batch is already half full. Isolated messages are not delayed. */
     private static final Duration PAUSE = Duration.ofMillis(1);
 
-    /** A range of signed bytes in the stream's log. {@code signatureBytes} totals all signatures up to its end. */
+    /** A range of signed bytes in the log. {@code signatureBytes} is the size of all signatures before {@code to}. */
     private record Span(long from, long to, long signatureBytes) {}
 
     private final SignedStreams.Wiring wiring;
@@ -34,7 +34,7 @@ final class SigningStream implements OutgoingStream {
     private final PublisherListener listener;
     private final OutgoingStream delegate;
 
-    /** Held while queued messages are passed on, which keeps their order. Taken before this object's lock. */
+    /** Held while queued messages are passed on, to keep their order. Must be taken before this object's lock. */
     private final Object drainLock = new Object();
 
     private final List<ByteBuf> queued = new ArrayList<>();

@@ -44,13 +44,16 @@ public record TopicRules(List<Rule> rules) {
         return rules.isEmpty();
     }
 
-    /** Whether a rule applies to any topic that matches {@code key}, a topic name or an {@linkplain TopicFilter#key encoded pattern}. */
+    /**
+     * Whether a rule applies to at least one topic that matches {@code key}, a topic name or an {@linkplain
+     * TopicFilter#key encoded pattern}.
+     */
     public boolean restricts(String key) {
         return !rules.isEmpty()
                 && rules.stream().anyMatch(rule -> rule.pattern().overlaps(key));
     }
 
-    /** Whether one rule applies to every topic that matches {@code key}, a topic name or an encoded pattern. */
+    /** Whether a single rule applies to every topic that matches {@code key}, a topic name or an encoded pattern. */
     public boolean restrictsAll(String key) {
         return rules.stream().anyMatch(rule -> rule.pattern().covers(key));
     }

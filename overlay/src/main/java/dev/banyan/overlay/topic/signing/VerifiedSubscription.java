@@ -39,7 +39,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     /**
      * @param earliestMicros a message that was published before this is a replay
      * @param announced completes when the publishers know that they must sign
-     * @param heldBytesMax bounds the messages that wait for a signature
+     * @param heldBytesMax the limit on the buffers, over all streams, of messages that wait for a signature
      * @param endedMax the number of ended streams that are remembered
      */
     record Wiring(
@@ -125,7 +125,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         });
     }
 
-    /** Grants the listener's credit upstream, plus the held and dropped bytes, which must not use it up. */
+    /** Grants upstream the listener's credit plus the held and dropped bytes, which the listener has not received. */
     private void grantUpstream() {
         long bytes = listenerCreditBytes + Math.min(receivedBytes - passedBytes, Long.MAX_VALUE - listenerCreditBytes);
         if (bytes > upstreamCreditBytes) {
@@ -375,8 +375,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         @Override
         public void accepted(List<AuthenticMessages> runs) {
             for (AuthenticMessages run : runs) {
-                // The relay's unsigned count has reached firstWanted, but the signed numbers have not. Trust those, or
-                // a relay could hide messages.
+                // If the relay's unsigned count has reached firstWanted but the signed numbers have not, trust the
+                // signed numbers. Otherwise, a relay could hide messages.
                 if (lastPassed == 0 && run.last() < firstWanted && reader.number() >= firstWanted) {
                     firstWanted = run.first();
                 }
@@ -426,7 +426,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                     });
         }
 
-        /** Reports the end. A lost publisher's held messages are kept, as it may return and complete its batch. */
+        /** Reports the end. Keeps a lost publisher's held messages, as it might return and complete its batch. */
         void ended(EndCause cause) {
             if (cause == EndCause.CLOSED) {
                 reader.rejectAll(BatchReader.UNSIGNED);

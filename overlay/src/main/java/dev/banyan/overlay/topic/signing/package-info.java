@@ -4,7 +4,7 @@
  *
  * <h2>Glossary</h2>
  * <dl>
- *   <dt>Restricted <dd>A topic is restricted on a node that lists its publishers in {@code banyan.topic.from}.
+ *   <dt>Restricted <dd>A topic is restricted on a node that lists the topic's publishers in {@code banyan.topic.from}.
  *   <dt>Batch <dd>Consecutive messages with one signature, which is in the header of the last one.
  *   <dt>Held, authentic <dd>A message is held until its signature arrives, and authentic once that is verified.
  * </dl>

@@ -21,8 +21,8 @@ final class BacklogSkipper implements StoreListing.Owner {
     private final long openedNanos;
 
     /**
-     * The candidates for the newest message. A store that received a message late gives it too high a stamp, so the
-     * lowest stamp that any store lists for the message is kept.
+     * The candidates for each topic's newest message. A store that received a message late gives it too high a stamp,
+     * so the lowest stamp that any store lists for the message is kept.
      */
     private final Map<StreamKey, StreamSummary> candidates = new LinkedHashMap<>();
 
@@ -55,13 +55,15 @@ final class BacklogSkipper implements StoreListing.Owner {
     @Override
     public void pageReceived(List<StreamSummary> streams, boolean forgotten) {
         for (StreamSummary summary : streams) {
-            // After a delayed start, skipping messages published since the subscription opened requires a notice.
+            // If an incomplete pass has delayed the start, messages published since the subscription opened may be
+            // skipped too. The subscriber must then be told that it may have missed messages.
             position.owesNotice |= hadIncompletePass && summary.micros() >= openedMicros;
             Bookmark bookmark = position.recordListed(summary, 0);
             if (bookmark != null) {
                 bookmark.processedUpTo = bookmark.highestKnown;
             }
-            // Exceed a position's capacity, so that too many topics fail the subscription instead of being omitted.
+            // Keep more candidates than a position can hold. If there are too many topics, the subscription then
+            // fails instead of silently omitting some.
             if (keepsNewest && candidates.size() <= 2 * ReadPosition.BOOKMARKS_MAX) {
                 candidates.merge(summary.stream(), summary, BacklogSkipper::moreAccurate);
             }
@@ -82,7 +84,7 @@ final class BacklogSkipper implements StoreListing.Owner {
         return one.stamp() != 0 && (other.stamp() == 0 || one.stamp() < other.stamp()) ? one : other;
     }
 
-    /** Compares stamps or, if either message has no stamp, the publishers' clocks. */
+    /** Compares stamps or, if either message has no stamp, the publication times. */
     private static boolean isNewer(StreamSummary one, StreamSummary other) {
         return Math.min(one.stamp(), other.stamp()) == 0 ? one.micros() > other.micros() : one.stamp() > other.stamp();
     }
@@ -115,7 +117,7 @@ final class BacklogSkipper implements StoreListing.Owner {
             Bookmark bookmark = position.touchBookmark(summary.stream(), 0);
             bookmark.highestKnown = Math.max(bookmark.highestKnown, summary.last());
             Removed removed = summary.removed();
-            // Leave the newest message to be delivered, unless it was purged: a new subscriber has not missed that one.
+            // Leave the newest message to be delivered. If it was purged, skip it so that it does not count as missed.
             bookmark.processedUpTo =
                     bookmark.highestKnown - (removed != null && removed.purged() >= bookmark.highestKnown ? 0 : 1);
             bookmark.closed |= summary.closed();

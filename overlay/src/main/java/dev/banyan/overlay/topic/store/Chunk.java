@@ -9,12 +9,12 @@ import java.util.Arrays;
  *
  * @param first the number of the first message
  * @param last the number of the last message
- * @param micros the latest publication time, in microseconds since 1970
- * @param storedMillis when a store first received it, which decides when it expires; 0 before that
+ * @param micros the latest publication time of these messages, in microseconds since 1970
+ * @param storedMillis when a store first received the chunk, from which its expiry is computed; 0 if not yet stored
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared or changed
 record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes) {
-    /** Whether the bytes are exactly the whole messages that the numbers claim. */
+    /** Whether the bytes consist of whole messages, exactly as many as {@code first} and {@code last} imply. */
     boolean isWellFormed() {
         if (bytes == null) {
             return false;
@@ -36,7 +36,7 @@ record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes
         return (long) bytes.length + MessageDatabase.ROW_BYTES;
     }
 
-    /** Returns the messages within a range, which must overlap this chunk. */
+    /** Returns the messages numbered {@code from} to {@code to}, inclusive. That range must overlap this chunk. */
     Chunk slice(long from, long to) {
         if (from <= first && to >= last) {
             return this;

@@ -22,7 +22,10 @@ final class ChunkDeleter {
         return deletions;
     }
 
-    /** Deletes the first chunk's messages up to {@code upTo}. Returns its former size; 0 if nothing was deleted. */
+    /**
+     * Deletes the first chunk's messages up to {@code upTo}, or the whole chunk if it is corrupt. Returns the chunk's
+     * former size in bytes, even if part of it remains; 0 if nothing was deleted.
+     */
     long deleteFromFirstChunk(long stream, long upTo) throws SQLException {
         List<FirstChunk> found = sql.query(
                 "SELECT id, first, last, micros, length(content) FROM chunks WHERE stream = ? ORDER BY last LIMIT 1",

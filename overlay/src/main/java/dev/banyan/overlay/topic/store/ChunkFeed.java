@@ -49,7 +49,7 @@ final class ChunkFeed implements SubscriberListener {
         }
     }
 
-    /** The limit on the incomplete messages of all streams. Beyond it, the subscription fails. */
+    /** The limit on the total size of all streams' incomplete messages. Beyond it, the subscription fails. */
     private static final long PARTIAL_BYTES_MAX = 2L * MessageFormat.BODY_BYTES_MAX;
 
     private final StoreHost host;

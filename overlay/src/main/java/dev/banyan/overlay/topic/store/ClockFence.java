@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Raises the logical clocks of all stores above a message's timestamp (its stamp) before the message is acknowledged. A later message then
- * gets a higher stamp, whichever store receives it first. A node's publishers share one fence, with at most one outstanding request per store.
+ * Raises the logical clocks of all stores to at least a message's stamp before the message is acknowledged. A later
+ * message then gets a higher stamp, whichever store receives it first. A node's publishers share one fence, with at
+ * most one outstanding request per store.
  */
 final class ClockFence {
 
@@ -47,8 +48,9 @@ final class ClockFence {
     }
 
     /**
-     * Returns true if the store's clock has reached the stamp, or the store has failed or timed out. Asks it to raise
-     * a lower clock. After a result of false, the caller tries again when {@code onResponded} runs, and at each tick.
+     * Returns true if the store's clock has reached the stamp, or the store has failed or timed out. If the clock is
+     * below the stamp, asks the store to raise it. After a result of false, the caller must try again when {@code
+     * onResponded} runs, and at each tick.
      *
      * @param target the time to which a request raises the clock; at least {@code stamp}
      */

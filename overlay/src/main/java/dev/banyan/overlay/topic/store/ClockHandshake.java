@@ -56,7 +56,10 @@ final class ClockHandshake {
         onStoresListed();
     }
 
-    /** Runs a write, or queues it until the handshake is complete. Local publishers do not wait while no other store is pending. */
+    /**
+     * Runs a write, or queues it until the handshake is complete. A local publisher's write runs at once if none is
+     * queued and all other known stores have answered.
+     */
     void submit(StreamKey stream, Runnable write) {
         if (completed
                 || (heldWrites.isEmpty()

@@ -21,7 +21,7 @@ final class CursorIssuer {
     /** The streams with live messages since the stores last listed their streams, up to {@link #UNCOVERED_MAX}. */
     private final Set<MergedStream> uncovered = new HashSet<>();
 
-    /** The digest of the stores that the initial cursor covers; empty without an initial cursor. */
+    /** The digest of the stores of the resumed cursor, updated by each pass; empty if no cursor was resumed. */
     private OptionalInt coveredStoresDigest;
 
     private long issuedStamp;
@@ -59,7 +59,10 @@ final class CursorIssuer {
         }
     }
 
-    /** Call when all stores have listed their streams. Returns false if the stores have changed, so the resumed cursor may have skipped messages. */
+    /**
+     * Call when all stores have listed their streams. Returns false if the set of stores has changed, in which case
+     * resuming from the cursor might have skipped messages.
+     */
     boolean finishPass() {
         uncovered.clear();
         int digest = ReplayCursor.digestOf(context.awaitedStores(position.key));

@@ -18,16 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts, in a file, how often each unprocessed message of a durable subscription has been delivered. The file is written for every
- * message, so it is not synced. An unsynced file survives a process crash, and its loss only causes further deliveries. Any
- * thread.
+ * Counts, in a file, how often each unprocessed message of a durable subscription has been delivered. The file is
+ * written for every message, so syncing it would be too slow. An unsynced file survives a process crash, and its loss
+ * only causes further deliveries. Thread-safe.
  */
 public final class DeliveryAttempts {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryAttempts.class);
     private static final TopicCodec<Saved> CODEC = TopicCodec.json(Saved.class);
     private static final int VERSION = 1;
 
-    /** The most messages counted. One is too few: after a crash, earlier messages may be redelivered first. */
+    /**
+     * The maximum number of messages that have a count. One is too few: after a crash, earlier messages may be
+     * redelivered first, and would evict the count of the message that caused the crash.
+     */
     private static final int MESSAGES_MAX = 64;
 
     record MessageId(PublisherId publisher, long number) {}
@@ -75,7 +78,7 @@ public final class DeliveryAttempts {
                 disk);
     }
 
-    /** Undoes the attempt that {@link #begin} recorded last. */
+    /** Undoes one attempt that {@link #begin} recorded for this message. */
     public void retract(PublisherId publisher, long number) {
         MessageId message = new MessageId(publisher, number);
         disk.execute(() -> setAndSave(message, counts.getOrDefault(message, 0) - 1));

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves the position of each durable name in its own file. An unsaved position causes duplicates, never loss. */
+/** Saves each durable name's position in its own file. An unsaved position causes redelivery, never loss. */
 final class DurableNames {
     private static final Logger LOG = LoggerFactory.getLogger(DurableNames.class);
     private static final TopicCodec<ReadPosition.Saved> CODEC = TopicCodec.json(ReadPosition.Saved.class);

@@ -108,7 +108,7 @@ public final class DurableTopics implements PacketListener {
         wiring.queries().respondTo(QUERY, this::exchangeStores);
     }
 
-    /** Starts to store messages and to track the other stores. */
+    /** Starts to store messages and to track the other stores, now or as soon as the {@link StoreService} exists. */
     public void start() {
         service.whenStarted(storeService -> storeService.start());
     }
@@ -233,8 +233,8 @@ public final class DurableTopics implements PacketListener {
      * @param count the number of messages in the request
      * @param timeout how long to wait for a store, or for another node that has the right
      * @param ended the claim is renewed until this future is done
-     * @return receipts for the earlier messages, or none if this node may publish. Fails with an {@link OverlayException} if the stores cannot tell.
-     *     Completes on the loop
+     * @return the receipts of the messages if they were already published, or none if this node may publish them. Fails
+     *     with an {@link OverlayException} if the stores cannot tell. Completes on the loop
      */
     public CompletionStage<List<Receipt>> claim(
             String topic, String key, int count, Duration timeout, Future<?> ended) {
@@ -256,7 +256,7 @@ public final class DurableTopics implements PacketListener {
                         .toList());
     }
 
-    /** Returns the patterns of the online stores, sorted. */
+    /** Returns the topic patterns that the online stores keep, sorted. */
     public List<String> storedPatterns() {
         return isUnused()
                 ? List.of()
@@ -268,7 +268,7 @@ public final class DurableTopics implements PacketListener {
                         .toList();
     }
 
-    /** Returns a test for whether a known node stores the topic. It is cheap enough per batch, but not thread-safe. */
+    /** Returns a test of whether a known node stores the topic: cheap enough to run per batch, but not thread-safe. */
     public BooleanSupplier storedCheck(String topic) {
         Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().catalog.hasStoreTest(topic));
         return () -> !isUnused() && known.get().getAsBoolean();

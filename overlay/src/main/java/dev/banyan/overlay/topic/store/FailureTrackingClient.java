@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** A client that tracks for how long each store has failed each type of request, so that an online but broken store blocks nobody. */
+/**
+ * A client that tracks for how long each store has failed each type of request, so that callers can stop waiting for a
+ * store that is online but broken.
+ */
 final class FailureTrackingClient implements StoreClient {
 
     /** A longer gap between two failures starts a new period, since the store may have worked in between. */
@@ -44,7 +47,10 @@ final class FailureTrackingClient implements StoreClient {
         });
     }
 
-    /** Whether every request of some type to a store has failed for this long, the last one recently. Any thread. */
+    /**
+     * Whether, for at least one request type, the store has failed every request for this long, and the last failure
+     * was within {@link #FAILURE_GAP_MAX}. Any thread.
+     */
     boolean hasFailedFor(KnownStore store, Duration time) {
         return failing.entrySet().stream()
                 .anyMatch(entry -> entry.getKey().address().equals(store.address())

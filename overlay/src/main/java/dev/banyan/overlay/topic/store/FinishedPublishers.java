@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** The closed publishers that a subscription has fully processed, as bitmaps over their consecutive numbers. */
 final class FinishedPublishers {
-    /** With more blocks than this, the block that has been unchanged for longest is forgotten. */
+    /** With more blocks than this, the least recently updated block is forgotten. */
     static final int BLOCKS_MAX = 65_536;
 
     /** A bitmap of 64 publishers. Bit i stands for the number {@code first.number() + i}. */

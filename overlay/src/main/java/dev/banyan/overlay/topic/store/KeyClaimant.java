@@ -15,7 +15,8 @@ import java.util.concurrent.Future;
 
 /**
  * Obtains from a topic's stores the right to publish the messages of an idempotency key, or learns that those messages exist. It asks the stores one at a time in the
- * order of their names, so that two claimants cannot block each other, and renews a granted claim until publishing has ended. On {@link StoreHost#loop}.
+ * order of their names, so that two claimants cannot block each other, and renews a granted claim until publishing has
+ * ended. Runs on {@link StoreHost#loop}.
  */
 final class KeyClaimant implements StoreContext.Activity {
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(2);
@@ -24,7 +25,7 @@ final class KeyClaimant implements StoreContext.Activity {
     private static final class Round {
         final Queue<KnownStore> unasked = new ArrayDeque<>();
 
-        /** The reasons for which stores have given no verdict. */
+        /** For each store that could not decide on the claim, the reason. */
         final List<String> obstacles = new ArrayList<>();
 
         int failingCount;
@@ -87,8 +88,8 @@ final class KeyClaimant implements StoreContext.Activity {
             retryOrTimeOut("this node has not yet learned which nodes store the topic");
             return;
         }
-        // Grant if no store indexes keys, or only 0.3.0 stores (no index) are online: upgrades must not block
-        // publishers.
+        // Stores of release 0.3.0 do not index keys. Grant the claim without asking if no store indexes keys, or if
+        // the only online stores are ones that do not, so that a rolling upgrade does not block publishers.
         if (stores.isEmpty()
                 || (stores.stream().noneMatch(KnownStore::online)
                         && all.stream().anyMatch(KnownStore::online))) {
@@ -148,7 +149,7 @@ final class KeyClaimant implements StoreContext.Activity {
         return true;
     }
 
-    /** Taking over another node's lapsed claim needs every store's verdict, because a silent store may have the previous holder's messages. */
+    /** Taking over a lapsed claim needs each awaited store's verdict: any may have the previous holder's messages. */
     private void endRound(Round round, int storeCount) {
         if (round.isTakenOver ? round.obstacles.isEmpty() : round.isGranted) {
             grant();

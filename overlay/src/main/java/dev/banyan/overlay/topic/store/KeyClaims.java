@@ -10,18 +10,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides on one store which node may publish the messages of an idempotency key. A claim is a lease that prevents
- * duplicates until {@link MessageKeys} has indexed the messages. Claims are kept only in memory, because their holders
- * renew them. Uses no clock or I/O; not thread-safe.
+ * Decides, for one store, which node is allowed to publish the messages of an idempotency key. A claim is a lease that
+ * prevents duplicates until {@link MessageKeys} has indexed the messages. Claims are kept only in memory, because their
+ * holders' renewals restore them after a restart. Uses no clock or I/O; not thread-safe.
  */
 final class KeyClaims {
-    /** A claim expires this long after its last renewal. By then, the holder's messages should have arrived. */
+    /** A claim expires this long after its last renewal. By then, the store should have the holder's messages. */
     static final Duration LEASE = Duration.ofSeconds(20);
 
     /** After a restart, the time for holders to renew their claims, and for the store to obtain the messages that it has missed. */
     static final Duration RECOVERY = Duration.ofSeconds(5);
 
-    /** How long an expired claim is kept, to warn the next holder that an offline store may have the messages. */
+    /**
+     * How long a claim is kept after its last renewal, so that the next holder learns that it has taken over. An
+     * offline store might have the previous holder's messages.
+     */
     private static final Duration EXPIRED_RETENTION = Duration.ofMinutes(15);
 
     /** With more claims than this, expired claims are forgotten early. */
@@ -47,7 +50,8 @@ final class KeyClaims {
      *
      * @param stored the key's messages that the store has
      * @param hasRunBefore whether the store may have granted claims before it restarted
-     * @param failure why the store cannot write; empty if it can. The key's messages may be among the unwritten ones
+     * @param failure why the store cannot write; empty if it can. A failing store grants no claim, because the key's
+     *     messages might be among those that it has not written
      */
     KeyState claim(
             long nowNanos,

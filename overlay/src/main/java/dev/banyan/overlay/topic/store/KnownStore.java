@@ -12,6 +12,7 @@ import java.util.Set;
  * @param id changes when the store is erased, replaced or restored
  * @param address an internal topic name that identifies the current run of the store
  * @param patterns the topics that it stores; empty if it no longer stores any
+ * @param maxAgeMillis the longest retention time of any of its topics
  * @param offlineSinceMillis 0 while it is online
  * @param protocol the version of {@link StoreMessage} that the store speaks. Nodes of 0.3.0 require this field. It is 0 in entries saved before protocol version 1
  * @param rules a hash of its retention rules; see {@link DurableSettings#rulesDigest}
@@ -43,7 +44,7 @@ record KnownStore(
         return offlineSinceMillis == 0;
     }
 
-    /** Whether it stores the same topics under other retention rules. Stores of different topics have different rules by design. */
+    /** Whether it stores the same topics as the settings, but under other rules. Stores of other topics may differ. */
     boolean disagreesWith(DurableSettings settings) {
         return rules != settings.rulesDigest() && Set.copyOf(patterns).equals(Set.copyOf(settings.patterns()));
     }

@@ -17,7 +17,7 @@ record ListedStores(TopicRules rules) {
     private static final String ALL_TOPICS = new TopicFilter(">").key();
     private static final StoreMessage.Content EMPTY_CONTENT = new StoreMessage.Content(List.of(), 0, 0, null);
 
-    /** Whether a store has, and may store, a matching topic. {@link #filterResponse} corrects false positives. */
+    /** Whether a store has, and is permitted for, a matching topic. {@link #filterResponse} fixes false positives. */
     boolean storesAnyOf(KnownStore store, String key) {
         if (!rules.restricts(key)) {
             return store.storesAnyOf(key);
@@ -33,7 +33,7 @@ record ListedStores(TopicRules rules) {
         return store.storesAllOf(key) && rules.permits(key, store.node());
     }
 
-    /** Whether it is certain that the node may store none of the topics that match the key. */
+    /** Whether it is certain that the node is not permitted to store any topic that matches the key. */
     boolean excludes(String key, String node) {
         if (TopicFilter.ofKey(key) == null) {
             return !rules.permits(key, node);
@@ -54,7 +54,7 @@ record ListedStores(TopicRules rules) {
         return rule.pattern().overlaps(key) && rule.nodes().contains(node);
     }
 
-    /** Whether a store must sign its response. A request that names no topic concerns all topics. */
+    /** Whether a store must sign: it is listed for a topic of the request, or for any if the request names none. */
     boolean mustSign(String node, StoreMessage request) {
         return !rules.isEmpty() && keysOf(request).stream().anyMatch(key -> lists(key, node));
     }
@@ -86,7 +86,10 @@ record ListedStores(TopicRules rules) {
         };
     }
 
-    /** Removes from a response all data about topics for which the node is not listed. The response must {@linkplain StoreMessage#isValidResponseTo answer} the request. */
+    /**
+     * Removes from a response all data about topics that the node is not permitted to store. The response must
+     * {@linkplain StoreMessage#isValidResponseTo answer} the request.
+     */
     StoreMessage filterResponse(String node, StoreMessage request, StoreMessage response) {
         if (rules.isEmpty() || rules.permits(ALL_TOPICS, node)) {
             return response;
@@ -116,7 +119,7 @@ record ListedStores(TopicRules rules) {
                 .toList();
     }
 
-    /** Returns a hash of the topic patterns for which a node is listed; 0 without rules. */
+    /** Returns a hash of each rule's topic pattern and of whether that rule lists the node; 0 without rules. */
     int digestFor(String node) {
         return rules.rules().stream()
                 .mapToInt(rule -> (rule.pattern().text() + " " + rule.nodes().contains(node)).hashCode())

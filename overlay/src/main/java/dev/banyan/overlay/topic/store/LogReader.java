@@ -93,7 +93,7 @@ final class LogReader {
         restartedInRound = true;
     }
 
-    /** Notes a stream whose next message may precede the unread part of the log, so that reading must rewind. */
+    /** Notes a stream whose next message may lie in the part of the log already read, which would require a rewind. */
     void requestRewind(MergedStream stream) {
         awaitingFindStamps.add(stream);
     }
@@ -154,7 +154,7 @@ final class LogReader {
             if (cancelled) {
                 return;
             }
-            // After a failure, wait for retry(). The request is repeated until the store answers or is unresponsive.
+            // After a failure, allowRetry() lets the request be repeated, until the store answers or is unresponsive.
             awaitsRetry = responses.stream().anyMatch(StoreMessage.Failed.class::isInstance);
             if (!awaitsRetry) {
                 allStoresAnswered &= stores.containsAll(context.awaitedStores(position.key));

@@ -83,7 +83,7 @@ final class LossNotices {
         }
     }
 
-    /** Whether some store has recorded all the topics, without an interruption, since the last complete pass. */
+    /** Whether some store has recorded all subscribed topics, without an interruption, since the last complete pass. */
     private boolean hasContinuousStore() {
         return context.catalog.storesOf(position.key).stream()
                 .anyMatch(store -> store.online()
@@ -91,7 +91,10 @@ final class LossNotices {
                         && context.host.listedStores().storesAllOf(store, position.key));
     }
 
-    /** Reports an interruption if a store is gone and no other has recorded its topics throughout, or if all stores had outages. */
+    /**
+     * Reports an interruption if a store is gone and no other has recorded the subscribed topics throughout, or if all
+     * stores had outages.
+     */
     private void reportLostStores(boolean replaying, boolean complete) {
         List<KnownStore> stores = context.catalog.storesOf(position.key);
         // After the replay, a subscription without a durable name (autoAcknowledges) relies on liveInterrupted instead.

@@ -11,10 +11,10 @@ import java.util.function.BiFunction;
 
 /**
  * Caches the lag (the number of unprocessed messages) of each durable subscription of this node, for its metrics. Only the stores know the
- * lags, so they are measured on request, one subscription at a time.
+ * lags, so this node asks the stores when metrics or status are requested, for one subscription at a time.
  */
 final class MeasuredLags {
-    /** The time between the end of one round of measurements and the start of the next. */
+    /** The minimum time between the end of one round of measurements and the start of the next. */
     static final Duration PAUSE = Duration.ofMinutes(1);
 
     private final StoreHost host;

@@ -65,7 +65,7 @@ final class MergedStream {
     boolean publisherLost;
     GapReason gapReason = GapReason.RELEASED;
 
-    /** When the stores were first asked for the next message and it was still on its way to them. */
+    /** When a search of the stores first found that the next message is still on its way to them; else empty. */
     OptionalLong inFlightSinceNanos = OptionalLong.empty();
 
     private final Output output;
@@ -127,7 +127,7 @@ final class MergedStream {
         }
     }
 
-    /** Reports the purged messages as missing. Returns false if the next message is not purged. */
+    /** Reports the purged messages as a gap. Returns false if the next message is not purged. */
     boolean skipPurged() {
         long upTo = Math.min(purgedUpTo, bookmark.highestKnown);
         if (upTo <= deliveredUpTo) {
@@ -176,8 +176,9 @@ final class MergedStream {
     }
 
     /**
-     * Drops the oldest chunks that a store can supply again. The newest chunks are kept, so that the stream can return to live
-     * delivery. Returns whether any chunk was dropped.
+     * Drops this stream's oldest chunks that a store can supply again, until the whole subscription buffers at most
+     * {@code limitBytes}. The newest chunks are kept, so that the stream can return to live delivery. Returns whether
+     * any chunk was dropped.
      */
     boolean shrinkTo(long limitBytes) {
         long before = output.bufferedBytes;
@@ -198,7 +199,7 @@ final class MergedStream {
         return first != null && deliver(first.getValue().chunk(), upTo);
     }
 
-    /** Delivers the messages of a chunk up to a number. Returns false if a hole precedes the chunk. */
+    /** Delivers the messages of a chunk up to a number. Returns false if a hole or purged messages come first. */
     boolean deliver(Chunk chunk, long upTo) {
         skipBeforeStartTime(chunk);
         if (chunk.first() > deliveredUpTo + 1 || deliveredUpTo < purgedUpTo) {
@@ -222,7 +223,7 @@ final class MergedStream {
         }
     }
 
-    /** Reports the messages up to a number as missing. */
+    /** Reports the undelivered messages up to a number as a gap, except those up to {@link #optionalUpTo}. */
     void reportGapUpTo(long number) {
         skipTo(Math.min(number, optionalUpTo));
         if (number > deliveredUpTo) {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes {@code messages.db}, the SQLite database in which this node stores the durable topics of one group. All state is in the
- * file, so a failed transaction leaves nothing to undo. Blocks; one thread at a time.
+ * file, so a failed transaction leaves nothing to undo in memory. Blocks; one thread at a time.
  */
 final class MessageDatabase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MessageDatabase.class);
@@ -69,7 +69,10 @@ final class MessageDatabase implements AutoCloseable {
         }
     }
 
-    /** Restores the clock's lead over the wall clock. The clock never restarts below a time that it may have reported. */
+    /**
+     * Restores the clock's lead over the wall clock. If the result is below the last saved time, the clock restarts two
+     * heartbeats after that time instead, to exceed the times that it reported but did not save.
+     */
     private void restoreClock() throws SQLException {
         long saved = Math.max(
                 counters.get("clock"),
@@ -117,7 +120,7 @@ final class MessageDatabase implements AutoCloseable {
         writer.write(updates, delayed, nowMillis);
     }
 
-    /** Adds a peer's marks in one transaction. They are copied before their messages, so that each has a stamp. */
+    /** Adds a peer's marks in one transaction. Marks are copied first, so that every copied message has a stamp. */
     void copyMarks(KnownStore peer, StoreMessage.LogPage page) throws SQLException {
         clock.observe(page.upTo());
         sql.transaction(() -> {
@@ -144,7 +147,11 @@ final class MessageDatabase implements AutoCloseable {
                         : 0);
     }
 
-    /** Records that the store is running. A long time without a successful call counts as an outage, and so does a jump of the clock, which can hide an outage. */
+    /**
+     * Records that the store is running. A long time without a successful call counts as an outage, and so does a jump
+     * of the wall clock, which can hide an outage. {@code interrupted} adds an outage, because the store may have
+     * missed messages.
+     */
     void heartbeat(long nowMillis, boolean interrupted) throws SQLException {
         if (interrupted || Math.abs(nowMillis - counters.get("alive")) >= HEARTBEAT_MILLIS) {
             sql.transaction(() -> {
@@ -157,7 +164,7 @@ final class MessageDatabase implements AutoCloseable {
         }
     }
 
-    /** Records that the store has lost or missed unknown streams, which subscriptions report as an interruption. */
+    /** Records that the store has lost or missed streams that it cannot name. Subscriptions report an interruption. */
     void recordUnknownLoss(long nowMillis) throws SQLException {
         sql.transaction(() -> {
             long revision = clock.next();

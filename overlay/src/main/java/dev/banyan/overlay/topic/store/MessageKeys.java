@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Indexes the stored messages by idempotency key ({@link DurableTopics#KEY_HEADER}), so that a repeated publish request is recognized. The
  * index is written with the messages, so every store that has a message knows its key. A key outlives the purge or expiry of its messages,
- * because the request has still taken effect. Blocks; one thread at a time.
+ * because the request has taken effect nonetheless. Blocks; one thread at a time.
  */
 final class MessageKeys {
     static final Duration AGE_MAX = Duration.ofHours(24);
@@ -74,7 +74,7 @@ final class MessageKeys {
         }
     }
 
-    /** Matches the header's value, KEY.INDEX; null if absent or malformed. For speed, decodes no other header. */
+    /** Matches the key header's value, KEY.INDEX; null if absent or malformed. For speed, decodes no other header. */
     private static @Nullable Matcher matchKeyHeader(ByteBuffer body) {
         int count = body.remaining() < Short.BYTES ? 0 : Short.toUnsignedInt(body.getShort());
         for (; count > 0 && body.remaining() >= Short.BYTES; count--) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** A set of message numbers, as ascending ranges that do not touch. Immutable. */
+/** A set of message numbers, as ascending ranges that neither overlap nor adjoin. Immutable. */
 record NumberRanges(List<Range> ranges) {
     static final NumberRanges NONE = new NumberRanges(List.of());
 
@@ -62,8 +62,8 @@ record NumberRanges(List<Range> ranges) {
     }
 
     /**
-     * Returns the parts of a range that the set lacks. With {@link #RANGES_MAX} ranges, numbers below the first range
-     * do not count as missing: the set would forget them again, so stores would copy those messages forever.
+     * Returns the parts of a range that the set lacks. If the set has {@link #RANGES_MAX} ranges, numbers below the
+     * first do not count as missing: the set would forget them once added, so stores would copy them forever.
      */
     List<Range> missing(long from, long to) {
         List<Range> missing = new ArrayList<>();

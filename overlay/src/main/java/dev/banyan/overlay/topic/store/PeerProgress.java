@@ -3,8 +3,8 @@ package dev.banyan.overlay.topic.store;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The stamps up to which a store has copied the {@link StoreLog} of its peers. Messages with later stamps can still
- * change their stored order.
+ * The stamps up to which a store has copied the {@link StoreLog} of its peers. The stored order of messages with later
+ * stamps can still change.
  *
  * @param online the lowest stamp reached among the responsive stores
  * @param all the lowest stamp reached among all stores; 0 if any store is offline or may be undiscovered

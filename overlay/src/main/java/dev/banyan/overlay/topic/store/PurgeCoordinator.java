@@ -32,13 +32,13 @@ final class PurgeCoordinator implements StoreContext.Activity {
     private final CompletableFuture<PurgeResult> result;
     private final long startedNanos;
 
-    /** The addresses of the stores that have a request outstanding, or have reported their clock. */
+    /** By address, the stores asked for their clock or, once the purge exists, those with a request outstanding. */
     private final Set<String> asked = new HashSet<>();
 
     private final Map<String, StoreMessage> clockResponses = new HashMap<>();
     private final Map<String, StoreMessage> purgeResponses = new HashMap<>();
 
-    /** A failure for each store whose clock exceeds the purge's stamp. Such a store never counts as purged. */
+    /** By node, a failure for each store whose clock exceeds the purge's stamp. Such a store never counts as purged. */
     private final Map<String, StoreMessage> storesAhead = new HashMap<>();
 
     private @Nullable Purge purge;
@@ -222,7 +222,8 @@ final class PurgeCoordinator implements StoreContext.Activity {
             fail("no store has confirmed the purge, which may still take effect ("
                     + describe(context.catalog.storesOf(key), purgeResponses) + "); repeat it");
         } else {
-            // Ask the local store last: it accepts this node's purges, but one that others refuse must delete nothing.
+            // Ask the local store last. It accepts any purge from this node, so if it were asked first, it would delete
+            // messages even if the other stores then refused the purge.
             boolean localWaits = context.host.signatures().canSign() && !othersDecided;
             stores.stream()
                     .filter(store -> !(localWaits && isLocal(store)) && asked.add(store.address()))

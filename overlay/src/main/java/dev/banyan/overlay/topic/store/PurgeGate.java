@@ -33,7 +33,10 @@ final class PurgeGate {
         this.clock = clock;
     }
 
-    /** Creates a purge with this node as its author. It is signed whenever possible, because the node does not know the stores' settings. */
+    /**
+     * Creates a purge with this node as its author. It is signed whenever possible, because the node does not know
+     * whether the stores require a signature.
+     */
     static Purge create(StoreHost host, String key, long stamp) {
         Purge purge = new Purge(key, stamp, host.node(), host.millis(), "");
         if (!host.signatures().canSign()) {
@@ -55,7 +58,7 @@ final class PurgeGate {
                 .toBytes();
     }
 
-    /** Applies the purges that are new and permitted. Returns why it has refused the others, by key. Blocks. */
+    /** Applies the purges that are new and permitted. Returns the reason for each refusal, by key. Blocks. */
     Map<String, String> apply(StorePurges stored, List<Purge> purges) throws SQLException {
         Map<String, String> refused = new TreeMap<>();
         for (Purge purge : purges) {
@@ -119,8 +122,8 @@ final class PurgeGate {
     }
 
     /**
-     * Refuses a stamp later than the request time plus the allowed clock skew. The author obtains the stamp from the
-     * stores, and a malicious one could inflate it so that the purge deletes later messages.
+     * For a restricted key, refuses a stamp later than the request time plus the allowed clock skew. The author obtains
+     * the stamp from the stores, and a malicious store could inflate it so that the purge deletes later messages.
      */
     private Optional<String> stampRefusal(Purge purge) {
         boolean isRestricted = host.permissions().purgers().restricts(purge.key())

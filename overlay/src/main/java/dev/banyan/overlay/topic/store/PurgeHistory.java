@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Lists the latest purges that the stores know, and the progress of each. Stores also apply any purge they missed. */
+/**
+ * Lists the latest purges that the stores know, and the progress of each. As a side effect, it makes the stores apply
+ * any of these purges that they have missed.
+ */
 final class PurgeHistory {
     private static final int PURGES_MAX = 100;
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Copies the purges of all other stores to this one. It also asks stores of other topics, which may be the only ones
- * that were online during a purge. The requests also keep the stores' clocks in step, which is needed because a {@link
- * Purge} selects messages by stamp.
+ * Copies the purges of all other stores to this one. It also asks stores that do not hold this store's topics, because
+ * they may be the only ones that were online during a purge. The requests also keep the stores' clocks in step, which
+ * is needed because a {@link Purge} selects messages by stamp.
  */
 final class PurgeSync {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadPosition {
     static final int VERSION = 1;
 
-    /** With more bookmarks than this, those of processed streams are dropped even if the streams may continue. */
+    /** With more bookmarks than this, those of processed streams are dropped even if the streams are not closed. */
     static final int BOOKMARKS_MAX = 200_000;
 
     private static final int STORE_CURSORS_MAX = 1024;
@@ -100,7 +100,7 @@ final class ReadPosition {
         this.unstoredSinceMicros = sinceMicros;
     }
 
-    /** Returns the position after a cursor, whose start time replaces this position's start time for stored topics. */
+    /** Returns the position after a cursor. For stored topics, the cursor's start time replaces this position's. */
     ReadPosition after(ReplayCursor cursor) {
         ReadPosition position = new ReadPosition(key, cursor.sinceMicros(), starts);
         position.unstoredSinceMicros = sinceMicros;
@@ -164,7 +164,10 @@ final class ReadPosition {
         return bookmarks.get(publisher);
     }
 
-    /** Returns the bookmark of a stream, and makes it the most recent one. A new one skips the unwanted messages. */
+    /**
+     * Returns the bookmark of a stream, and makes it the most recent one. A new bookmark starts after the publisher's
+     * start number, if there is one, or else after {@code lastUnwanted}.
+     */
     Bookmark touchBookmark(StreamKey stream, long lastUnwanted) {
         Bookmark bookmark = bookmarks.remove(stream.publisher());
         if (bookmark == null) {
@@ -207,8 +210,9 @@ final class ReadPosition {
     }
 
     /**
-     * The ID under which a stream is recorded as finished. An unrestricted stream gets a separate ID, because any
-     * member could forge one with a restricted stream's publisher, and so mark the restricted stream as finished.
+     * The ID under which a stream is recorded as finished. If the key also matches restricted topics, an unrestricted
+     * stream gets a separate ID. Otherwise, any member could forge an unrestricted stream with a restricted stream's
+     * publisher, and so mark the restricted stream as finished.
      */
     private PublisherId finishedId(StreamKey stream) {
         PublisherId publisher = stream.publisher();

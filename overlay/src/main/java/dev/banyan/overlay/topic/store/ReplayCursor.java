@@ -36,8 +36,8 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
     }
 
     /**
-     * Returns this cursor or, if it is later than {@code now}, a cursor at the beginning: a future cursor comes from different
-     * stores, and says nothing about the current ones.
+     * Returns this cursor or, if it is later than the stores' current cursor, a cursor at the beginning: a future
+     * cursor comes from different stores, and says nothing about the current ones.
      */
     ReplayCursor resetIfAfter(ReplayCursor now) {
         return stamp <= now.stamp ? this : new ReplayCursor(1, stores, sinceMicros);
@@ -59,11 +59,12 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
             long latest =
                     clocks.stream().mapToLong(ReplayCursor::microsOf).max().orElse(0);
             int digest = digestOf(context.awaitedStores(key));
-            // Raise all clocks to the latest one; otherwise a store could stamp new messages as before the cursor.
+            // Raise all clocks to the latest one; otherwise a new message could get a stamp before the cursor.
             context.askAll(stores.size() > 1 ? stores : List.of(), new StoreMessage.RaiseClock(latest), raised -> {
                 long stamp = latest;
                 for (int i = 0; i < raised.size(); i++) {
-                    // A listed store may refuse to raise its clock that far; see StoreClock.of.
+                    // A listed store may refuse to raise its clock that far (see StoreClock.of). The cursor must then
+                    // not pass that clock.
                     long reached = Math.max(microsOf(clocks.get(i)), microsOf(raised.get(i)));
                     if (reached > 0
                             && context.host

@@ -97,7 +97,7 @@ final class ResponseSignatures {
     @Nullable
     StoreMessage unwrap(KnownStore store, SignedResponse signed) {
         if (clock != null) {
-            // One clock orders all topics, so a store listed for only some of them may advance it only a little.
+            // One clock orders all topics, so limit how far a store listed for only some topics can advance it.
             if (host.settings().patternKeys().stream()
                     .allMatch(key -> host.permissions().stores().permits(key, store.node()))) {
                 clock.observeTrusted(signed.clock());

@@ -17,13 +17,13 @@ final class RoutedRequests {
     /** The maximum number of concurrent reads. It is low, because they share the disk thread with commits. */
     static final int READING_MAX = 4;
 
-    /** No read starts while responses of this total size are being sent. */
+    /** No read starts while ordinary responses of this total size are being sent. Also the budget for large ones. */
     static final int SENDING_BYTES_MAX = 16 << 20;
 
     /** A response above this size holds one large message. Such responses have a separate budget, so that their slow readers delay no other callers. */
     private static final int LARGE_RESPONSE_BYTES = 1 << 20;
 
-    /** Keeps one slow caller from taking the whole budget. */
+    /** A caller's reads wait while it has this many unsent responses, so a slow caller cannot take the whole budget. */
     private static final int RESPONSES_PER_CALLER = 2;
 
     private static final int WAITING_MAX = 16_384;

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Reassembles the requests and responses that a {@link SegmentSender} has split, and acknowledges each burst. */
 final class SegmentAssembler {
-    /** Identifies a message. A retried call can have other content, so segments of different paths are not joined. */
+    /** Identifies a message. It includes the path, because a call retried on another path can have other content. */
     private record Key(Destination.Path from, long call) {}
 
     private record Partial(ByteArrayOutputStream bytes, long lastSegmentNanos) {
-        /** The memory in bytes, with a fixed overhead that also bounds the number of empty messages. */
+        /** The memory in bytes, including a fixed overhead so that {@code bytesMax} also limits empty messages. */
         long size() {
             return bytes.size() + ENTRY_OVERHEAD_BYTES;
         }

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Splits the requests and responses of stores into {@link Segment} packets. A message that needs several is sent in bursts, each after the
- * previous burst has been acknowledged. Only one such message at a time is sent to a destination. The burst size adapts
- * to the path's speed, which keeps queues on the way short. Nothing is retransmitted: the requester repeats its
- * request.
+ * Splits the requests and responses of stores into {@link Segment} packets. A message that needs several segments is
+ * sent in bursts, each after the previous burst has been acknowledged. Only one such message at a time is sent to a
+ * destination. The burst size adapts to the path's speed, which keeps queues on the way short. Nothing is
+ * retransmitted: the requester repeats its request.
  */
 final class SegmentSender {
     private static final int SEGMENT_BYTES = 8 << 10;
@@ -59,7 +59,7 @@ final class SegmentSender {
     private final int segmentBytes;
     private final Map<Long, Message> messagesByCallId = new HashMap<>();
 
-    /** No queue is empty, and its first message has a burst in flight. */
+    /** Empty queues are removed. The first message of each queue has a burst in flight. */
     private final Map<Destination, ArrayDeque<Message>> queues = new LinkedHashMap<>();
 
     private final Map<Destination, Integer> burstLimits = new LinkedHashMap<>(16, 0.75f, true);

@@ -165,7 +165,7 @@ final class Sqlite implements AutoCloseable {
         return query(sql, reader, arguments).stream().findFirst();
     }
 
-    /** Returns the first value of the result; 0 if there is none. */
+    /** Returns the first column of the first row; 0 if there is no row. */
     long queryLong(String sql, Object... arguments) throws SQLException {
         List<Long> values = query(sql, row -> row.getLong(1), arguments);
         return values.isEmpty() ? 0 : values.getFirst();
@@ -203,7 +203,7 @@ final class Sqlite implements AutoCloseable {
 
     /**
      * Copies the database into an empty file, and calls {@code step} after each batch of pages. That callback may use
-     * this connection, but not close it. The copy includes the callback's commits.
+     * this connection, but must not close it. The copy includes the callback's commits.
      */
     void backup(Path target, BackupStep step) throws SQLException, IOException {
         // An exception must not propagate through native code, so it is saved and thrown afterwards.
@@ -235,7 +235,10 @@ final class Sqlite implements AutoCloseable {
         return statement;
     }
 
-    /** Returns the database file. It stays open for as long as the connection, because closing any descriptor of a file releases the process's locks on it. */
+    /**
+     * Returns the database file, which the caller must not close. It stays open until {@link #close}, because closing
+     * any descriptor of a file releases the process's locks on it.
+     */
     RandomAccessFile rawFile() throws SQLException, IOException {
         if (rawFile == null) {
             File path = new File(

@@ -55,7 +55,7 @@ final class StoreCalls implements StoreClient {
             return Encoding.encode(CODEC, this);
         }
 
-        /** Encodes a message for a signature, which must cover the bytes as they were sent. */
+        /** Encodes a message for embedding in another as bytes, so that a signature covers exactly the bytes sent. */
         static byte[] encodeNested(StoreMessage message) {
             return new Envelope(0, "", message).encode();
         }
@@ -113,10 +113,10 @@ final class StoreCalls implements StoreClient {
     private final Map<Long, Call> sent = new LinkedHashMap<>();
     private final Map<String, Integer> readsByStore = new HashMap<>();
 
-    /** Starts randomly, because a store distinguishes the calls of all nodes only by their IDs. */
+    /** Starts at a random value, because a store distinguishes the calls of all nodes only by their IDs. */
     private long lastId = ThreadLocalRandom.current().nextLong();
 
-    /** @param localStore serves a request from this node's store, and responds later on the loop */
+    /** @param localStore passes a request to this node's store, which responds later on the loop; null if none */
     StoreCalls(
             StoreHost host,
             StoreCatalog catalog,
@@ -137,8 +137,8 @@ final class StoreCalls implements StoreClient {
     }
 
     /**
-     * Whether a request can have a large response. Only {@link #READS_MAX} such requests are outstanding per store, so
-     * a store that delayed one to wait for an event would block the others.
+     * Whether a request can have a large response. At most {@link #READS_MAX} such requests are outstanding per store,
+     * so a store must not delay its response to wait for an event, which would block the queued requests.
      */
     static boolean isRead(StoreMessage request) {
         StoreMessage plain = unwrap(request);

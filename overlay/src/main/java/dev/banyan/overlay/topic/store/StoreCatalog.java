@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's list of the stores of its group, that is, of the nodes that record durable topics. A store that is offline is remembered, also
- * across restarts, until all its messages have expired. Any thread.
+ * across restarts, until all its messages have expired, but at most for {@link #REMEMBERED_MAX}. Thread-safe.
  */
 final class StoreCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCatalog.class);
@@ -78,7 +78,10 @@ final class StoreCatalog {
                 .toList();
     }
 
-    /** Returns a test (not thread-safe) of whether a topic has a store, online or not. It caches a false result. */
+    /**
+     * Returns a test of whether a topic has a store, online or not. The test is not thread-safe, and reuses a false
+     * result until the list of stores changes.
+     */
     BooleanSupplier hasStoreTest(String topic) {
         return new BooleanSupplier() {
             private List<KnownStore> storesAtLastMiss = List.of();
@@ -120,8 +123,8 @@ final class StoreCatalog {
     }
 
     /**
-     * Whether a store is online, or has been offline for less than {@code banyan.topic.store-wait}. The time for which
-     * this node was down does not count.
+     * Whether a store is online, or has been offline for less than {@code banyan.topic.store-wait}. Time before this
+     * node's start does not count.
      */
     boolean isAwaited(KnownStore store) {
         Long sinceNanos = offlineSinceNanos.get(store.node());
@@ -149,7 +152,7 @@ final class StoreCatalog {
                 all());
     }
 
-    /** Adds the unknown stores of an {@link #export} as offline. Returns all its valid stores, unchanged. */
+    /** Adds the unknown stores of an {@link #export} as offline. Returns the export's valid stores, as exported. */
     synchronized List<KnownStore> importStores(byte[] exported) throws IOException {
         if (exported.length == 0) {
             return List.of();
@@ -166,7 +169,7 @@ final class StoreCatalog {
         return learned;
     }
 
-    /** Encodes the stores, halving the list until it fits. No stores give no bytes, to avoid loading Jackson. */
+    /** Encodes the stores, halving the list until it fits. An empty list gives no bytes, to avoid loading Jackson. */
     byte[] export(int bytesMax) {
         for (List<KnownStore> included = all();
                 !included.isEmpty();

@@ -86,8 +86,8 @@ final class StoreClock {
     }
 
     /**
-     * Returns the time according to only the wall clock and the signed times of listed stores. Stores sign this time,
-     * so that unsigned claims cannot accumulate.
+     * Returns the time according to only the wall clock and the signed times of listed stores. Stores sign this time
+     * rather than {@link #next}, so that an unsigned claim cannot become trusted and raise the limit for later claims.
      */
     synchronized long trustedTime() {
         observeTrusted(wallMicros());
@@ -99,7 +99,7 @@ final class StoreClock {
         observe(micros, Duration.ZERO);
     }
 
-    /** As {@link #observe(long)}, but the limit is at least {@code lead}. */
+    /** As {@link #observe(long)}, but always accepts a time up to {@code lead} beyond {@link #trustedTime}. */
     synchronized void observe(long micros, Duration lead) {
         raise(Math.min(micros, trustedTime() + Math.max(claimLeadMicrosMax, micros(lead))));
     }

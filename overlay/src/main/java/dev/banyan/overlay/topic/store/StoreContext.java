@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * and the ticks that drive retries and timeouts.
  */
 final class StoreContext {
-    /** A node that has just joined may not know all stores for this long. */
+    /** The time that a node is given to learn of all stores after it has joined. */
     private static final Duration DISCOVERY_TIME = Duration.ofSeconds(2);
 
     /** How long a replay of stored messages waits for a store that is failing or has not been seen online yet. */
@@ -66,8 +66,8 @@ final class StoreContext {
     }
 
     /**
-     * Whether an awaited store may appear offline only because this node has just made contact with its group. False
-     * once the caller has waited for {@link #REPLAY_WAIT_MAX}.
+     * Whether an awaited store appears offline, possibly only because this node has just made contact with its group.
+     * False once the caller has waited for {@link #REPLAY_WAIT_MAX}.
      */
     boolean mayHaveUndiscoveredStores(String key, long sinceNanos) {
         return !host.hasElapsed(REPLAY_WAIT_MAX, sinceNanos)
@@ -148,7 +148,7 @@ final class StoreContext {
         activities.remove(activity);
     }
 
-    /** Returns whether further ticks are needed. */
+    /** Ticks every activity, and returns whether further ticks are needed. */
     boolean tick() {
         List.copyOf(activities).forEach(Activity::tick);
         return !activities.isEmpty();

@@ -27,7 +27,7 @@ final class StoreExpiry {
      */
     private static final int COUNT_LIMITED_DIVISOR = 9;
 
-    /** Performs one deletion, and returns its size; 0 if nothing is due. */
+    /** Performs one deletion, and returns its size in bytes; 0 if nothing is due. */
     @FunctionalInterface
     private interface Step {
         long run() throws SQLException;
@@ -80,7 +80,10 @@ final class StoreExpiry {
         repeatUpTo(() -> deleteOverSizeLimit(bytes), 2 * bytes);
     }
 
-    /** Evicts after a write, in its transaction. If a limit was lowered, {@link #expire} deletes the rest. */
+    /**
+     * Evicts after a write, in its transaction. The amount is bounded in proportion to the write, so if a limit was
+     * lowered, {@link #expire} deletes the remaining excess.
+     */
     void enforceSizeLimits(long writtenBytes) throws SQLException {
         repeatUpTo(() -> deleteOverSizeLimit(0), 2 * writtenBytes + TRANSACTION_BYTES);
     }
@@ -120,7 +123,10 @@ final class StoreExpiry {
         return counters.get("bytes") + incomingBytes > settings.maxBytes() ? evict() : 0;
     }
 
-    /** Evicts from the rule that holds the most bytes, so that busy topics displace only their own rule's messages. */
+    /**
+     * Deletes surplus messages if there are any. Otherwise evicts from the rule that holds the most bytes, so that busy
+     * topics displace only their own rule's messages.
+     */
     private long evict() throws SQLException {
         if (settings.retention().isEmpty()) {
             return deleteOldest(0, Long.MAX_VALUE);

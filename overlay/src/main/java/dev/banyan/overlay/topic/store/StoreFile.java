@@ -80,7 +80,7 @@ final class StoreFile {
         return unavailableReason;
     }
 
-    /** The path of the file that was set aside; empty if there is none. Any thread. */
+    /** The path of the damaged file that was set aside; empty if there is none. Any thread. */
     String damagedCopy() {
         return hasDamagedCopy ? damagedCopy.toString() : "";
     }
@@ -113,12 +113,12 @@ final class StoreFile {
         return unavailableReason.isEmpty() ? String.valueOf(e.getMessage()) : unavailableReason;
     }
 
-    /** Opens the database. {@link #unavailableReason} reports a failure. */
+    /** Opens the database. A failure is not thrown, but reported by {@link #unavailableReason}. */
     void open() {
         tryOpen(false);
     }
 
-    /** Repeats a failed {@link #openDatabase} or replaces a damaged file, if that is due. Returns whether the database has become usable. */
+    /** If due, retries {@link #open} or replaces a damaged file. Returns whether the database has become usable. */
     boolean recover() {
         expireDamagedCopy();
         boolean due = damaged
@@ -243,7 +243,10 @@ final class StoreFile {
                         : "unreadable messages will be copied from the other stores");
     }
 
-    /** Copies the damaged file's readable purges and messages, even if there are other stores, which may be offline, full or behind. */
+    /**
+     * Copies the damaged file's readable purges and messages. Other stores may be offline, full or behind, so this is
+     * done even if they exist, but the messages are then copied only if the whole file would fit.
+     */
     private void salvage(OpenDatabase into) throws SQLException {
         StoreCounters counters = new StoreCounters(into.sql());
         counters.set(SALVAGING, 1);

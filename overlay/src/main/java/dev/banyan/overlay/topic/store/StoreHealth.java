@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic.store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts and logs the failures of a store, and tells whether it is failing now. Thread-safe. */
+/** Counts and logs the failures of a store, and keeps the cause of the current one. Thread-safe. */
 final class StoreHealth {
     private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
 

@@ -36,7 +36,10 @@ record StoreHost(
         return new ListedStores(permissions.stores());
     }
 
-    /** Whether this node's settings limit who may publish or store any topic that matches {@code key}, a topic name or encoded pattern. */
+    /**
+     * Whether this node's settings limit who may publish or store at least one topic that matches {@code key}, a topic
+     * name or encoded pattern.
+     */
     boolean restricts(String key) {
         return permissions.publishers().restricts(key) || permissions.stores().restricts(key);
     }

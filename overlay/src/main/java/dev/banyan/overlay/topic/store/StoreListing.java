@@ -19,7 +19,7 @@ final class StoreListing {
         /** Receives one page. {@code forgotten} is whether the store has forgotten possibly wanted streams. */
         void pageReceived(List<StreamSummary> streams, boolean forgotten);
 
-        /** Ends a pass, which is complete if every store that is still awaited has responded. */
+        /** Called at the end of a pass, which is complete if every store that is still awaited has responded. */
         void passEnded(boolean passComplete);
 
         /** Called after each response, so that the owner can make progress and request the next page. */
@@ -32,7 +32,7 @@ final class StoreListing {
     private final boolean withContent;
     private final Queue<KnownStore> storesLeftInPass = new ArrayDeque<>();
 
-    /** By node, the ID of the store whose last page has been received at least once. */
+    /** By node, the ID of the store whose last page has been received since the last {@link #invalidate}. */
     private final Map<String, Long> listedStoreIds = new HashMap<>();
 
     private Duration pause = Duration.ZERO;

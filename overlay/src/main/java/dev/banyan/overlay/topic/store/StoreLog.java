@@ -29,7 +29,10 @@ final class StoreLog {
         this.sql = sql;
     }
 
-    /** Adds a mark, unless an earlier one covers it, and deletes the marks that the new mark makes redundant. In the caller's transaction. */
+    /**
+     * Adds a mark, unless its messages already have this or a lower stamp, and deletes the marks that the new mark
+     * makes redundant. In the caller's transaction.
+     */
     void add(long stream, String topic, long last, long stamp) throws SQLException {
         long existingStamp = stampOf(stream, last);
         if (existingStamp != 0 && existingStamp <= stamp) {
@@ -69,7 +72,10 @@ final class StoreLog {
                 stamp);
     }
 
-    /** Returns the first marks after a stamp. If the keys match many topics, the result also includes marks of other topics. */
+    /**
+     * Returns the first marks after a stamp, for the topics that the keys match. If a pattern may match too many
+     * topics, marks of all topics are returned.
+     */
     List<Row> marksAfter(List<String> keys, long stamp, int limit) throws SQLException {
         Sqlite.RowReader<Row> reader = row -> new Row(row.getLong(1), row.getLong(2), row.getLong(3));
         Optional<String> topics = topicIds(keys);

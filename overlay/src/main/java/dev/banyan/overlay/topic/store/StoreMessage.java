@@ -171,7 +171,7 @@ sealed interface StoreMessage {
      *
      * @param chunks consecutive messages
      * @param last the highest number that the store knows to exist
-     * @param tooEarly the number of the last message that was published before {@link Read#sinceMicros}
+     * @param tooEarly the number of the last message known to precede {@link Read#sinceMicros}; 0 if there is none
      * @param removed null if no message is removed
      */
     record Content(
@@ -432,7 +432,10 @@ sealed interface StoreMessage {
         }
     }
 
-    /** Answers {@link Challenge} with an encoded response; see {@link ResponseSignatures}. */
+    /**
+     * Answers {@link Challenge} with an encoded response; see {@link ResponseSignatures}. {@code store} holds the
+     * store's announced ID and topic patterns.
+     */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record SignedResponse(byte[] response, String store, long clock, byte[] proof) implements StoreMessage {
         @Override

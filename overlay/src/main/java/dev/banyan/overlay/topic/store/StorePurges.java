@@ -82,7 +82,7 @@ final class StorePurges {
         sql.update(
                 "DELETE FROM purges WHERE sequence <= (SELECT sequence FROM purges ORDER BY 1 DESC LIMIT 1 OFFSET ?)",
                 PURGES_MAX);
-        // After a restart, new messages must still get higher stamps.
+        // Save the clock, so that messages stored after a restart get higher stamps than the purge.
         counters.raise("revision", clock.next());
         counters.add(StoreScrubber.UNSCRUBBED, 1);
         List<String> topics = pattern == null
@@ -118,8 +118,8 @@ final class StorePurges {
     }
 
     /**
-     * Applies the known purges to messages with a past stamp, from another store's mark or from a write that is
-     * retried. Runs in the caller's transaction.
+     * Applies the known purges to messages that are recorded with a past stamp, such as those of another store's mark
+     * or of a retried write. Runs in the caller's transaction.
      */
     void applyToMark(long streamId, String topic, long last, long stamp) throws SQLException {
         boolean covered = stamp <= purgeStampOf(topic)
@@ -130,7 +130,10 @@ final class StorePurges {
         }
     }
 
-    /** Also raises the revision to notify subscriptions, or they could get the messages from other nodes' memory. */
+    /**
+     * Also raises the revision, so that subscriptions learn of the purge. Otherwise they could still obtain the purged
+     * messages from other nodes' memory.
+     */
     private void markPurgedUpTo(long streamId, long last) throws SQLException {
         if (last > sql.queryLong("SELECT purged FROM streams WHERE id = ?", streamId)) {
             long revision = clock.next();

@@ -75,7 +75,7 @@ final class StoreRepair {
         access(database -> database.copiedStamp(progressKey), this::readLog);
     }
 
-    /** Copies the peer's marks after a stamp. The request and the response also keep the two clocks in step. */
+    /** Copies the peer's marks that are later than a stamp. The exchange also keeps the two stores' clocks in step. */
     private void readLog(long stamp) {
         long clock = store.clock().next();
         client.ask(peer, new StoreMessage.ReadLog(listRequest(0), stamp, clock), response -> {
@@ -120,7 +120,7 @@ final class StoreRepair {
             } else if (page.more()) {
                 copyPage(page);
             } else {
-                // Live delivery will probably bring the newest messages during the pause.
+                // Pause first: live delivery will probably bring the newest messages, which then need not be copied.
                 continueAfterPause(() -> copyPage(page));
             }
         });

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreSalvage implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** After this many unreadable rows in a row (more than a page holds), each failure skips twice as many IDs. */
+    /** After this many consecutive unreadable rows (more than a page holds), each failure skips twice as many IDs. */
     private static final int SINGLE_STEPS_MAX = 4096;
 
     private static final int STREAMS_MAX = 200_000;
@@ -23,7 +23,10 @@ final class StoreSalvage implements AutoCloseable {
     private long lastChunkId;
     private boolean ended;
 
-    /** The end updates of partly read streams. Returned last, or all of a stream's messages would get one stamp. */
+    /**
+     * For each partly read stream, the update that states its last message number. These updates are returned last,
+     * because an earlier one would give all of its stream's messages the same stamp.
+     */
     private final Map<StreamKey, StoreUpdate> deferredStreamEnds = new HashMap<>();
 
     private final List<UnwrittenUpdates.Arrival> marks = new ArrayList<>();
@@ -134,7 +137,7 @@ final class StoreSalvage implements AutoCloseable {
                 streamEnd.stream(), List.of(chunk), chunk.last(), isLast && streamEnd.closed(), chunk.micros());
     }
 
-    /** Reads the streams' keys from the table's unique index, which may have survived if the table is unreadable. */
+    /** Reads the streams' keys from the table's unique index, which might be intact even if the table is not. */
     private Map<Long, StreamKey> readKeyIndex() {
         if (keysFromIndex == null) {
             Map<Long, StreamKey> keys = new HashMap<>();

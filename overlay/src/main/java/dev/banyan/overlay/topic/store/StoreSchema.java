@@ -27,7 +27,7 @@ final class StoreSchema {
     private static final String ADD_CHECKSUMS = "ALTER TABLE chunks ADD COLUMN checksum INTEGER;";
 
     /**
-     * Version 3 adds the {@link StoreLog}. Existing chunks are marked in the order in which they were stored. When
+     * Version 3 adds the {@link StoreLog}. Existing chunks get marks in the order in which they were stored. When
      * messages expire, two of their marks are kept: the last one, which positions their gap in the stored order, and
      * that of the last purged message, from which other stores learn what a purge covers.
      */
@@ -110,7 +110,10 @@ final class StoreSchema {
     END;
     """;
 
-    /** See {@link MessageKeys}. Nothing else refers to this table, so it needs no new version, and release 0.3.0 still opens the file. */
+    /**
+     * The table of {@link MessageKeys}. No other table refers to it, so it is added without raising the schema version,
+     * and release 0.3.0 can still open the file.
+     */
     private static final String ADD_KEYS = """
     CREATE TABLE IF NOT EXISTS message_keys (id INTEGER PRIMARY KEY, key TEXT, topic TEXT, node TEXT, life INTEGER,
         number INTEGER, first INTEGER, count INTEGER, stored INTEGER, UNIQUE (key, topic));
@@ -121,7 +124,7 @@ final class StoreSchema {
 
     private StoreSchema() {}
 
-    /** Whether the file is of an earlier release. Blocks. */
+    /** Whether the file has an older schema version. False for a new, empty file. Blocks. */
     static boolean isOutdated(Sqlite sql) throws SQLException {
         long fileVersion = sql.queryLong("PRAGMA user_version");
         return fileVersion > 0 && fileVersion < MIGRATIONS.size();
@@ -135,7 +138,7 @@ final class StoreSchema {
     /**
      * Brings the file to the current version in one transaction, so that a crash leaves the earlier version. Blocks.
      *
-     * @throws IOException if the file is of a later release
+     * @throws IOException if the file has a newer schema version
      */
     static void migrate(Sqlite sql) throws SQLException, IOException {
         int fileVersion = (int) sql.queryLong("PRAGMA user_version");

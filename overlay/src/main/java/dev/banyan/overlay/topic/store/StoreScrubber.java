@@ -44,7 +44,7 @@ final class StoreScrubber {
     /**
      * Continues a pass, shrinks the file or truncates its log, as needed. Returns whether more work is due.
      *
-     * @param deletions changes whenever messages are deleted
+     * @param deletions a counter that changes whenever messages are deleted
      * @param allPurgedDeleted whether no purged message is still stored
      */
     boolean step(long nowMillis, long deletions, boolean allPurgedDeleted) throws SQLException {

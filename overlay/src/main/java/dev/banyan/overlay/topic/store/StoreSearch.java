@@ -11,7 +11,7 @@ final class StoreSearch {
     enum Outlook {
         /** No awaited store can supply the messages any more. */
         GONE,
-        /** Some store has not received them yet. */
+        /** Some store has responded, but has not received them yet. */
         IN_FLIGHT,
         /** Some store that may have them is offline or has long been failing, but is still awaited. */
         UNREACHABLE,
@@ -20,9 +20,9 @@ final class StoreSearch {
     }
 
     /**
-     * @param chunks the earliest messages that some store has
+     * @param chunks the earliest of the requested messages that any of the stores has returned
      * @param tooEarly the number of the last message that precedes the request's start time; 0 if none is known
-     * @param missingTo the end of the missing range to which the outlook applies
+     * @param missingTo the number of the last missing message to which the outlook applies; 0 if none is missing
      */
     record Finding(List<Chunk> chunks, long tooEarly, long missingTo, Outlook outlook) {}
 

@@ -180,11 +180,11 @@ final class StoreService {
         }));
     }
 
-    /** Returns the encoded list of known stores for a child in the tree, which has sent its own list. */
+    /** Handles the list of stores that a child in the tree has sent, and returns this node's list, encoded. */
     CompletableFuture<byte[]> exchangeWithChild(byte[] childStores, int bytesMax) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    // A child's list can be stale, so only a node that has just started without a list accepts it.
+                    // A child's list can be stale, so import it only if this node has just started and knew no stores.
                     if (startedWithoutStores
                             && childStores.length > 0
                             && !host.hasElapsed(host.settings().storeWait(), joinedNanos)) {
@@ -297,7 +297,7 @@ final class StoreService {
     }
 
     private PeerProgress peerProgress() {
-        // Until discovery is over, there may be unknown peers, so the progress over all peers is 0.
+        // Until discovery is over, there may be unknown peers, so copiedFromAll is 0.
         long copiedFromResponsive = Long.MAX_VALUE;
         long copiedFromAll = context.isDiscoveryOver(joinedNanos) ? Long.MAX_VALUE : 0;
         for (KnownStore peer : catalog.sharingTopicsWith(host.settings().patterns())) {

@@ -15,6 +15,7 @@ final class StoreSpace {
     /** The file stops growing this far from the reserve, so that the write-ahead log has room for a large transaction. */
     private static final long HEADROOM_BYTES_MAX = 10 << 20;
 
+    /** On a small disk, the headroom is instead the disk's size divided by this number. */
     private static final int HEADROOM_DIVISOR = 8;
 
     /** The most that one transaction deletes or frees, because it needs about as much write-ahead log space. */
@@ -22,13 +23,16 @@ final class StoreSpace {
 
     private static final long STEP_BYTES_MIN = 64 << 10;
 
-    /** Half a schema migration's fixed cost (19 table and index pages, 43 log pages); it is doubled when used. */
+    /**
+     * Half of a schema migration's fixed cost, which is 19 table and index pages and 43 pages of the write-ahead log.
+     * {@link #prepareMigration} requires twice its estimate, and so covers the whole cost.
+     */
     private static final long MIGRATION_BASE_BYTES = 512 << 10;
 
     /** The initial estimate of the space that a migration adds for each chunk and each stream. */
     private static final int MIGRATION_ROW_BYTES = 72;
 
-    /** The upper limit of that estimate, which is raised after a failure because streams with long names take more space. */
+    /** The cap on that estimate. The estimate is raised after a failure, as long stream names take more space. */
     private static final int MIGRATION_ROW_BYTES_MAX = 8 * MIGRATION_ROW_BYTES;
 
     private static final Duration RECLAIM_RETRY_PAUSE = Duration.ofSeconds(10);
@@ -51,7 +55,7 @@ final class StoreSpace {
         this.reclaimFailedNanos = host.nanos() - RECLAIM_RETRY_PAUSE.toNanos();
     }
 
-    /** Fails unless a write fits, if necessary after the node has evicted other content from its disk. */
+    /** Fails unless a write fits. If necessary, first makes the node evict other content from its disk. */
     void requireSpace(Sqlite sql, List<StoreUpdate> updates) throws SQLException {
         // Double the size, because database pages can be half empty.
         long bytes = 2
@@ -84,7 +88,7 @@ final class StoreSpace {
         long growthBytes = MIGRATION_BASE_BYTES
                 + migrationRowBytes
                         * sql.queryLong("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
-        // The log of the migration is temporary, so it may use the reserve.
+        // The write-ahead log of the migration is temporary, so it may use the reserve.
         long neededSpareBytes = growthBytes
                 + Math.max(headroomBytes(diskSpace()), growthBytes - diskSpace().reserveBytes());
         if (diskSpace().spareBytes() >= neededSpareBytes) {

@@ -5,7 +5,8 @@ import java.util.stream.Stream;
 
 /**
  * An addition to a store's copy of a stream. Updates are idempotent and commute. {@code last} is the highest message
- * number known to exist, and {@code micros} the latest publication time or {@link StreamSummary#UNKNOWN_TIME}.
+ * number known to exist, {@code closed} whether the stream ends with it, and {@code micros} the latest publication time
+ * or {@link StreamSummary#UNKNOWN_TIME}.
  */
 record StoreUpdate(StreamKey stream, List<Chunk> chunks, long last, boolean closed, long micros) {
     static StoreUpdate ofChunk(StreamKey stream, Chunk chunk) {

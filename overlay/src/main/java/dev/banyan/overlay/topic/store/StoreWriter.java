@@ -52,7 +52,7 @@ final class StoreWriter {
         });
     }
 
-    /** Returns a stream's row. A new row has revision 0, so that a stream is not listed while only its marks are known. */
+    /** A new row has revision 0, so that listings omit the stream while only its marks are known. */
     private StreamRow findOrCreate(StreamKey key) throws SQLException {
         Optional<StreamRow> known = StreamRow.find(sql, key);
         if (known.isPresent()) {

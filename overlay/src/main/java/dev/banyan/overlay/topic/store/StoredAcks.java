@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Acknowledges the messages of one publisher once enough stores have synced them to disk, and the {@link ClockFence}
  * has raised the other stores' clocks, so that later messages are ordered after them. At most one request per store is
- * outstanding, and its response covers all messages.
+ * outstanding, and its response reports on all of the publisher's messages, not only on the requested range.
  */
 public final class StoredAcks implements StoreContext.Activity {
     private record PendingRange(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {}
@@ -33,7 +33,7 @@ public final class StoredAcks implements StoreContext.Activity {
      */
     private record DecidedRange(long from, long to, long stamp, List<Runnable> results) {}
 
-    /** The responses of one store since its last start. */
+    /** The state of the requests to one store. It is discarded when that store restarts. */
     private static final class Replica {
         StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "", 0);
         boolean isRequestOutstanding;
@@ -94,7 +94,7 @@ public final class StoredAcks implements StoreContext.Activity {
         await(from, to, context.host.nanos(), copies);
     }
 
-    /** As {@link #await(long, long, CompletableFuture)}, with a timeout that began earlier. */
+    /** As {@link #await(long, long, CompletableFuture)}, but the timeout is measured from {@code sinceNanos}. */
     public void await(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {
         pending.incrementAndGet();
         undecided.add(new PendingRange(from, to, sinceNanos, copies));
@@ -111,7 +111,7 @@ public final class StoredAcks implements StoreContext.Activity {
         });
     }
 
-    /** Returns the number of incomplete results of {@link #await}. Any thread. */
+    /** Returns the number of ranges passed to {@link #await} that still wait for their result. Any thread. */
     public int pending() {
         return pending.get();
     }
@@ -184,7 +184,7 @@ public final class StoredAcks implements StoreContext.Activity {
         replicas.forEach(this::requestConfirmation);
     }
 
-    /** Whether the stores' clocks have passed the messages' stamp. A store that has the messages needs no check. */
+    /** Whether each store has the messages, has a clock that has reached their stamp, or is no longer waited for. */
     private boolean hasPassedFence(DecidedRange messages) {
         // Requesting the newest stamp lets all waiting ranges share one request.
         long newest = Math.max(messages.stamp(), decided.getLast().stamp());

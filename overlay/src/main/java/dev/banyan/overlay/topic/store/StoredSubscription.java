@@ -145,7 +145,8 @@ public final class StoredSubscription implements IncomingStreams {
     }
 
     /**
-     * Completes when the subscription ends for any reason other than {@link #drain}. Dependent stages must not block.
+     * Completes when the subscription ends, unless it ends without a failure after {@link #drain} has drained its live
+     * feed. Dependent stages must not block.
      */
     public CompletionStage<Void> aborted() {
         return aborted;
@@ -158,7 +159,7 @@ public final class StoredSubscription implements IncomingStreams {
         run(from, start);
     }
 
-    /** Returns the cursor at which the subscription has started, once it is ready. Any thread. */
+    /** Returns the cursor at which the subscription started; empty until then, or if it used none. Any thread. */
     public Optional<String> initialCursor() {
         return Optional.ofNullable(initialCursor);
     }

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 /**
  * The updates of one stream within a transaction.
  *
- * @param stamps one stamp for each consecutive run of this stream's updates, keyed by the run's last message number.
- *     The stamps preserve the order of arrival across streams
+ * @param stamps a {@link StoreClock} stamp for each run of updates that no other stream's update interrupts, keyed by
+ *     the run's last message number. The stamps preserve the order of arrival across streams
  */
 record StreamBatch(StreamKey stream, List<StoreUpdate> updates, NavigableMap<Long, Long> stamps) {
 

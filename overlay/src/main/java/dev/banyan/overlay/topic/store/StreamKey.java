@@ -4,7 +4,7 @@ import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.tree.protocol.NodeId;
 
-/** Identifies a stream in stores, without the address of its node. */
+/** Identifies a stream in stores. Unlike a {@link StreamId}, it omits the address of the publisher's node. */
 record StreamKey(String topic, PublisherId publisher) {
     static StreamKey of(StreamId id) {
         return new StreamKey(

@@ -30,10 +30,12 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     /** If more streams than this wait for a turn, new live streams are ignored until a listing finds them, and the listing pauses. */
     private static final int BACKLOG_MAX = 4096;
 
-    /** With more turns than this, a subscription counts as having a backlog. */
+    /** Once this many turns are queued, a live chunk gets no turn on arrival, and waits as it does in a backlog. */
     private static final int TURNS_MAX = 65_536;
 
-    /** On restricted topics, this many closed streams keep their bookmarks, as an unsigned end may be forged. */
+    /**
+     * On restricted topics, closed streams keep up to this many bookmarks, as a stream's unsigned end may be forged.
+     */
     private static final int CLOSED_BOOKMARKS_KEPT = 1024;
 
     /** A stream's last message number according to a relay, and when that claim first arrived. */
@@ -59,7 +61,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     /** The streams with listed messages that have not been delivered. */
     private final Set<MergedStream> behindListing = new LinkedHashSet<>();
 
-    /** The claimed ends that no store has listed yet; at most {@link #BACKLOG_MAX}. */
+    /** The claimed ends that this subscription has not seen listed or received yet; at most {@link #BACKLOG_MAX}. */
     private final Map<StreamKey, ClaimedEnd> claimedEnds = new LinkedHashMap<>();
 
     private final StartAt start;
@@ -159,7 +161,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         notices.noticeAcknowledged();
     }
 
-    /** Live delivery covers all new messages from now on, so a listing finds the rest. */
+    /** Live delivery covers all new messages from now on, so a listing that starts now finds all the others. */
     @Override
     public void ready() {
         output.listener.ready();
@@ -284,7 +286,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     private void update(StreamKey key, Consumer<MergedStream> change) {
         if (!streams.containsKey(key.publisher())) {
-            // The stream may have been ignored because of BACKLOG_MAX.
+            // Retry the start, which may have been ignored because of BACKLOG_MAX.
             started(key, 1);
         }
         MergedStream stream = find(key);
@@ -311,7 +313,10 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         listing.requestPassNow();
     }
 
-    /** Reports an interruption only if the stores do not list the messages either. With a durable name, every interruption is deferred like this. */
+    /**
+     * Reports an interruption only if the stores do not list the messages in time. With a durable name, no claim is
+     * recorded, because {@link LossNotices} defers the report itself.
+     */
     @Override
     public void mayHaveMissed(StreamKey key, long last) {
         boolean isStored = !context.catalog.storesOf(key.topic()).isEmpty();
@@ -347,7 +352,10 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         return output.pinnedBytes;
     }
 
-    /** A stored topic's older live messages are rejected, as only the stores can detect replays. Thread-safe. */
+    /**
+     * On a stored topic, live messages that predate the subscription by more than the allowed clock skew are rejected,
+     * because only the stores can detect their replay. Thread-safe.
+     */
     @Override
     public OptionalLong oldestMicros(String topic) {
         return context.catalog.storesOf(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestMicros);
@@ -380,7 +388,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         MergedStream stream = getOrCreateStream(bookmark, isNew);
         Removed removed = summary.removed();
         if (removed != null) {
-            // A subscription that follows a topic live gets every message, however few the stores keep.
+            // Surplus messages are skipped only in the first pass of a replay. Live subscribers get all but purged
+            // ones.
             stream.applyRemoved(firstPass && !start.isLatest() ? removed : new Removed(removed.purged(), 0));
         }
         if (isNew && isFirstPassFromEarliest()) {
@@ -455,7 +464,10 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
     }
 
-    /** Returns the number before the requested start; 0 (as in live delivery) if an open stream is not that far. */
+    /**
+     * Returns the number before the requested start. If an open stream has not reached that number, returns 0, so that
+     * the stream is delivered from its beginning, as in live delivery.
+     */
     private long lastUnwanted(StreamSummary summary) {
         long lastBeforeStart = firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0;
         return summary.closed() || summary.last() >= lastBeforeStart ? lastBeforeStart : 0;
@@ -490,7 +502,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     void tick() {
         if (context.host.hasElapsed(RETRY_INTERVAL, retriedNanos)) {
             retriedNanos = context.host.nanos();
-            // A node that is cut off can still read its own store.
+            // Start listing even if live delivery is not ready: a node that is cut off can still read its own store.
             listingEnabled |=
                     !liveReady && !context.catalog.storesOf(position.key).isEmpty();
             checkClaimedEnds();

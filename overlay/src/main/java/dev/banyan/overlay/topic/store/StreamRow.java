@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A {@code streams} row. The {@code expired} fields are the highest message number and publication time deleted. */
+/** A {@code streams} row. The {@code expired} fields hold the deleted messages' highest number and publish time. */
 record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros, Removed removed) {
     static StreamRow read(ResultSet row) throws SQLException {
         NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));

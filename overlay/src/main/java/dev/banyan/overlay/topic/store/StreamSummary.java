@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
  * A store's state of one stream.
  *
  * @param revision the store's revision at its last change to the stream
- * @param synced the numbers of the messages that the store has synced to disk, including those that have expired since
+ * @param synced the numbers of the messages that the store has synced to disk, and of those that have expired or are
+ *     covered by {@code removed}
  * @param last the highest message number that is known to exist
  * @param micros the latest publication time; {@link #UNKNOWN_TIME} if the store has seen no message
- * @param stamp the stamp of the last message, see {@link StoreLog}; 0 if the store does not assign stamps
+ * @param stamp the stamp of message {@code last}, see {@link StoreLog}; 0 if unknown or if the store assigns none
  * @param content all stored messages, if they are few and were requested
  * @param removed the messages that were purged or were surplus; null if there are none
  */

@@ -93,7 +93,8 @@ final class StuckLog {
             }
             log.force(true);
         }
-        // Free pages at the end may never have been written, and the last commit may have shrunk the database.
+        // Give the file the size that its header states. It is too short if free pages at the end were never written,
+        // and too long if the last commit has shrunk the database.
         long size = Integer.toUnsignedLong(
                         read(database, PAGE_COUNT_OFFSET, Integer.BYTES).getInt())
                 * pageBytes;

@@ -17,7 +17,7 @@ final class SurplusMessages {
     private final Sqlite database;
     private final DurableSettings settings;
 
-    // The last result of hiddenUpTo, because one response asks for many streams of a topic.
+    // The surplus that hiddenUpTo last found, cached because one response covers many streams of a topic.
     private String cachedTopic = "";
     private long cachedChanges;
     private Map<Long, Long> cachedSurplus = Map.of();
@@ -56,7 +56,7 @@ final class SurplusMessages {
         return cachedSurplus.getOrDefault(stream, 0L);
     }
 
-    /** Returns, by the row ID of each stream, its last surplus message with at most this stamp. */
+    /** Maps each stream's row ID to its last surplus message number up to this stamp. May find too few messages. */
     Map<Long, Long> find(String topic, long stampMax) throws SQLException {
         long surplus = database.queryLong("SELECT messages FROM topic_counts WHERE topic = ?", topic)
                 - settings.rule(settings.ruleNumberOf(topic)).maxMessages();

@@ -67,7 +67,7 @@ final class TopicStore {
     private Runnable recoveryListener = () -> {};
     private long maintainedNanos;
 
-    // On the disk thread.
+    // The following fields are confined to the disk thread.
     /** Part of the {@link StoreEpoch}. It changes whenever the store may have missed messages. */
     private long epochRun = ThreadLocalRandom.current().nextLong();
 
@@ -208,8 +208,8 @@ final class TopicStore {
             String cause = recordFailure(e, true);
             epochRun++;
             for (StoreUpdate update : updates) {
-                // Keep the messages only after an SQLException. Any other failure may be due to the update, and would
-                // recur.
+                // Keep the messages for a retry only after an SQLException. The update itself might have caused any
+                // other failure, which would then recur.
                 unwritten.add(
                         e instanceof SQLException
                                 ? update
@@ -323,8 +323,8 @@ final class TopicStore {
     }
 
     /**
-     * Returns the stream's failed write, if any. A publisher that {@code banyan.topic.from} does not permit also gets a
-     * failure, because its messages never arrive.
+     * Returns the stream's failed write, with {@code upTo} 0 if there is none. A publisher that {@code
+     * banyan.topic.from} does not permit also gets a failure, because its messages never arrive.
      */
     private FailedWrite failureOf(StoreMessage.Confirm request) {
         StreamKey stream = request.stream();

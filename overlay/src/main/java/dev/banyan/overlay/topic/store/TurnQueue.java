@@ -149,7 +149,7 @@ final class TurnQueue {
         }
     }
 
-    /** Delivers until the listener has been sent this many bytes in total, or a request to a store is necessary. */
+    /** Delivers until the listener has received {@code grantedBytes} in total, or a store must be asked. */
     void serve(long grantedBytes) {
         while (!cancelled && !isRequestOutstanding && !pausedAfterFailure && !turns.isEmpty()) {
             Turn turn = turns.element();
@@ -213,7 +213,10 @@ final class TurnQueue {
         return Math.min(turn.upTo, turn.stream.holeEnd());
     }
 
-    /** Reads the next turns in one request, as many publishers make turns short. False if no store is responsive. */
+    /**
+     * Reads several turns in one request, since turns are short if many publishers are active. Returns false if no
+     * store is responsive.
+     */
     private boolean prefetch(Turn first) {
         first.prefetched = true;
         KnownStore store = context.responsiveStores(first.stream.bookmark.stream.topic()).stream()
@@ -282,7 +285,7 @@ final class TurnQueue {
             stall(turn);
         } else {
             stream.reportGapUpTo(Math.min(finding.missingTo(), stream.holeEnd()));
-            // Deliver these chunks now: by the next request they could have expired too, and so on forever.
+            // Deliver the chunks after the gap now. They could expire before the next request, and so on forever.
             finding.chunks().forEach(chunk -> stream.deliver(chunk, turn.upTo));
         }
     }

@@ -12,7 +12,8 @@ import java.util.Set;
  * Overwrites the unused bytes of a database file, which SQLite's {@code secure_delete} does not fully cover: a row that moves to another page can leave a copy
  * behind, and Banyan 0.2.0 did not overwrite deleted rows at all. {@code VACUUM} would block the store and need twice
  * the file's size on disk. The layout is that of the <a href="https://www.sqlite.org/fileformat2.html">SQLite file
- * format</a>. Only bytes that SQLite never reads change, so a crash is harmless. Blocks; one thread at a time.
+ * format</a>. This class changes only bytes that SQLite never reads, so a crash is harmless. Blocks; one thread at a
+ * time.
  */
 final class UnusedSpace {
     /** The page number of SQLite's first pointer map. Each pointer map is followed by the pages whose types it lists. */

@@ -8,15 +8,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Holds the updates of failed writes, to be retried with the next write. Beyond {@link #BYTES_MAX}, messages are
- * dropped, and only each stream's last number, time and closed flag are kept. Not thread-safe.
+ * Holds the updates of failed writes, to be retried with the next write. Messages that would exceed {@link #BYTES_MAX}
+ * are dropped, and only each stream's last number, time and closed flag are kept. Not thread-safe.
  */
 final class UnwrittenUpdates {
     static final int STREAMS_MAX = 4096;
     static final int BYTES_MAX = 4 << 20;
     private static final int CHUNK_OVERHEAD_BYTES = 1024;
 
-    /** Messages up to {@code last} arrived by {@code stamp}, so a later purge applies to them once written. */
+    /**
+     * Records that a stream's messages up to {@code last} had arrived at {@code stamp}. If a purge has a later stamp,
+     * it deletes these messages even if they are written only after the purge.
+     */
     record Arrival(StreamKey stream, long last, long stamp) {}
 
     private final List<Arrival> arrivals = new ArrayList<>();

@@ -158,7 +158,7 @@ final class VerifyingClient implements StoreClient {
             firstResponse = firstResponse == null ? content : firstResponse;
             for (Chunk chunk : content.chunks()) {
                 if (chunk.first() > lastReceived) {
-                    // Restarting the reader would drop the messages that await a signature, which may follow a gap.
+                    // A restart would drop the held messages, although their signature may still come after a gap.
                     if (reader.heldCount() == 0) {
                         reader.restartAfter(chunk.first() - 1);
                     }
@@ -182,7 +182,10 @@ final class VerifyingClient implements StoreClient {
             return lastReceived - reader.heldCount();
         }
 
-        /** If no message is authentic, reports only the examined messages as missing, because later messages may be authentic. */
+        /**
+         * Returns the authentic messages. If there are none, it lowers the response's {@code last} to {@link
+         * #decidedUpTo}, so that later messages, which may be authentic, do not count as missing.
+         */
         StoreMessage.Content result() {
             StoreMessage.Content content = Objects.requireNonNull(firstResponse);
             return new StoreMessage.Content(

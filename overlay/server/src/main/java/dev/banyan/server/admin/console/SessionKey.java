@@ -7,7 +7,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 /**
  * Extracts the session key, which distinguishes the console's own requests from others that carry its cookie. Browsers
  * treat all ports of a host as one site, so another local server can receive the cookie and its pages can send it. The
- * key is kept in local storage, which is per port.
+ * console keeps the key in the browser's local storage, which pages from other ports cannot read.
  */
 public final class SessionKey {
     /** A page cannot set headers on a WebSocket, so it offers two subprotocols instead: this constant and the session key. */

@@ -30,7 +30,8 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
      * @param directory receives the layouts; must be on the same file system as {@code files}
      * @param onlyImage the name, ID or OCI {@code ref.name} label of the image to push; empty for all
      * @param tags the names to push under; empty to use the names in the archive
-     * @param addresses this node's remote API addresses, to be stripped from image names; empty for a local push
+     * @param addresses the addresses of this node's remote port, to be stripped from image names; empty for a local
+     *     push
      */
     static ImageArchive of(
             ArchiveFiles files, Path directory, String onlyImage, List<String> tags, List<String> addresses)

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class ManifestReader {
     private static final int DEPTH_MAX = 8;
 
-    /** Limits the manifests that one reader reads in total, because indexes can refer to one any number of times. */
+    /** Limits a reader's total number of reads, because indexes can refer to the same manifest any number of times. */
     private static final int MANIFESTS_MAX = 4096;
 
     /** Finds a blob by the digest in its descriptor. The reader checks that the blob has this digest. */
@@ -72,7 +72,7 @@ final class ManifestReader {
         return image;
     }
 
-    /** Adds an index's entries to the image. An archive may lack some: Docker saves the whole index, but only the content it has pulled. */
+    /** Adds an index's entries. Their content is optional in an archive, as Docker saves only what it has pulled. */
     private void addPlatforms(JsonNode index, VerifiedImage image, int depth, long outerBytes) throws IOException {
         boolean hasRunnablePlatform = false;
         for (JsonNode entry : index.path("manifests")) {
@@ -120,7 +120,7 @@ final class ManifestReader {
         try {
             image.blobs().add(verifiedBlob(descriptor));
         } catch (MissingBlobException e) {
-            // Clients do not upload foreign or non-distributable layers.
+            // A foreign or non-distributable layer is allowed to be missing, because clients do not upload it.
             if (descriptor.path("urls").isEmpty()
                     && !descriptor.path("mediaType").asText().contains(".layer.nondistributable.")) {
                 throw e;

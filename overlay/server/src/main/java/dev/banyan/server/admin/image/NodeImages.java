@@ -114,7 +114,7 @@ public final class NodeImages implements ImageBackend {
         return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
     }
 
-    /** Returns a note if a push widens its tag to all members, or repeats an earlier push. */
+    /** Returns a note if a push removes its tag's selector, and so targets all members, or repeats an earlier push. */
     private static Optional<String> changeNote(PushedImage previous, PushedImage pushed, List<PushedImage> repeated) {
         String name = pushed.name();
         if (pushed.selector().isEmpty() && !previous.selector().isEmpty()) {

@@ -31,7 +31,8 @@ public final class UploadedImage {
      * Verifies a manifest or index.
      *
      * @param blobs maps a digest to a verified file, if the client may refer to that blob
-     * @param reserveHeap is called with the total size of the JSON that is about to be in memory; throws to refuse it
+     * @param reserveHeap is called before JSON is loaded, with the total bytes of JSON that will then be in memory; it
+     *     may throw to refuse
      * @throws MissingBlobException if the manifest refers to content that is not found
      * @throws IOException if the manifest is invalid
      */
@@ -107,7 +108,8 @@ public final class UploadedImage {
     /**
      * Writes an OCI layout with only this image into a new directory.
      *
-     * @param diskClaim reserves space to copy the blobs on other file systems, which cannot be hard-linked
+     * @param diskClaim reserves space for copies of the blobs that are on another file system and so cannot be
+     *     hard-linked
      */
     public void writeLayout(Path directory, SpaceClaim diskClaim) throws IOException {
         FileStore target = Files.getFileStore(Files.createDirectories(directory));

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
  * @param absentPlatforms the platforms that an index lists and the archive lacks
  */
 record VerifiedImage(ArchiveFiles.Stored manifest, Set<ArchiveFiles.Stored> blobs, Set<String> absentPlatforms) {
-    /** Fixed times and modes give a layout the same version ID everywhere, so adding a tag needs no transfer. */
+    /**
+     * With fixed times and modes, every layout of an image has the same version ID. A member that has the image
+     * therefore needs no transfer when it is pushed under another tag.
+     */
     private static final FileTime FIXED_FILE_TIME = FileTime.from(Instant.parse("2000-01-01T00:00:00Z"));
 
     /** Writes an OCI layout into a new directory. It contains only this image, without a name or tag. */

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes the total; null until the members have been asked for their byte counts
  * @param bySite the bytes that entered each site, by its name; an empty name stands for the members without a site
- * @param unreported the number of members that did not report, whose share may be missing
+ * @param unreported the number of members that did not report; their bytes may be missing from the counts
  */
 public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, int unreported) {
-    /** The value for a group with several sites whose members have not yet been asked for their byte counts. */
+    /** The value for a multi-site group until its members have been asked for their byte counts. */
     public static final CrossSite UNMEASURED = new CrossSite(null, new TreeMap<>(), 0);
 
     public CrossSite {
@@ -30,8 +30,9 @@ public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, in
     }
 
     /**
-     * Estimates the traffic from a dry run. A site receives as many bytes as its recipient that lacks the most. If all the
-     * site's participants only dial out, they cannot relay to each other, and each receives its own copy.
+     * Estimates the traffic from a dry run. A site other than the source's receives as many bytes as its neediest
+     * recipient lacks. If all of a site's participants only dial out, they cannot relay to each other, and each
+     * receives its own copy.
      *
      * @param sites the site of each member, by member name
      * @param dialOut the names of the members that only dial out

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param environment empty for the default environment
  * @param savings the traffic that was saved in distributing the version; set only if a single deployment is queried,
  *     and it has succeeded
- * @param hooks the hooks of the desired version, by their keys in the project file. This and {@code images} are set
- *     only if a single deployment is queried
+ * @param hooks the hooks of the desired version (of the stable one if the rollout is or was rolled back), by their keys
+ *     in the project file. This and {@code images} are set only if a single deployment is queried
  */
 public record DeploymentReport(
         String name,

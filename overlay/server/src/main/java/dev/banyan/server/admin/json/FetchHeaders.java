@@ -14,10 +14,10 @@ public final class FetchHeaders {
     /** Request: present if the client has the bytes before the requested offset, and verifies the digest of the whole content itself. */
     public static final String VERIFIES_DIGEST = "Banyan-Verifies-Digest";
 
-    /** Present if the content is too large for the cache, so that resuming a download depends on the client's copy. */
+    /** Present if the content is too large for the cache. To resume, the client must keep its partial download. */
     public static final String SEGMENTED = "Banyan-Segmented";
 
-    /** The cache entry that has the content. If present, the body consists of {@link dev.banyan.overlay.files.fetch.BlockChecksums}. */
+    /** The cache entry from which the client reads the content. If present, the body has only block checksums. */
     public static final String CACHE_ENTRY = "Banyan-Cache-Entry";
 
     /** Where the content comes from: a {@link dev.banyan.overlay.FetchedContent.From}. */

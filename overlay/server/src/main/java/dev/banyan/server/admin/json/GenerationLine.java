@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state the name of a {@link dev.banyan.overlay.DeploymentState}
  * @param created ISO 8601 in UTC
- * @param subject the remote client that gave the command; null except in a history or a single deployment's status
+ * @param subject the remote client that gave the command; null for a local command, and in any response other than a
+ *     history or a single deployment's status
  * @param job the URL or ID of that client's CI job; null whenever {@code subject} is null
  */
 public record GenerationLine(

@@ -3,7 +3,7 @@ package dev.banyan.server.admin.json;
 import java.util.List;
 
 /**
- * The result of the health check. The check needs no token, so the result names no other node.
+ * The result of the health check. Clients can request it without a token, so it must not name any other node.
  *
  * @param ok whether the node is a cluster member and attached to the tree
  * @param problems one message per problem; empty if {@code ok}

@@ -25,7 +25,7 @@ public record ImageRequest(
     /** The value of {@code keep} that disables the expiry of older images. */
     public static final int KEEP_ALL = -1;
 
-    /** Returns a copy with the given selector. Here an empty selector means all members, and nothing is inherited. */
+    /** Returns a copy with the given selector. Here an empty one means all members, not the last push's selector. */
     public ImageRequest withSelector(String newSelector) {
         return new ImageRequest(tags, image, newSelector, newSelector.isEmpty(), keep, pin, maxFailures);
     }

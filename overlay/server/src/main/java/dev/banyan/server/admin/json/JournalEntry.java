@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the event log. Which fields are null depends on the kind; {@code docs/reference/admin-api.md} lists the
- * kinds.
+ * An entry of the event log. Which fields are null, and what the others hold, depends on the kind; {@code
+ * docs/reference/admin-api.md} lists the kinds.
  *
  * @param at ISO 8601 in UTC
  * @param from the previous parent, the neighbour that demoted this node as slow, or the node that drove a rollout

@@ -5,7 +5,7 @@ import dev.banyan.overlay.NodeLimits;
 /**
  * A node's bandwidth limits, in bits per second; 0 for no limit. See {@link NodeLimits}.
  *
- * @param crossSiteBitsPerSecond the rate into and out of the node's site
+ * @param crossSiteBitsPerSecond the limit on transfers that enter or leave the node's site
  */
 public record LimitsReport(
         long upBitsPerSecond, long downBitsPerSecond, long sourceBitsPerSecond, long crossSiteBitsPerSecond) {

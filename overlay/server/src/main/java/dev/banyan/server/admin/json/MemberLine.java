@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param runsSeconds its uptime; accurate only if the clocks of both machines agree
  * @param rttMillis round-trip time from this node; null if unknown, and for this node itself
  * @param rttEstimated whether that time is predicted from network coordinates, not measured
- * @param labelsKnown whether the node has received this member's labels, so that a selector can match it
+ * @param labelsKnown whether this node has received the member's labels, so that a selector can match it
  * @param role {@code core} or {@code edge}; null for a member that has just joined
- * @param site null if the member has none, or the node does not know it
- * @param version the version of Banyan that it runs; null if the node does not know it
+ * @param site null if the member has none, or this node does not know it
+ * @param version the version of Banyan that the member runs; null if this node does not know it
  * @param reachability how other members can connect to it; null for a member that has just joined
  */
 public record MemberLine(

@@ -12,7 +12,7 @@ public interface PinReport {
     /**
      * The result of pinning a set of files.
      *
-     * @param members by member name, the percentage of its cache that is pinned
+     * @param members the pinned percentage of each member's cache, by member name
      * @param skipped the number of files that are not pinned, because their origin refuses them or they cannot be shared
      */
     record Added(SortedMap<String, Integer> members, int skipped, List<String> unsupported, List<String> unreported) {}

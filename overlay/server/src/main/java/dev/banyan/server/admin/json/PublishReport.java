@@ -23,7 +23,8 @@ public record PublishReport(
      *
      * @param number the message's sequence number, starting at 1
      * @param ack ALL or STORED
-     * @param members the number of subscribing members that received it; with STORED, of stored copies
+     * @param members the number of subscribing members that received the message; with STORED, the number of stored
+     *     copies
      * @param departed members that may lack it, because they left, were evicted or were demoted
      * @param rootChanged whether the tree's root may have changed, so that {@code departed} may be incomplete
      * @param copies with STORED, the minimum number of nodes that have stored the message
@@ -59,7 +60,7 @@ public record PublishReport(
     }
 
     /**
-     * A member that the publisher stopped waiting for before it acknowledged.
+     * A member for which acknowledgements no longer wait, and which may therefore lack the message.
      *
      * @param cause LEFT, STRUCK (evicted) or DEMOTED (too slow)
      */

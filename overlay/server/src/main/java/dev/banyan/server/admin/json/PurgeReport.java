@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * The progress of deleting the stored messages of a durable topic; the JSON form of {@link PurgeResult}.
  *
- * @param requestedAt in ISO 8601
+ * @param requestedAt when the purge was requested, in ISO 8601
  * @param matched false if no storing node knows a matching topic
  * @param complete whether {@code pending} is empty
  * @param purged the storing nodes that have deleted the messages

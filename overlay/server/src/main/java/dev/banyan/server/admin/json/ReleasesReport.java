@@ -23,9 +23,9 @@ public record ReleasesReport(List<Version> versions, List<String> silent, List<S
      * One version on one member.
      *
      * @param name the directory's name
-     * @param version 64 hexadecimal digits; a prefix identifies it
+     * @param version the version ID: 64 hexadecimal digits, which can be abbreviated to a prefix
      * @param present whether it is the current version
-     * @param before the version that it replaced; empty for the first
+     * @param before the ID of the version that it replaced; empty for the first
      * @param transfer ID of the transfer that delivered it
      * @param source the node that sent it
      * @param bytes total size of its files

@@ -11,7 +11,7 @@ import java.util.List;
  * @param confirmed the number of other nodes that enforce the revocation
  * @param unconfirmed running nodes that have not confirmed the revocation, including this node if it has failed to
  *     store the revocation
- * @param unreachable other known nodes that have not confirmed it; they are probably offline
+ * @param unreachable the remaining known nodes that have not confirmed the revocation; they are probably offline
  * @param unsupported always empty; the CLI of Banyan 0.3.0 requires this field
  */
 public record RevocationReport(

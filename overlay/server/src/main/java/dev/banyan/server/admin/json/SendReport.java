@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param failed recipients that failed, left or crashed
  * @param verifiedBytes the bytes received and verified, summed over all live recipients
  * @param bytesSent payload bytes that this node sent
- * @param seconds elapsed time; stops when {@code done}
+ * @param seconds the elapsed time, which stops increasing once {@code done}
  * @param done whether this report is final
  * @param error null unless the source itself failed
  * @param unfinished up to 20 recipients that are still receiving, slowest first
@@ -79,8 +79,8 @@ public record SendReport(
      * The result of a dry run.
      *
      * @param seconds estimated duration; null if there is neither a rate limit nor an earlier transfer to estimate from
-     * @param lacking the bytes that each recipient would need, sorted by name
-     * @param older recipients that cannot report the bytes that they need, because they or a relay run an older version
+     * @param lacking the bytes that each recipient would need to receive, sorted by member name
+     * @param older recipients that cannot report the bytes that they need, because they or a relay run an older Banyan
      */
     public record DryRun(@Nullable Double seconds, List<Shortfall> lacking, List<String> older) {
         public DryRun {
@@ -89,7 +89,7 @@ public record SendReport(
         }
     }
 
-    /** The bytes that a recipient would need. */
+    /** The number of bytes that a recipient would need to receive. */
     public record Shortfall(String member, long bytes) {}
 
     /** Returns the number of recipients that have the file and run a hook. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param from number of the first missing message
  * @param to number of the last missing message
  * @param cause SLOW, RELEASED or NO_ROOM for a gap, or INTERRUPTED for an empty gap that stands for an unknown loss; CLOSED or LOST for an ended publisher;
- *     for an error, REFUSED if a repetition would fail too, or REPLACED if another client has taken the durable name
+ *     for an error, REFUSED if a retry would fail too, or REPLACED if another client has taken the durable name
  * @param topic the topic's name; set only in a subscription to a pattern
  * @param ack in a durable subscription, the value that acknowledges this line and all earlier ones
  * @param sparesStored true for an interruption that cannot have lost any message that was acknowledged as stored

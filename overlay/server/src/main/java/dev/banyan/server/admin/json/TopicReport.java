@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.json;
 
 /**
- * A topic as this node sees it. Only the root counts all members.
+ * A topic as this node sees it. Only on the root does {@code subscribers} cover the whole group.
  *
  * @param publishers known open publishers
  * @param subscribers subscribing members in this node's subtree, including this node

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * The links over which the content of a transfer has flowed.
  *
  * @param links sorted by recipient, then by sender
- * @param unreported members that did not respond; their incoming same-site links are missing
+ * @param unreported members that did not respond or run an older version; their incoming same-site links are missing
  */
 public record TransferLinks(List<TransferTraffic.Link> links, CrossSite crossSite, List<String> unreported) {
     public TransferLinks {

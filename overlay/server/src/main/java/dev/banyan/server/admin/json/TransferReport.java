@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param receivers totals over all recipients; null unless this node is the source
  * @param growing whether the content is a stream whose length this node does not know yet
  * @param rollback whether the transfer is a rollback, which carries no content
- * @param hook the state of this node's post-receive hook; null if none runs. It affects neither {@code state} nor
+ * @param hook the state of this node's post-receive hook; null if none runs. The hook affects neither {@code state} nor
  *     {@code outcome}
  * @param savings the bytes that this node did not have to receive; on the source, the sum over all recipients that have the file
  */

@@ -21,7 +21,7 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
     /**
      * A member that is presumed dead.
      *
-     * @param since when the node first found it unreachable; ISO 8601
+     * @param since when this node first found the member unreachable; ISO 8601
      */
     public record Lost(String name, String since) {}
 
@@ -38,7 +38,7 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
      * @param fanOut maximum number of children
      * @param links the parent, then the children by name
      * @param role {@code core} or {@code edge}; null for a member that has just joined
-     * @param site null if the member has none, or the node does not know it
+     * @param site null if the member has none, or this node does not know the member's site
      * @param reachability null for a member that has just joined
      */
     public record Node(
@@ -61,7 +61,7 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
     }
 
     /**
-     * A tree neighbour and the traffic on all links to it since the node started, including headers.
+     * A member's tree neighbour, and the traffic on all links between them since the member started, including headers.
      *
      * @param role the peer's role: PARENT or CHILD
      */

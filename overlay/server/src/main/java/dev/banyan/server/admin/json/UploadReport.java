@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of an upload, or of a preload into members' caches. Exactly one field is set.
+ * A report on an upload, or on a preload into members' caches. Exactly one field is set.
  *
  * @param sent the progress of the transfer that was started
  * @param error why the request failed

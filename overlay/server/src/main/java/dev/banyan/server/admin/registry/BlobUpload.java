@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/** The upload of one blob into a file. Thread-safe, but only one request may write at a time. Blocking. */
+/** The upload of one blob into a file. Thread-safe; a write is refused while another is running. Blocking. */
 final class BlobUpload {
     private final StagingArea.Owner owner;
     private final Path file;
@@ -61,7 +61,7 @@ final class BlobUpload {
     }
 
     /**
-     * Appends a body. If the client stalls or disconnects, the bytes that have arrived stay, and the client can resume.
+     * Appends a body. If the client stalls or disconnects, the bytes received are kept, so the client can resume.
      *
      * @param offset the position at which the client intends to write; if present, it must equal {@link #bytes()}
      * @throws IOException if the file cannot be written, which leaves the upload unusable

@@ -21,14 +21,17 @@ import java.util.concurrent.TimeoutException;
 
 /** Waits until pushes and removals of images are in effect on the members. Blocking; thread-safe. */
 record DeliveryWaiter(ImageCommands commands) {
-    /** How long a request waits for one step. A timeout does not stop the members. */
+    /** How long a request waits for one step. After a timeout, the members still carry out the step. */
     static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     private static final Duration POLL_MIN = Duration.ofMillis(20);
     private static final Duration POLL_MAX = Duration.ofMillis(500);
     private static final int NAMES_MAX = 5;
 
-    /** Waits until the images can be pulled here and on all running recipients. A later push may move their tag. */
+    /**
+     * Waits until the images can be pulled here and on all running recipients. It is no failure if a later push moves
+     * their tag meanwhile.
+     */
     void awaitPullable(List<PushedImage> pushed) throws NoSpaceException, InterruptedException {
         List<String> oldReleaseMembers = await(commands.awaitPushesKnown());
         if (!oldReleaseMembers.isEmpty()) {

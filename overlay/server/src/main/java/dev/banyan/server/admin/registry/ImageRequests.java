@@ -38,7 +38,10 @@ record ImageRequests(ImageCommands commands) {
                 || commands.copyOf(image).blob(digest).isPresent();
     }
 
-    /** Whether HEAD must hide an image that misses some members of the caller's grant, so that the client pushes it. */
+    /**
+     * Whether to hide an image from the HEAD request of a caller that may push. A client skips the push if HEAD
+     * succeeds, so the image would never reach those members of the caller's grant that it does not yet target.
+     */
     private boolean needsPush(RegistryCall call, PushedImage image) {
         return call.exchange().isHead()
                 && call.content().caller().can(Verb.PUSH)

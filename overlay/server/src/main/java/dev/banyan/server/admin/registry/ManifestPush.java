@@ -35,7 +35,7 @@ record ManifestPush(
         DeliveryWaiter delivery,
         DiskBudget budget,
         GrantShares jsonMemory) {
-    /** The most bytes of JSON that one access grant's pushes may keep parsed. Parsing multiplies the heap needed. */
+    /** The most bytes of JSON that one access grant's pushes may hold in parsed form, which is several times larger. */
     static final long GRANT_JSON_BYTES_MAX = ManifestTypes.BYTES_MAX + (1 << 20);
 
     /** The limit for all grants together. */
@@ -82,7 +82,7 @@ record ManifestPush(
         call.respondCreated(RegistryPath.MANIFESTS, result.added().getFirst().digest());
     }
 
-    /** Raises this request's reservation for parsed JSON to at least {@code bytes}; throws above a limit. */
+    /** Raises this request's reservation for parsed JSON to at least {@code bytes}, or throws if a limit forbids it. */
     private void reserveMemory(RegistryCall call, AtomicLong reserved, long bytes) {
         if (bytes > GRANT_JSON_BYTES_MAX) {
             throw Code.SIZE_INVALID.because("a manifest and the indexes that contain it can have up to "

@@ -49,10 +49,10 @@ final class PekkoExchange implements Exchange {
     private @Nullable SourceQueueWithComplete<ByteString> responseQueue;
     private long remainingBytes;
 
-    /** Whether Pekko is sending the response body. Until then it reports no disconnect, so writes need a timeout. */
+    /** Whether Pekko has begun to send the body. Before that, it reports no disconnect, so writes need a timeout. */
     private volatile boolean isSending;
 
-    /** @param stallTimeout how long the client may send nothing, and a write may wait before {@link #isSending} */
+    /** @param stallTimeout limits each wait for request data, and each write while {@link #isSending} is false */
     PekkoExchange(HttpRequest request, Materializer materializer, Duration stallTimeout) {
         this.request = request;
         this.materializer = materializer;
@@ -76,7 +76,7 @@ final class PekkoExchange implements Exchange {
 
     @Override
     public URI uri() {
-        // Pekko accepts characters in a query that a URI does not.
+        // Re-encode the query, because Pekko accepts characters in it that java.net.URI rejects.
         return URI.create(request.getUri().getPathString() + "?"
                 + request.getUri().query().render(HttpCharsets.UTF_8));
     }
@@ -178,7 +178,7 @@ final class PekkoExchange implements Exchange {
     void finish() {
         IOException incomplete = new IOException("the response is incomplete");
         if (response.completeExceptionally(incomplete)) {
-            // No response was sent. After one, Pekko itself ends the request body when it closes the connection.
+            // No response was sent, so end the request body here. Otherwise Pekko does so on closing the connection.
             requestBody.close();
         }
         if (responseQueue != null && remainingBytes == 0) {

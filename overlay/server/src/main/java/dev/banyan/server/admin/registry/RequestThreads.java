@@ -9,7 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** Runs each registry request on a thread of its own, within a limit per access grant, so that no grant can take them all. Thread-safe. */
+/** Runs each registry request on its own thread. No single access grant can take all the threads. Thread-safe. */
 final class RequestThreads implements AutoCloseable {
     /** High enough for the image builder Jib, which uploads all layers of an image at once. */
     static final int PER_GRANT_MAX = 128;

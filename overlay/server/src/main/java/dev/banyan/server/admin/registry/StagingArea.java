@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * access grant and repository, and none survives a restart. Blocking; thread-safe.
  */
 final class StagingArea {
-    /** How long a blob is kept after its last request. An unfinished push to its repository extends this time. */
+    /** How long a blob is kept after its last request. Any unfinished push by its owner extends this time. */
     static final Duration BLOB_TIMEOUT = Duration.ofHours(1);
 
     /** A blob that has become part of an image stays this long, for the concurrent pushes that have already found it here. */
@@ -143,7 +143,10 @@ final class StagingArea {
         addBlobOrDeleteDuplicate(new Key(upload.owner(), digest), upload.file());
     }
 
-    /** Stages a verified file in another repository, as a hard link. Returns false if linking fails, as it does across file systems. */
+    /**
+     * Stages a verified blob from another repository for this owner, as a hard link. Returns false if linking fails, as
+     * it does across file systems.
+     */
     synchronized boolean mount(Owner owner, String digest, Path file) {
         requireRoomForBlob(owner);
         try {
@@ -179,7 +182,7 @@ final class StagingArea {
         }
     }
 
-    /** Returns a waiting blob, and postpones its expiry. */
+    /** Returns a staged blob, and restarts its {@link #BLOB_TIMEOUT}, even if it has been released. */
     synchronized Optional<Path> find(Owner owner, String digest) {
         Key key = new Key(owner, digest);
         return Optional.ofNullable(blobs.get(key)).map(blob -> putWithNewExpiry(key, blob.file(), false));
@@ -211,8 +214,8 @@ final class StagingArea {
     synchronized void deleteExpired() {
         uploads.values().stream().filter(BlobUpload::isExpired).toList().forEach(this::cancel);
         long nowNanos = nanoClock.getAsLong();
-        // Requests do not say to which push they belong, so any unfinished push to the repository keeps its blobs
-        // alive.
+        // Requests do not say to which push they belong, so any unfinished push keeps alive all unreleased blobs
+        // of the same grant and repository.
         Set<Owner> ownersWithActivePush = new HashSet<>();
         uploads.values().forEach(upload -> ownersWithActivePush.add(upload.owner()));
         blobs.forEach((key, blob) -> {

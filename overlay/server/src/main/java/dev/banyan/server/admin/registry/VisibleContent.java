@@ -47,7 +47,7 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
         return Selectors.implies(selector(), image.selector());
     }
 
-    /** Whether the caller may use the other repository's blobs here: it is this one, or the caller may push to it. */
+    /** Whether the caller may use the blobs of {@code other}: true for this repository and any that it may push to. */
     private boolean mayUseBlobsOf(String other) {
         return other.equals(repository) || caller.can(Verb.PUSH, other);
     }

@@ -11,14 +11,14 @@ import java.util.Optional;
 public final class AllowField {
     private AllowField() {}
 
-    /** Returns the field's value; empty if nothing is allowed, so that the field is omitted, because older nodes do not know it. */
+    /** Returns the field's value. Omits the field if nothing is allowed, because older nodes do not know it. */
     public static Optional<List<String>> of(SendOptions options) {
         return RequestValues.onlyIf(
                 !options.allowed().isEmpty(),
                 options.allowed().stream().sorted().map(AllowField::wireName).toList());
     }
 
-    /** Returns options that also allow the named conditions, or throws {@link BadRequestException}. */
+    /** Adds the named conditions to the allowed ones. Throws {@link BadRequestException} for an unknown name. */
     public static SendOptions apply(Optional<List<String>> names, SendOptions options) {
         return options.allowing(
                 names.orElse(List.of()).stream().map(AllowField::parse).toArray(Allow[]::new));

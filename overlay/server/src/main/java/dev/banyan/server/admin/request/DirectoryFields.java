@@ -6,7 +6,7 @@ import dev.banyan.overlay.DirectoryOptions;
 import java.util.List;
 import java.util.Optional;
 
-/** The request fields for {@link DirectoryOptions}. Defaults are omitted, because older nodes may not know the fields. */
+/** {@link DirectoryOptions} in a request. Fields with default values are omitted, as older nodes may not know them. */
 public record DirectoryFields(
         Optional<List<String>> exclude,
         Optional<List<String>> include,

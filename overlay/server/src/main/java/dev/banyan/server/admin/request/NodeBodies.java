@@ -10,7 +10,10 @@ import java.util.function.UnaryOperator;
 public final class NodeBodies {
     private NodeBodies() {}
 
-    /** The body of {@code POST /v1/limits}. Each field is a rate; {@code source} limits this node's own sends. */
+    /**
+     * The body of {@code POST /v1/limits}. Each field is a rate; {@code source} limits the transfers of which this node
+     * is the source.
+     */
     @RequestBody(
             usage =
                     "send one or more of \"up\", \"down\", \"source\" and \"crossSite\", such as {\"up\": \"40mbit\"}; \"0\" means no limit")

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The request bodies about queries and their responses. */
+/** The bodies of the admin requests that send a query, or a response to a query. */
 public final class QueryBodies {
     private QueryBodies() {}
 

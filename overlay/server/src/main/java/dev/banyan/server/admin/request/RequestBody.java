@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
  * Marks a record as a request body. Its components are JSON fields of the public API, and must not be renamed.
  *
  * <ul>
- *   <li>An empty {@code Optional} is an absent field. New fields must be optional and empty unless they are used, because
- *       earlier releases reject unknown fields.
+ *   <li>An empty {@code Optional} is an absent field. A new field must be an {@code Optional} that is set only
+ *       when the request needs it, because earlier releases reject unknown fields.
  *   <li>A {@code boolean} or {@code List} is always written, and is false or empty if the field is absent.
  *   <li>A nested record is a group of fields in the same JSON object.
  *   <li>Any other component is a required field.

@@ -32,7 +32,7 @@ public final class RequestReader {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
-    /** The reflection results for each record type. Cached, because a batch has thousands of records. */
+    /** The reflection results for each record type. Cached, because one request can hold thousands of records. */
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {

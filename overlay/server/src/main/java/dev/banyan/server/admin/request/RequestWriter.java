@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Writes {@link RequestBody} records. Uses Jackson's generator directly, because its serializers slow the CLI's start-up. */
+/** Writes {@link RequestBody} records. Avoids Jackson's serializers, which would slow the CLI's start-up. */
 public final class RequestWriter {
     private static final JsonFactory JSON = new JsonFactory();
 
     private RequestWriter() {}
 
-    /** Returns one line of JSON, in declaration order. Inlines record-valued fields, and omits absent ones. */
+    /** Returns one line of JSON, with fields in declared order. Inlines nested records and omits absent fields. */
     public static String write(Record request) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {

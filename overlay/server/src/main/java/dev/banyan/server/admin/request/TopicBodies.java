@@ -48,7 +48,7 @@ public final class TopicBodies {
         }
     }
 
-    /** The body of {@code POST /v1/topics/TOPIC/ack}: acknowledges a durable subscription up to {@code ack}. */
+    /** The body of {@code POST /v1/topics/TOPIC/ack}: acknowledges up to {@code ack}; {@code end} ends the session. */
     @RequestBody(
             usage =
                     "send {\"ack\": \"...\"} with the value of the last line that was processed; optional field: \"end\": true")

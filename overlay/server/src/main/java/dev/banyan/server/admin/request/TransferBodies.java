@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The admin API's request bodies for sending, limiting a transfer, and rolling back a sent directory. */
+/** The admin API's request bodies for starting a transfer, limiting its rate, and rolling back a sent directory. */
 public final class TransferBodies {
     private TransferBodies() {}
 

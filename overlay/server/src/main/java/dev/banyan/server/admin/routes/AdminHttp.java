@@ -65,7 +65,7 @@ final class AdminHttp {
     /** Delays stream cancellation, so that the handler sees a failure before the resulting cancellation. */
     private final Attributes delayedCancellation;
 
-    /** @param tls creates the engine of each connection; empty for plain HTTP */
+    /** @param tls creates the TLS engine of each connection; empty for plain HTTP */
     AdminHttp(
             ActorSystem<?> system,
             AdminSettings adminSettings,
@@ -91,7 +91,10 @@ final class AdminHttp {
         this.respond = request -> sealed.apply(request).thenApply(HttpResponse.class::cast);
     }
 
-    /** Answers one connection's requests, and suspends its idle timeout while a response is pending. Routes time out slow bodies. */
+    /**
+     * Answers one connection's requests, and suspends its idle timeout while a response is pending. The routes must
+     * therefore time out slow request bodies themselves.
+     */
     private Flow<HttpRequest, HttpResponse, Pair<CompletionStage<Done>, ServerTerminator>> handler(
             InetSocketAddress peer) {
         return Flow.<HttpRequest>create()

@@ -87,8 +87,8 @@ final class AdminRoutes extends PortRoutes {
         if (browserResponse.isPresent()) {
             return complete(browserResponse.get());
         }
-        // A request with a valid token may use any host name, because a page that uses DNS rebinding cannot know a
-        // token.
+        // A request with a valid token may use any host name, because the host check guards against DNS rebinding, and
+        // a web page that attempts it cannot know a token.
         if (hosts.allows(http.getUri().host()) || bearerScope(http).isPresent()) {
             return routesAllowedBy(http, Optional.empty(), PROBE, NO_TOKEN).orElse(routesForCredentials(http));
         }
@@ -115,7 +115,7 @@ final class AdminRoutes extends PortRoutes {
                 : routesAllowedBy(http, Optional.empty(), READ_TOKEN).orElse(complete(ErrorResponses.readOnly()));
     }
 
-    /** Serves the request with the first route that matches and has one of these rules. Rejects it if there is none. */
+    /** Serves the request with the first matching route whose rule is in {@code satisfied}, or else rejects it. */
     private Route routesAllowedBy(HttpRequest http, Optional<TopicAccess> topicAccess, LocalRule... satisfied) {
         String path = http.getUri().getPathString();
         return RouteTable.local(satisfied)
@@ -151,7 +151,10 @@ final class AdminRoutes extends PortRoutes {
                 .map(HttpCredentials::token);
     }
 
-    /** Admits a client with a read-only or topic token under a lower connection limit, which leaves room for the administrator and probes. */
+    /**
+     * Marks a connection that uses a read-only or topic token as authenticated, unless the quota of such connections is
+     * used up. The quota leaves room for the administrator and probes.
+     */
     private void admitRestricted(InetSocketAddress peer) {
         gate.markAuthenticatedUpToQuota(peer, HttpSettings.restrictedConnectionsMax(settings));
     }

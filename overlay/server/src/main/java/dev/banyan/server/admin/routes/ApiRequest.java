@@ -55,7 +55,7 @@ abstract class ApiRequest {
         return new QueryParameters(http.getUri().query().toMultiMap());
     }
 
-    /** Rejects unknown and repeated parameters, so that a misspelt one is not ignored. */
+    /** If the route lists its parameters, rejects unknown and repeated ones, so that a mistake is not ignored. */
     void checkQueryParameters() {
         route.parameters.ifPresent(known -> query().requireKnown(known));
     }

@@ -82,7 +82,7 @@ final class ApiRoute {
         return this;
     }
 
-    /** Accepts these query parameters, once each. */
+    /** Accepts these query parameters, each at most once per request. */
     ApiRoute accepts(String... names) {
         return accepts(List.of(names));
     }
@@ -115,7 +115,7 @@ final class ApiRoute {
         return this;
     }
 
-    /** Returns the decoded variables if the route has this percent-encoded path. */
+    /** Matches a percent-encoded path against the template, and returns the decoded variables; empty if no match. */
     Optional<Map<String, String>> match(String encodedPath) {
         Matcher matcher = pattern.matcher(encodedPath);
         if (!matcher.matches()) {

@@ -26,7 +26,7 @@ final class BrowserAccess {
         this.tokens = tokens;
     }
 
-    /** Returns the permissions of the request's topic token. A token in the URL must also allow the origin. */
+    /** Returns the permissions of the request's topic token. A token in the URL must list the page's origin. */
     Optional<TopicAccess> topicAccess(HttpRequest request) {
         return hasUrlToken(request)
                 ? request.getUri()
@@ -36,6 +36,7 @@ final class BrowserAccess {
                         .filter(access -> origin(request)
                                 .map(access::allowsWebOrigin)
                                 // A page on the same origin, as behind a reverse proxy, sends no Origin header.
+                                // Any token that lists at least one origin is then accepted.
                                 .orElseGet(access::listsWebOrigins))
                 : AdminRoutes.bearerToken(request).flatMap(tokens::find);
     }

@@ -7,8 +7,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Splits the large chunks of HTTP chunked encoding in one connection's requests into smaller chunks (pieces), because Pekko holds
- * a whole chunk in memory and RFC 9112 does not limit its size. It changes no other byte. After unexpected framing, it passes all
- * further bytes through for Pekko to validate. Not thread-safe.
+ * a whole chunk in memory and RFC 9112 does not limit a chunk's size. All other bytes are unchanged. After unexpected
+ * framing, all further bytes pass through for Pekko to validate. Not thread-safe.
  */
 final class ChunkSplitter {
     /** The largest chunk that Pekko receives. */

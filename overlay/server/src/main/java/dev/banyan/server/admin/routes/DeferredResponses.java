@@ -48,8 +48,8 @@ final class DeferredResponses {
      * Returns an ordinary response if the result arrives within one keep-alive interval. Otherwise the response has
      * status 202, starts with empty lines and ends with the result or an error.
      *
-     * @param status for an early result
-     * @param errorResponse maps an early failure to a response
+     * @param status the status of the response if the result arrives within the interval
+     * @param errorResponse maps a failure within the interval to a response
      */
     CompletionStage<HttpResponse> responseFor(
             CompletionStage<?> result, StatusCode status, Function<Throwable, HttpResponse> errorResponse) {

@@ -35,7 +35,7 @@ final class DeploymentRoutes {
     static final String GENERATION = "generation";
     static final String ENVIRONMENT = "environment";
 
-    /** Starts a command on the deployment in the request's path. Used by both the admin and the remote port. */
+    /** Starts a command on the deployment named in the URL path. Used by both the admin and the remote port. */
     @FunctionalInterface
     interface Command {
         CompletionStage<?> start(Deployments deployments, ApiRequest request);

@@ -46,7 +46,10 @@ final class DisconnectProbe {
                 outputEnded.raiseOnTermination().addAttributes(CANCEL_AT_ONCE), inputEnded.raiseOnTermination());
     }
 
-    /** Makes a response write keep-alives when the input ends, and end with the output, if its format has them. */
+    /**
+     * Makes a streamed response write keep-alives when the connection's input ends, and complete when its output ends.
+     * A response whose format has no keep-alives is returned unchanged.
+     */
     HttpResponse withKeepAlives(HttpResponse response) {
         ResponseEntity entity = response.entity();
         ByteString keepAlive =

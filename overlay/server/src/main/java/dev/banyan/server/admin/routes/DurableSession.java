@@ -125,7 +125,7 @@ final class DurableSession {
         return ended.thenCompose(_ -> result);
     }
 
-    /** Fails the session so that a new one can take its durable name; its connection may have broken unnoticed. */
+    /** Fails the session so that a new one can take its durable name. The old connection may have broken unnoticed. */
     CompletionStage<Done> abortAsReplaced() {
         killSwitch.abort(new OverlayException(REPLACED_MESSAGE));
         return ended;

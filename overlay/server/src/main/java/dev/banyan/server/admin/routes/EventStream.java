@@ -77,7 +77,10 @@ final class EventStream {
         return options;
     }
 
-    /** Adds cursor tracking, and drops an end-of-replay notice that the client did not ask for. Apply it directly to the subscription's source. */
+    /**
+     * Adds cursor tracking, and drops an end-of-replay notice that the client did not ask for. The argument must be the
+     * subscription's own source, with no stage in between.
+     */
     Source<SubscriptionEvent, Subscription> trackCursor(Source<SubscriptionEvent, Subscription> source) {
         if (resumePoint == null) {
             return source;
@@ -122,7 +125,8 @@ final class EventStream {
         } else if (resumePoint != null && type.equals(TopicLine.READY)) {
             resumePoint.onReady(Instant.now());
         }
-        // Write the ID after the data, because some clients store an ID before the event is complete.
+        // Write the ID after the data, because some clients store an ID before the event is complete. If the connection
+        // broke in between, they would resume after an event that they never received.
         return ByteString.fromString("data: ")
                 .concat(ByteString.fromArrayUnsafe(Responses.toJson(event.line())))
                 .concat(Reconnection.markerIdOf(event.line(), lostDurableName, Instant.now())

@@ -44,14 +44,17 @@ import org.apache.pekko.util.ByteString;
  * idle timeout closes its connection; the client then resumes the download.
  */
 final class FetchRoutes {
-    /** From this size, a client that can read the cache file gets only checksums. Below it, sending is as fast. */
+    /**
+     * From this size, a client that can read the cache file is sent only checksums. For less content, that saves no
+     * time.
+     */
     private static final long CACHE_READ_BYTES_MIN = 8 << 20;
 
     private static final Pattern OUTPUT_FILE = Pattern.compile("(?s)/(.*/)?\\.banyan-[0-9a-f]+\\.part");
 
     private FetchRoutes() {}
 
-    /** Responds only when the first bytes have arrived, so that a failure before then gets an error status. */
+    /** Does not respond until the first bytes have arrived, so that an earlier failure gets an error status. */
     static Route streamContent(LocalRequest request) {
         FetchRequest body = request.body(FetchRequest.class);
         long position = body.offset();

@@ -6,8 +6,8 @@ import org.apache.pekko.http.javadsl.model.Host;
 
 /**
  * Blocks DNS rebinding: decides which {@code Host} values a request without a token may have. A web page can make its
- * own name resolve to a loopback address, but the browser still sends that name. The port is ignored, because it may
- * belong to a tunnel.
+ * own name resolve to a loopback address, but the browser still sends that name. The port in {@code Host} is ignored,
+ * because it may belong to a tunnel.
  */
 final class HostRule {
     private final String configuredHost;
@@ -31,14 +31,14 @@ final class HostRule {
     }
 
     /**
-     * Whether other machines can reach the port. If so, the caller serves health probes whatever their {@code Host},
+     * Whether other machines can reach the port. If so, health probes are served whatever their {@code Host},
      * because anyone could send them to the IP address instead.
      */
     boolean isOpenToNetwork() {
         return !boundAddress.isLoopbackAddress();
     }
 
-    /** DNS rebinding needs a name, so a port that listens on all addresses may accept any IP address. */
+    /** DNS rebinding needs a name, so a port bound to all addresses can safely accept any IP address as Host. */
     private boolean allows(InetAddress address) {
         return address.isLoopbackAddress() || address.equals(boundAddress) || boundAddress.isAnyLocalAddress();
     }

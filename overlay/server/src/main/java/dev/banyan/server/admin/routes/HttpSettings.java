@@ -43,7 +43,7 @@ final class HttpSettings {
                         "parsing.illegal-header-warnings",
                         "off"))
                 .atPath("pekko.http.server")
-                // Browsers also send the cookies of other ports of this host, and a malformed one would hide ours.
+                // Browsers also send the cookies of this host's other ports; a malformed one must not hide ours.
                 .withValue("pekko.http.server.parsing.cookie-parsing-mode", ConfigValueFactory.fromAnyRef("raw"));
         return ServerSettings.create(overrides.withFallback(config))
                 // Some monitoring tools use HEAD.

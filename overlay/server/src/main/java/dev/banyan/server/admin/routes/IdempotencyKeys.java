@@ -16,8 +16,8 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes a request once per {@code Idempotency-Key}, and gives its result to every repetition. A key is never forgotten before
- * {@link #RETENTION} has passed. Thread-safe.
+ * Executes a request once per {@code Idempotency-Key}, and gives its result to every repetition. Unless its request
+ * fails, a key is kept for at least {@link #RETENTION}. Thread-safe.
  *
  * @param <R> the result of a request
  */
@@ -47,9 +47,9 @@ final class IdempotencyKeys<R> {
      * Executes the request if its key is new. Otherwise returns the result of the first request with this key.
      *
      * @param fingerprint identifies the content of the request
-     * @param request may fail only if it had no effect, because a failure frees the key
+     * @param request must not fail once it has had an effect, because a failure frees the key for a retry
      * @param markRepeated converts the first request's result into the response to a repeated request
-     * @throws RefusedException if the key belongs to other content, or the table is full
+     * @throws RefusedException if the key belongs to other content, or the table or the sender's share of it is full
      */
     CompletionStage<R> executeOnce(
             TopicAccess sender,
@@ -78,7 +78,7 @@ final class IdempotencyKeys<R> {
                 "this Idempotency-Key was used with another topic, parameter, message or header; repeat the first request unchanged, or use a new key for a new message");
     }
 
-    /** Prefixes the key with the namespace of the sender's access token, so that tokens' keys cannot collide. */
+    /** Prefixes the key with the namespace of the sender's access token, so keys of different tokens cannot collide. */
     static String qualified(TopicAccess sender, String key) {
         return sender.namespace() + "\n" + key;
     }

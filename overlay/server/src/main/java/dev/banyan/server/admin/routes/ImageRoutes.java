@@ -68,7 +68,7 @@ final class ImageRoutes {
         return request.port().streams.socketUpload(push.map(report -> Map.of("pushed", report)));
     }
 
-    /** @param push blocks while it reads the archive */
+    /** @param push pushes the archive's images; blocks while it reads the archive */
     static Flow<ByteString, PushReport, NotUsed> pushFlow(ApiRequest request, Function<InputStream, PushReport> push) {
         return Flow.<ByteString>create()
                 .prefixAndTail(0)
@@ -81,7 +81,7 @@ final class ImageRoutes {
         CompletableFuture<PushReport> result = new CompletableFuture<>();
         InputStream archive = parts.mapError(new PFBuilder<Throwable, Throwable>()
                         .matchAny(failure -> {
-                            // Fail with the real cause first, because the archive reader would report a damaged
+                            // Record the real cause first; the archive reader would otherwise report a damaged
                             // archive.
                             result.completeExceptionally(failure);
                             return failure;

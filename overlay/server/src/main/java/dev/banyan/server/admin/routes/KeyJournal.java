@@ -38,7 +38,10 @@ final class KeyJournal {
 
     static final String FILE = "idempotency-keys";
 
-    /** The greatest age, including downtime, of a key that is restored. A client may have reused an older key for another request. */
+    /**
+     * The greatest age, including downtime, of a key that is restored. A client may have reused an older key for
+     * another request. If the key's request never ended, {@link #REQUEST_DURATION_MAX} is added to this limit.
+     */
     static final Duration AGE_MAX = Duration.ofMinutes(15);
 
     /** The longest duration of a request: one hour of waiting for subscribers, and another for the acknowledgement. */
@@ -97,7 +100,7 @@ final class KeyJournal {
                 () -> {
                     Optional<Entry> entry =
                             Optional.ofNullable(loadOrExpireRestored().get(key)).filter(this::isRestorable);
-                    // Keep the restored keys for another window, for clients that retry while a topic store is offline.
+                    // Restart the restored keys' retention, for clients that keep retrying while a store is offline.
                     entry.ifPresent(_ -> restoredWindowStartNanos = nanoClock.getAsLong());
                     return entry;
                 },
@@ -154,7 +157,10 @@ final class KeyJournal {
         }
     }
 
-    /** Completes when the key is on disk. A failure is only logged, so that a full disk does not stop publishers. */
+    /**
+     * Records the start of a request, and completes when the key is on disk. If the write fails, the failure is logged
+     * and the stage still completes normally, so that a full disk does not stop publishers.
+     */
     CompletionStage<Void> begin(String key, String fingerprint) {
         CompletableFuture<Void> synced = new CompletableFuture<>();
         disk.execute(() -> {

@@ -32,7 +32,8 @@ import org.apache.pekko.stream.javadsl.Source;
 /**
  * Publishes the messages of one request that has an idempotency key, without duplicating an earlier attempt. On a durable topic,
  * each message carries a hash of the key, and the stores (the nodes that record the topic) decide which node may publish. The key is
- * also written to the {@link KeyJournal}. After a restart, either the journal has the receipt or a replay shows what was published.
+ * also written to the {@link KeyJournal}. After a restart, a repeated request is answered with the journal's receipt,
+ * or from a replay that shows what was published.
  */
 final class KeyedPublication {
     /** The value of this header is {@link #keyAndContentHash}, a dot, and the index of the message in its request. */
@@ -40,7 +41,10 @@ final class KeyedPublication {
 
     private static final int HASH_BYTES = 16;
 
-    /** Allows for a clock step. Shorter than {@link IdempotencyKeys#RETENTION}, to skip expired uses of the key. */
+    /**
+     * A replay starts this long before the first request, in case the clock has stepped back. Shorter than {@link
+     * IdempotencyKeys#RETENTION}, so that the replay does not reach expired uses of the key.
+     */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
     /**
@@ -67,7 +71,10 @@ final class KeyedPublication {
     private final PublishTarget target;
     private final String journalKey;
 
-    /** Carried by the messages. Covers the content, as clients of other nodes may reuse the key for other messages. */
+    /**
+     * The hash that the messages carry. It covers the content too, because clients of other nodes might use the same
+     * key for different messages.
+     */
     private final String keyAndContentHash;
 
     private final Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish;
@@ -76,7 +83,7 @@ final class KeyedPublication {
      * Prepares a request.
      *
      * @param journal empty without a state directory
-     * @param publish fails only if it has published nothing
+     * @param publish publishes the messages; its stage fails only if none was published
      */
     KeyedPublication(
             ActorSystem<?> system,
@@ -108,7 +115,10 @@ final class KeyedPublication {
                         system.executionContext());
     }
 
-    /** Turns a repeated timeout response into success if the messages are now stored, to avoid a duplicate. */
+    /**
+     * Answers a repetition of a request that timed out with success if its messages are now stored, so that the client
+     * does not publish them again. Otherwise, returns the original response.
+     */
     CompletionStage<HttpResponse> confirmIfTimedOut(Result first) {
         if (!first.isRepeated()
                 || !first.response().status().equals(StatusCodes.GATEWAY_TIMEOUT)

@@ -94,8 +94,8 @@ final class NodeRoutes {
     }
 
     /**
-     * Whether the caller's label selector, if any, matches the member. A member whose labels are unknown is hidden,
-     * because it would match every negated condition.
+     * Whether the caller's label selector, if any, matches the member. A selector hides a member whose labels are
+     * unknown, because that member would otherwise match every negated condition.
      */
     private static boolean isVisibleTo(Caller caller, MemberLine member) {
         return caller.grantSelector().isEmpty() || (member.labelsKnown() && caller.includesMember(member.labels()));

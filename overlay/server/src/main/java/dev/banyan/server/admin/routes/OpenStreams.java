@@ -48,7 +48,7 @@ final class OpenStreams extends AllDirectives {
     /** Maximum size of one message of an upload; several may be buffered while the disk is busy. */
     private static final int UPLOAD_MESSAGE_BYTES_MAX = 1 << 20;
 
-    /** Time for the end of a stream to reach its socket. */
+    /** The time allowed for the last bytes of an ended stream to reach its socket. */
     private static final Duration FLUSH_TIME = Duration.ofMillis(250);
 
     private final ActorSystem<?> system;
@@ -105,7 +105,7 @@ final class OpenStreams extends AllDirectives {
     /**
      * Emits the binary messages of a WebSocket until the end marker arrives or the connection closes.
      *
-     * @param sizeCheck applied to each message as it grows; throws if it is too large
+     * @param sizeCheck applied to the bytes received so far of each message; throws if they are too many
      */
     Flow<Message, ByteString, NotUsed> messages(UnaryOperator<ByteString> sizeCheck) {
         return trackedWebSocketInput().map(Optional::of).via(payloadsUntilEndMarker(sizeCheck));
@@ -183,7 +183,7 @@ final class OpenStreams extends AllDirectives {
                 .thenCompose(_ -> drained(timeout.minus(FLUSH_TIME)));
     }
 
-    /** Completes when the clients of all currently open WebSockets have closed them. */
+    /** Completes when the input of every currently open WebSocket has ended. */
     CompletableFuture<Void> webSocketsClosed() {
         return CompletableFuture.allOf(openWebSockets.values().toArray(CompletableFuture[]::new))
                 .exceptionally(_ -> null);

@@ -51,7 +51,7 @@ record PostedMessage(ByteString value, Headers headers) {
         return messages;
     }
 
-    /** Returns the message headers plus the request's trace context, unless that is invalid or they contain one. */
+    /** Returns the message headers, and adds the request's trace context if it is valid and they have none. */
     private static Headers headersWithTrace(HttpRequest request) {
         Headers given = headersOf(request);
         String parent = joinedHeader(request, TRACE_PARENT);
@@ -74,8 +74,9 @@ record PostedMessage(ByteString value, Headers headers) {
     }
 
     /**
-     * Returns the message headers of a request, without the trace context, which differs when a request is repeated. Names are
-     * lower case, because HTTP clients do not preserve their case.
+     * Returns the message headers, which a request gives as {@code banyan-header-NAME} fields. The request's trace
+     * context is not added, because it differs when a request is repeated. Names are lower case, because HTTP clients
+     * do not preserve their case.
      */
     static Headers headersOf(HttpRequest request) {
         SortedMap<String, String> values = new TreeMap<>();

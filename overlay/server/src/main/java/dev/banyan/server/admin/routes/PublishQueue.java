@@ -13,7 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Feeds batches of messages to one publisher, in order and without overflowing its buffer. {@link PublishRoutes} bounds their number. Thread-safe. */
+/**
+ * Feeds batches of messages to one publisher, in order and without overflowing its buffer. {@link PublishRoutes} bounds
+ * the number of waiting batches. Thread-safe.
+ */
 final class PublishQueue {
     /**
      * The result of a batch whose publication has begun.
@@ -91,7 +94,7 @@ final class PublishQueue {
         }
     }
 
-    /** Frees the message's buffer space. A failure also fails the waiting batches, or each would time out in turn. */
+    /** Frees the message's buffer space. A failure fails all waiting batches, so they do not time out one by one. */
     private synchronized void onReceiptOrFailure(int bytes, @Nullable Throwable failure) {
         unacknowledgedBytes -= bytes;
         while (failure != null && !waiting.isEmpty()) {

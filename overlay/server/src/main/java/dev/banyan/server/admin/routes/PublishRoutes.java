@@ -40,7 +40,7 @@ final class PublishRoutes extends AllDirectives {
     /** Maximum number of POST requests in progress. */
     static final int REQUESTS_MAX = 256;
 
-    /** Maximum total size of their bodies. A single request may exceed it. */
+    /** Maximum total body size of the POST requests in progress. A request may exceed it if it is the only one. */
     private static final long BODY_BYTES_MAX = 64L << 20;
 
     private static final int KEY_LENGTH_MAX = 255;

@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param minMembers the number of subscribing members that must receive each message; 0 for no minimum
  * @param copies the number of nodes that must store each message; 0 unless the request has {@code ack=stored}
- * @param awaitsStore whether a message on a durable topic must be stored, even if {@code copies} is 0
+ * @param awaitsStore whether a message on a durable topic is acknowledged only once stored, even if {@code copies} is 0
  */
 record PublishTarget(String topic, PublisherOptions options, int minMembers, int copies, boolean awaitsStore) {
     static final List<String> PARAMETERS = List.of("ack", "to", RequestValues.WHERE, "minMembers", "copies", "timeout");
@@ -72,7 +72,7 @@ record PublishTarget(String topic, PublisherOptions options, int minMembers, int
         return copies > 0 || awaitsMembers();
     }
 
-    /** Must not change between releases: the request fingerprints saved with idempotency keys depend on it. */
+    /** The text must not change between releases: request fingerprints saved with idempotency keys depend on it. */
     @Override
     public String toString() {
         return "PublishTarget[topic=" + topic + ", options=" + (minMembers > 0 ? options.withAck(Ack.ALL) : options)

@@ -26,7 +26,10 @@ final class PublisherPositions {
 
     private static final long BEYOND_ANY_MESSAGE = Long.MAX_VALUE / 2;
 
-    /** Marks the entry whose node name holds the cursor. No real name has it; 0.2.0 preserves such an entry. */
+    /**
+     * Begins the node name of a dummy entry that holds the cursor, so that release 0.2.0 preserves the cursor like any
+     * other entry. No real node name has this prefix.
+     */
     private static final String CURSOR_PREFIX = "\0";
 
     private record Incarnation(String node, long number) {}
@@ -47,7 +50,7 @@ final class PublisherPositions {
 
     private boolean incomplete;
 
-    /** Whether an entry has been dropped. */
+    /** Whether the position of any publisher has been dropped for lack of room. */
     boolean isIncomplete() {
         return incomplete;
     }
@@ -121,8 +124,8 @@ final class PublisherPositions {
 
     /**
      * Drops the entries that do not fit, and encodes the rest. The text starts with the {@link #isIncomplete} flag. Each entry is
-     * {@code ~FIRST.SPAN.POSITION.OWNER}, where SPAN is {@code last - first}. An owner is {@code
-     * INCARNATION.NODE} the first time, and its index afterwards.
+     * {@code ~FIRST.SPAN.POSITION.OWNER}, where SPAN is {@code last - first}. OWNER is {@code INCARNATION.NODE} when it
+     * first occurs, and afterwards its index among the distinct owners.
      */
     String encode() {
         StringBuilder text = new StringBuilder();

@@ -56,7 +56,7 @@ record QueryParameters(Map<String, List<String>> values) {
                         .map(Integer::valueOf));
     }
 
-    /** Returns the value, if there is one. The parser returns empty for an invalid value. */
+    /** Returns the parsed value; empty if the parameter is absent. Throws if the parser returns empty. */
     <T> Optional<T> parsed(String name, String expected, Function<String, Optional<T>> parser) {
         return text(name)
                 .map(text -> parser.apply(text)

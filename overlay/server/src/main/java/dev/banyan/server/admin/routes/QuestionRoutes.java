@@ -53,7 +53,7 @@ final class QuestionRoutes extends AllDirectives {
 
     private final Map<String, CompletableFuture<byte[]>> pendingById = new ConcurrentHashMap<>();
 
-    /** Ends the streams of questions normally when the node leaves. */
+    /** Ends the responders' streams of queries without an error when the node leaves. */
     private final SharedKillSwitch onLeaveKillSwitch = KillSwitches.shared("questions");
 
     QuestionRoutes(ActorSystem<?> system, AdminSettings settings, AdminBackend backend, OpenStreams streams) {
@@ -94,7 +94,8 @@ final class QuestionRoutes extends AllDirectives {
             AutoCloseable registration = from.isPresent()
                     ? backend.questions(topic).answerLater(from.get(), responder)
                     : backend.questions(topic).answerLater(responder);
-            // Fires even if the response is never sent: the stream's subscription times out, or the ActorSystem stops.
+            // This callback runs even if the response is never sent. The stream then ends when its subscription times
+            // out or the ActorSystem stops.
             materialized.first().second().whenComplete((_, _) -> stopResponder(registration, responderQueries));
             Source<QuestionLine, NotUsed> lines =
                     materialized.second().via(onLeaveKillSwitch.flow()).watchTermination(streams::counted);
@@ -109,7 +110,8 @@ final class QuestionRoutes extends AllDirectives {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         long nowNanos = System.nanoTime();
         if (responderQueries.size() >= PENDING_MAX) {
-            // Evict the oldest query if it is overdue; unanswered ones would otherwise stay until a reconnect.
+            // Evict the oldest query if it is overdue. An unanswered query would otherwise stay until its responder
+            // disconnects.
             responderQueries.values().stream()
                     .max(Comparator.comparingLong(pending -> nowNanos - pending.askedNanos()))
                     .filter(oldest -> nowNanos - oldest.askedNanos() >= overdueAfter.toNanos())

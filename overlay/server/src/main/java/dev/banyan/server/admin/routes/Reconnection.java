@@ -68,7 +68,8 @@ final class Reconnection {
     }
 
     /**
-     * Returns the header {@code Last-Event-ID}, unless it is empty or marks a past refusal.
+     * Returns the header {@code Last-Event-ID}, unless it is empty or marks a refusal older than {@link
+     * #REFUSAL_DURATION}.
      *
      * @throws OverlayException if the client repeats a request that has just been refused
      */
@@ -93,7 +94,7 @@ final class Reconnection {
                 .isPresent();
     }
 
-    /** Returns the line's marker ID, if any. A refusal precedes all messages, so it overwrites no message's ID. */
+    /** Returns the line's marker ID, if any. A refusal precedes all messages, so its marker replaces no message ID. */
     static Optional<String> markerIdOf(TopicLine line, boolean wasReplaced, Instant now) {
         if (TopicLine.REFUSED.equals(line.cause())) {
             return Optional.of("refused." + now.getEpochSecond());

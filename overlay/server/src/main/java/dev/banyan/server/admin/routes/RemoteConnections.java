@@ -19,7 +19,7 @@ import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Aborts a connection of the remote port when its credentials expire or its grant is removed. Thread-safe. */
+/** Aborts a connection of the remote port when its caller's credentials expire or lose their grant. Thread-safe. */
 final class RemoteConnections {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 

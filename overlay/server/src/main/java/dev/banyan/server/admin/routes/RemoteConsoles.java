@@ -41,8 +41,8 @@ final class RemoteConsoles {
     }
 
     /**
-     * Evicts the oldest caller of the access grant that has the most callers. A client that creates many callers, by
-     * varying the {@code Banyan-Job} header, thus evicts those of its own grant.
+     * Evicts, from the access grant with the most callers, the caller that least recently requested a login code. A
+     * client that creates many callers, by varying the {@code Banyan-Job} header, thus evicts those of its own grant.
      */
     private void evict() {
         Map<String, List<Caller>> byGrant = byCaller.keySet().stream()

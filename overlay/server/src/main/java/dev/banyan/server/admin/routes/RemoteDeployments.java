@@ -43,7 +43,7 @@ final class RemoteDeployments {
     static Route status(RemoteRequest request) {
         String name = request.name();
         Caller caller = request.caller();
-        // A generation in the query identifies its environment, even a removed one, so none is inferred.
+        // A generation in the query identifies its environment, even a removed one, so do not let view() choose.
         Deployments view = request.query().text(GENERATION).isPresent()
                 ? DeploymentRoutes.deploymentsFor(request)
                 : view(request, true);
@@ -87,7 +87,10 @@ final class RemoteDeployments {
                 .toList();
     }
 
-    /** Uses the URL's environment, or else the only granted one. Among several, a read uses the default one. */
+    /**
+     * Chooses the environment: the URL's, or else the only one of the deployment that the grant includes. Among
+     * several, a read uses the default one. A grant for all environments leaves the choice to {@link Deployments}.
+     */
     private static Deployments view(RemoteRequest request, boolean isRead) {
         if (request.query().text(ENVIRONMENT).isPresent() || request.caller().hasAllEnvironments()) {
             return DeploymentRoutes.deploymentsFor(request);
@@ -128,7 +131,7 @@ final class RemoteDeployments {
         PromoteRequest promotion = request.body(PromoteRequest.class);
         request.caller().requireEnvironment(promotion.from());
         request.caller().requireImages(promotion.options());
-        // A grant that lists its environments may promote between them without covering the source's members.
+        // A grant that lists its environments may promote between them even if it excludes the source's members.
         if (request.caller().hasAllEnvironments()) {
             requireCoveredSource(request, promotion);
         }

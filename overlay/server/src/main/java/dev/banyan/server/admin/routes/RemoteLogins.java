@@ -41,7 +41,7 @@ final class RemoteLogins {
 
     static Route openSession(RemoteRequest request) {
         SessionRequest given = request.body(SessionRequest.class);
-        // The grant's name is written to the audit log, so reject a secret token that was passed here by mistake.
+        // This field is written to the audit log, so reject anything but a name: it could be a misplaced token.
         if (!Grant.isName(given.grant())) {
             throw new BadRequestException("'grant' must be the name of a grant, as 'banyan access list' shows it");
         }

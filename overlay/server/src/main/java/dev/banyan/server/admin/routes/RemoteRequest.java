@@ -117,7 +117,10 @@ final class RemoteRequest extends ApiRequest {
         return new Requester(client.subject(), client.job(), key, client.grantSelector());
     }
 
-    /** Audits the result of this stage instead of the response, for work that continues after the status is sent. WebSocket handlers must call this. */
+    /**
+     * Audits the result of {@code work} instead of the response, for work that continues after the status is sent.
+     * Until it ends, the work counts against the grant's limit of operations. WebSocket handlers must call this.
+     */
     void trackAndAuditResultOf(CompletionStage<?> work) {
         synchronized (this) {
             isAuditDeferred = true;
@@ -162,7 +165,7 @@ final class RemoteRequest extends ApiRequest {
     /** Audits a failure before it is converted to a response, which has less detail. */
     void auditFailure(Throwable cause) {
         if (cause instanceof UnauthenticatedException unauthenticated && caller == null) {
-            // Registry clients ask without credentials to learn how to authenticate.
+            // Do not audit a request for /v2/ without credentials: registry clients send it to learn how to log in.
             if (http.getHeader("Authorization").isPresent()
                     || !http.getUri().path().equals("/v2/")) {
                 writeAuditEntryOnce(
@@ -235,7 +238,8 @@ final class RemoteRequest extends ApiRequest {
         try {
             gateway().audit.append(part, entry);
         } catch (IOException e) {
-            // Do not fail the request: a full disk must not block a rollback. Anonymous clients must not flood the log.
+            // Do not fail the request: a full disk must not block a rollback. Do not warn about anonymous requests,
+            // which could flood the node's log.
             if (part != AuditLog.Part.ANONYMOUS) {
                 LOG.warn("cannot write to the audit log ({}): {}", e.getMessage(), entry);
             }

@@ -46,7 +46,7 @@ final class RemoteRoutes extends PortRoutes {
     /** The limit on authenticated connections. Further connections count as unauthenticated, and may be closed to make room. */
     static final int CONNECTIONS_MAX = 256;
 
-    /** The commands and WebSocket uploads that one grant (a client's access entry) may have in progress. */
+    /** The limit on the commands and WebSocket uploads that one grant (a client's access entry) has in progress. */
     static final int OPERATIONS_PER_GRANT_MAX = 16;
 
     private static final int STREAMS_MAX = 64;
@@ -180,7 +180,8 @@ final class RemoteRoutes extends PortRoutes {
         if (parts.length == 2 && parts[0].equalsIgnoreCase("Bearer")) {
             return Optional.of(parts[1]);
         }
-        // Browsers repeat Basic credentials by themselves, also in requests that another site has caused.
+        // Accept Basic credentials only on registry paths and without an Origin header, because browsers resend them
+        // automatically, even in requests that another site has caused.
         if (parts.length == 2
                 && parts[0].equalsIgnoreCase("Basic")
                 && isRegistry(http)

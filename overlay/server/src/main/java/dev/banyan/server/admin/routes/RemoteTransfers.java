@@ -36,7 +36,7 @@ import org.apache.pekko.util.ByteString;
 final class RemoteTransfers {
     private RemoteTransfers() {}
 
-    /** Keeps only the recipients in the grant. Throws for a named one outside it, so that none is silently dropped. */
+    /** Restricts the recipients to the grant. Throws if one listed by name is outside it, rather than dropping it. */
     static SendOptions restrictToGrant(RemoteRequest request, SendOptions options) {
         Caller caller = request.caller();
         Set<String> membersInGrant = membersInGrant(request);
@@ -135,7 +135,7 @@ final class RemoteTransfers {
         return onSuccess(begun, report -> complete(Responses.json(StatusCodes.ACCEPTED, report)));
     }
 
-    /** Requires a member within the grant to hold the version. Members would otherwise fetch it from outside the grant. */
+    /** Fails unless a member in the grant has the version, which would otherwise be fetched from outside the grant. */
     private static CompletionStage<?> requireVersionInGrant(RemoteRequest request, String name, String versionPrefix) {
         if (request.caller().grantSelector().isEmpty()) {
             return CompletableFuture.completedStage(name);

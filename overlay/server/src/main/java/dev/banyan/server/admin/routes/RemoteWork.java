@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class RemoteWork {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-    /** Unlike a local upload from a pipe, which may pause for hours, a remote one must not hold resources idle. */
+    /** A local upload from a pipe may pause for hours, but a stalled remote upload must release its resources. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
     private RemoteWork() {}
@@ -35,7 +35,7 @@ final class RemoteWork {
         });
     }
 
-    /** Replaces a disk-full failure, because its message names stored content that the client may not see. */
+    /** Replaces a disk-full failure, whose message can name stored content that the client is not allowed to see. */
     static Throwable redactDiskFull(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NoSpaceException) {

@@ -12,7 +12,7 @@ final class RequestKeys {
     /** Beyond this many, the oldest key is forgotten. */
     private static final int KEYS_MAX = 4096;
 
-    /** A key's latest use. The body's digest identifies a repetition even after its upload has been deleted. */
+    /** A key's latest use. The body's digest identifies a repetition even after the upload that it names is deleted. */
     private record Use(String bodyDigest, String commandDigest) {}
 
     private final Map<String, Use> uses = new LinkedHashMap<>();

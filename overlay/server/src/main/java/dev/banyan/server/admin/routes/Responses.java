@@ -50,7 +50,7 @@ final class Responses {
         return complete(error(StatusCodes.NOT_FOUND, message));
     }
 
-    /** Responds with status 200 and the result of the stage, or as {@link ErrorResponses#ofFailure} does. */
+    /** Responds with status 200 and the result of the stage, or with {@link ErrorResponses#ofFailure} if it fails. */
     static Route okWhenDone(CompletionStage<?> report) {
         return respond(report, value -> json(StatusCodes.OK, value));
     }
@@ -72,7 +72,7 @@ final class Responses {
         return encodedLines(reports.map(Responses::line), keepAlive);
     }
 
-    /** As {@link #lines}, for the results of {@link #line}. */
+    /** As {@link #lines}, for reports that {@link #line} has already encoded. */
     static HttpResponse encodedLines(Source<ByteString, NotUsed> lines, Duration keepAlive) {
         return uncached(HttpResponse.create()
                 .withEntity(HttpEntities.create(NDJSON, lines.keepAlive(keepAlive, () -> LINE_END))));
@@ -101,7 +101,7 @@ final class Responses {
         return json(status, Map.of("error", message));
     }
 
-    /** Returns the message of an {@link #error}. */
+    /** Returns the message in the body of an {@link #error}, or the whole body if it is not JSON. */
     static String errorMessageIn(ByteString body) {
         try {
             return JSON.readTree(body.toArray()).path("error").asText();

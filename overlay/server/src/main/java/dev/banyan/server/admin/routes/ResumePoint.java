@@ -18,14 +18,17 @@ import org.jspecify.annotations.Nullable;
  * The position of a Server-Sent Events subscriber, encoded in the ID of each event. The node stores nothing, so an ID is valid on
  * every node and after a restart. Durable topics continue from a cursor. Other topics continue from each publisher's
  * last message read, or else from a time. Where the ID cannot be exact, messages are repeated, or an interruption is
- * reported. Not thread-safe; has no clock.
+ * reported. Not thread-safe; callers pass in the current time.
  */
 final class ResumePoint {
     private static final String VERSION = "1";
     private static final long MICROS_PER_SECOND = 1_000_000;
     private static final long SECONDS_MAX = 1L << 40;
 
-    /** This long without a late message rules out a backlog. One timely message does not: publishers are unordered. */
+    /**
+     * If no late message arrives for this long, the subscriber has no backlog. One timely message does not prove that,
+     * because the messages of another publisher may still be behind.
+     */
     private static final Duration CATCH_UP_INTERVAL = Duration.ofSeconds(4);
 
     /** A message is late if it is older than this when it is delivered. */
@@ -97,7 +100,8 @@ final class ResumePoint {
 
     /**
      * Returns the options that continue from here. If the ID had no room for a publisher's position, that publisher is
-     * replayed from one retention period before {@link #caughtUpAt}, because a message can arrive that late.
+     * replayed from about one retention period before {@link #caughtUpAt}, because a message can arrive that late. The
+     * replay never begins before {@link #start}.
      */
     ListenOptions options(Duration retention) {
         ListenOptions options = ListenOptions.after(positions.toResumePositions(), resumedStart(retention));
@@ -119,7 +123,8 @@ final class ResumePoint {
      */
     boolean resume(long currentRunId, Instant now, Duration retention, Instant lastInterruption) {
         Instant upToDateAt = later(openedAt, caughtUpAt);
-        // A later start can skip unread messages: caughtUpAt also advances while a replay has yet to begin.
+        // Resuming later than the original start can skip unread messages: the new start is derived from
+        // caughtUpAt, which also advances while the subscriber waits for a replay to begin.
         boolean interrupted = resumedStart(retention).isAfter(start)
                 || runId != currentRunId
                 || !lastInterruption.isBefore(upToDateAt)
@@ -164,7 +169,7 @@ final class ResumePoint {
         }
     }
 
-    /** Advances {@link #caughtUpAt} if no message was late for {@link #CATCH_UP_INTERVAL}. Also call it while there is nothing to deliver. */
+    /** Advances {@link #caughtUpAt} after {@link #CATCH_UP_INTERVAL} with no late message. Also call while idle. */
     void tick(Instant now) {
         Instant began = intervalStart;
         if (began != null && began.isAfter(now)) {

@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
 
 /**
- * All routes of the admin port and the remote port. The first match serves a request.
+ * All routes of the admin port and the remote port. A request is served by the first route that matches it.
  *
  * <p>A new route also needs a row in the manual's admin API reference and, if it has a remote rule, a sample in {@code
  * RemoteSamples}; tests check both.

@@ -39,8 +39,9 @@ final class SendRoutes {
     private SendRoutes() {}
 
     /**
-     * Sends a file or directory that is on the node. The call may block until the node is attached to the tree. For a directory the
-     * response is deferred, because scanning it can outlast the request timeout.
+     * Sends a file or directory that is on the node. Starting the transfer may block until the node is attached to the
+     * tree, so it runs on the blocking dispatcher. For a directory the response is deferred, because scanning it can
+     * outlast the request timeout.
      */
     static Route sendLocalFile(LocalRequest request) {
         SendRequest body = request.body(SendRequest.class);

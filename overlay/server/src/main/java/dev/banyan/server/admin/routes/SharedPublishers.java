@@ -24,7 +24,7 @@ final class SharedPublishers {
 
     private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
-    /** Added to each message's size in the publish buffer, so that small messages' receipts are bounded too. */
+    /** Added to each message's size in the publish buffer, which bounds the pending receipts of small messages. */
     private static final int OVERHEAD_BYTES = 256;
 
     /** A direct executor would run callbacks under locks. */
@@ -41,7 +41,7 @@ final class SharedPublishers {
             this.queue = queue;
         }
 
-        /** Probes with an unsatisfiable wait for subscribers, which ends at once only if the publisher has stopped. */
+        /** Starts a wait for impossibly many subscribers. That wait ends at once only if the publisher has stopped. */
         boolean hasStopped() {
             return publisher
                     .awaitSubscribers(Integer.MAX_VALUE, Duration.ofSeconds(1))

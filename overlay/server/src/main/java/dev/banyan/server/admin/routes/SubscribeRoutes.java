@@ -49,7 +49,7 @@ final class SubscribeRoutes extends AllDirectives {
     private static final String DISPATCHER = "pekko.actor.http-subscriber-dispatcher";
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** How long messages are held back for the {@code ready} line, which a node that is cut off cannot send. */
+    /** How long messages wait for the {@code ready} line. Limited, because a node cannot become ready while cut off. */
     private static final long READY_WAIT_MILLIS = 500;
 
     /** The failures that need a change of the request or the configuration. Matched by message, because they have no exception type. */
@@ -148,7 +148,7 @@ final class SubscribeRoutes extends AllDirectives {
         if (!body.end()) {
             return done;
         }
-        // The session may have saved its position before this acknowledgement.
+        // Save the position even if the session has ended, because it may have saved before this acknowledgement.
         CompletionStage<Done> ended = session.hasEnded() ? session.ended() : session.end();
         return onSuccess(ended.thenCompose(_ -> backend.savePosition(fullName)), _ -> done);
     }
@@ -163,7 +163,7 @@ final class SubscribeRoutes extends AllDirectives {
             access.checkMayBlock();
         }
         try {
-            // The first call only validates the name without the client's namespace prefix.
+            // The first withDurableName call only validates the name as given, before the namespace is prefixed.
             ListenOptions named = query.text(DURABLE)
                     .map(name -> options.withDurableName(name).withDurableName(access.namespace() + name))
                     .orElse(options);
@@ -212,7 +212,7 @@ final class SubscribeRoutes extends AllDirectives {
                 .map(matched -> SubscriptionEvent.of(matched.delivery(), matched.topic()));
     }
 
-    /** Ends the open session of the same durable name. Refuses instead if the caller was itself replaced. */
+    /** Ends the open session of the same durable name, but refuses a client that lost the subscription to another. */
     private CompletionStage<Done> endPreviousSession(HttpRequest request, ListenOptions options, String topic) {
         Optional<DurableSession> previous = options.durableName().flatMap(name -> sessions.current(name, topic));
         if (previous.isPresent() && Reconnection.wasReplaced(request)) {

@@ -37,7 +37,10 @@ final class TopicAccess {
         return token == null;
     }
 
-    /** The prefix of this token's durable subscription names and idempotency keys. No token's prefix begins with another's. */
+    /**
+     * The prefix of this token's durable subscription names and idempotency keys. Empty for the admin token. No topic
+     * token's prefix begins with another's.
+     */
     String namespace() {
         return token == null ? "" : "token." + token.name() + ".";
     }
@@ -95,7 +98,7 @@ final class TopicAccess {
                 : Optional.empty();
     }
 
-    /** Returns a copy of the stage that fails as soon as the token is revoked. */
+    /** Returns a copy of the stage. The copy fails as soon as the token is revoked; the original is unaffected. */
     @SuppressWarnings("CollectionUndefinedEquality") // by identity
     <T> CompletionStage<T> unlessRevoked(CompletionStage<T> stage) {
         CompletableFuture<T> request = stage.toCompletableFuture().copy();

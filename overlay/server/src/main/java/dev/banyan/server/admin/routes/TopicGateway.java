@@ -18,7 +18,7 @@ public final class TopicGateway {
     final IdempotencyKeys<KeyedPublication.Result> idempotencyKeys =
             new IdempotencyKeys<>(IdempotencyKeys.KEYS_MAX, System::nanoTime);
 
-    /** A random number that distinguishes the IDs of Server-Sent Events from those of other nodes and earlier runs. */
+    /** A random number in the IDs of Server-Sent Events, to tell this run's IDs from those of other runs or nodes. */
     final long runId = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
 
     /** Empty without a state directory. */
@@ -31,7 +31,7 @@ public final class TopicGateway {
         this.publishers = new SharedPublishers(backend.topics());
     }
 
-    /** Its one thread ends when idle. Its queue needs no limit, because only requests in progress add tasks. */
+    /** The single thread ends when idle. The queue needs no limit, because only requests in progress add tasks. */
     private static Executor newJournalExecutor() {
         return new ThreadPoolExecutor(
                 0,

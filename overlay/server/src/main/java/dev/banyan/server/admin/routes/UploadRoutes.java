@@ -33,7 +33,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class UploadRoutes {
     private static final String ID = "id";
 
-    /** The size limit of an upload's description. It fits the largest chunk index in Base64, and the client's warnings. */
+    /** The size limit of a description, with room for the largest chunk index in Base64 and the client's warnings. */
     private static final int DESCRIPTION_BYTES_MAX = 2 << 20;
 
     /** A body that trickles in is dropped after this time. A silent connection is closed sooner. */
@@ -53,7 +53,7 @@ final class UploadRoutes {
                     description(RequestReader.read(ByteBufUtil.getBytes(body), UploadRequest.class));
             Verb verb = UploadCommands.verb(description.purpose());
             request.caller().require(verb);
-            // A push may list images that it does not push, so a list of several names is not authorized here.
+            // If a push lists several names, it might not push them all, so they are checked only when the push runs.
             if (description.purpose() != Purpose.PUSH || description.names().size() == 1) {
                 description.names().forEach(name -> request.require(verb, name));
             }
@@ -117,7 +117,10 @@ final class UploadRoutes {
                 request.port().deferredResponses.responseFor(work, StatusCodes.OK, ErrorResponses::ofFailure));
     }
 
-    /** Reads a body within the limits of its size, its duration and the memory of all bodies. The buffer is valid until the handler's stage completes. */
+    /**
+     * Reads the body and passes it to the handler, enforcing {@code bytesMax}, {@link #BODY_TIMEOUT} and {@link
+     * #BUFFERED_BYTES_MAX}. The buffer is valid until the handler's stage completes.
+     */
     private static Route withBody(RemoteRequest request, int bytesMax, Function<ByteBuf, CompletionStage<?>> handler) {
         long contentLength = request.http.entity().getContentLengthOption().orElse(bytesMax);
         if (contentLength > bytesMax) {
@@ -130,7 +133,7 @@ final class UploadRoutes {
             return complete(Responses.error(
                     StatusCodes.TOO_MANY_REQUESTS, "the node is receiving too many uploads at once; retry later"));
         }
-        // On the heap, bodies would outlive young collections and cause full collections.
+        // Use direct memory. On the heap, bodies would survive young garbage collections and cause full ones.
         ByteBuf bytes = BufferPools.FILES.directBuffer((int) contentLength, bytesMax);
         CompletableFuture<ByteBuf> body = request.http
                 .entity()

@@ -15,10 +15,10 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 
 /**
- * Forwards the messages of a WebSocket. After downstream cancels, it discards them until the peer closes. Unread
- * messages would hide the peer's close from Pekko HTTP and make the kernel reset the connection, which can destroy
- * this node's final message on its way to the peer. Draining needs its own timeout, because Pekko HTTP's close timeout
- * starts only after that message has been sent.
+ * Forwards the messages of a WebSocket. After downstream cancels, discards them until the peer closes or a timeout
+ * expires. Unread messages would hide the peer's close from Pekko HTTP and make the kernel reset the connection, which
+ * can destroy this node's final message on its way to the peer. Draining needs its own timeout, because Pekko HTTP's
+ * close timeout starts only after the final message has been sent.
  */
 final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
     private static final String TIMEOUT_TIMER = "end";

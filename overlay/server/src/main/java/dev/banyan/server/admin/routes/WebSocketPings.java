@@ -16,9 +16,9 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Adds pings to the output of a connection once it is a WebSocket. Under back-pressure, the peer's close waits behind
- * unread data, so only a failed write reveals that the peer is gone. Pekko's own pings stop under back-pressure. Each
- * element is a whole frame, so a ping fits between any two elements.
+ * Adds pings to the output of a connection once it is a WebSocket. Under back-pressure, this node does not read far
+ * enough to see that the peer has closed the connection, so only a failed write reveals that the peer is gone. Pekko's
+ * own pings stop under back-pressure. Each element is a whole frame, so a ping fits between any two elements.
  */
 final class WebSocketPings extends GraphStage<FlowShape<SslTlsOutbound, SslTlsOutbound>> {
     private static final SendBytes PING = new SendBytes(ByteString.fromInts(0x89, 0));

@@ -15,7 +15,7 @@ import java.util.zip.GZIPOutputStream;
 
 /** The body of a request that carries chunks: a gzip stream in which each chunk is preceded by its number (32 bits, big-endian). */
 public final class ChunkBatch {
-    /** Every node accepts a batch with this many bytes of chunks, or with a single chunk. */
+    /** Every node accepts a batch with up to this many bytes of chunks, or with a single chunk of any valid size. */
     public static final int BASIC_CONTENT_BYTES = 1 << 20;
 
     /** The larger limit that a node may offer instead of {@link #BASIC_CONTENT_BYTES}, so that an upload needs fewer requests. */

@@ -89,8 +89,9 @@ public final class ChunkIndex {
     }
 
     /**
-     * Checks that the content still matches this index. Mutable content is read again, because a write through a memory mapping may not
-     * change the modification time. Skips the chunks that are about to be uploaded, because they are read again and verified anyway.
+     * Checks that the content still matches this index. Mutable content is read again, because a write through a memory
+     * mapping can leave the modification time unchanged. Skips the chunks that are about to be uploaded, because they
+     * are read again and verified anyway.
      */
     public void requireUnchanged(SourceContent content, BitSet chunksToUpload) throws StoreException {
         IntStream chunksToCheck = IntStream.range(0, chunkCount()).filter(chunk -> !chunksToUpload.get(chunk));

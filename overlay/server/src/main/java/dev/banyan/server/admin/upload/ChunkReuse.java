@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /** Copies the missing chunks of an upload from an earlier version, where they may lie at any offset. Blocking; not thread-safe. */
 final class ChunkReuse implements ChunkSearch.CandidateVerifier<IOException> {
-    /** The search ends after this many checksum matches with a wrong digest. Each costs a SHA-256, and only forged checksums cause many. */
+    /** More checksum matches with a wrong digest fail the search. Each costs a SHA-256; only forgery causes many. */
     private static final int FALSE_HITS_MAX = 256;
 
     private final Upload upload;
@@ -30,7 +30,7 @@ final class ChunkReuse implements ChunkSearch.CandidateVerifier<IOException> {
         ChunkSearch.PreviousVersion<IOException> baseReader = (position, into, from, length) -> base.read(
                 position, length, Unpooled.wrappedBuffer(into, from, length).clear());
         int last = index.chunkCount() - 1;
-        // The search finds only chunks of the full size, so compare the last chunk with the end of the base.
+        // The search finds only full-size chunks. The last one may be shorter, so compare it with the end of the base.
         if (last >= 0 && base.sizeBytes() >= index.length(last)) {
             byte[] tail = new byte[index.length(last)];
             baseReader.read(base.sizeBytes() - tail.length, tail, 0, tail.length);

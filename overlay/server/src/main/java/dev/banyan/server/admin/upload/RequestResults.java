@@ -7,7 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Executes a request once for each key, and gives its result to every repetition. A failed request can be executed again. Thread-safe.
+ * Executes a request once for each owner and idempotency key, and gives its result to every repetition. If the request
+ * has failed, the next repetition executes it again. Thread-safe.
  *
  * @param <R> the result of a request
  */
@@ -20,7 +21,7 @@ final class RequestResults<R> {
     /** Guarded by this object. */
     private final Map<Key, CompletableFuture<R>> results = new LinkedHashMap<>();
 
-    /** @param requestKey the idempotency key; empty for a request that is never repeated */
+    /** @param requestKey the idempotency key; if it is empty, the request is always executed */
     CompletionStage<R> executeOnce(Upload.Owner owner, String requestKey, Supplier<CompletionStage<R>> request) {
         if (requestKey.isEmpty()) {
             return request.get();

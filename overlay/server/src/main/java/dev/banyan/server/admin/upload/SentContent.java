@@ -14,7 +14,7 @@ import java.util.Set;
  * does not record them. Thread-safe.
  */
 final class SentContent {
-    /** Beyond this many, the oldest entry is evicted, and the next version of that content is uploaded completely. */
+    /** Beyond this many, the oldest entry is evicted, and its content's next version is uploaded in full. */
     private static final int ENTRIES_MAX = 1000;
 
     private record Entry(String grantId, String digest) {}

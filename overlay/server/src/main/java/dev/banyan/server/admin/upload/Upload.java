@@ -180,7 +180,7 @@ public final class Upload {
         }
     }
 
-    /** A reader of the upload's content. It keeps the file open until it is closed. */
+    /** A reader of the upload's content. The upload's file stays open until the reader is closed. */
     public final class Content implements SourceContent {
         private final long sizeBytes;
         private final AtomicBoolean isClosed = new AtomicBoolean();

@@ -51,7 +51,8 @@ public final class UploadCommands {
          * Pushes the images of an archive.
          *
          * @param grantSelector the selector of the grant, which limits the recipients; empty for all members
-         * @param authorise is given every repository before anything is recorded, and throws to refuse it
+         * @param authorise is called with each repository name before anything is recorded, and throws to refuse the
+         *     push
          */
         PushReport push(InputStream archive, ImageRequest request, String grantSelector, Consumer<String> authorise);
     }
@@ -72,8 +73,8 @@ public final class UploadCommands {
     }
 
     /**
-     * Returns the caller as an owner, which includes the grant's ID. An upload can hold chunks of any content that its grant may read,
-     * so a later grant of the same name must not see the upload.
+     * Returns the owner of the caller's uploads. It includes the grant's ID, so that a later grant of the same name
+     * cannot see an upload, which can hold chunks of any content that the earlier grant was allowed to read.
      */
     private static Upload.Owner ownerOf(Caller caller) {
         return new Upload.Owner(caller.grant().name(), caller.grant().id() + " " + caller.subject());
@@ -88,7 +89,7 @@ public final class UploadCommands {
         };
     }
 
-    /** Begins an upload. Reuses only content that the grant may read, so the missing chunks reveal no other content. */
+    /** Begins an upload. Reuses only content that the grant may read, as the list of missing chunks reveals reuse. */
     public CompletionStage<Upload> begin(Caller caller, UploadDescription description) {
         Verb verb = verb(description.purpose());
         List<UploadStore.Base> chunkSources = description.names().stream()
@@ -105,8 +106,8 @@ public final class UploadCommands {
                         .map(base -> base::open);
             case PUSH ->
                 deployments.images(name, caller::coversSelector).stream().map(base -> base::open);
-            // The last sent version may have any name of the family, such as app-*.jar. A grant matches that text only
-            // if it allows every name of the family.
+            // The last sent version may have any name in the family, such as app-*.jar. A grant matches that pattern
+            // only if it allows every name of the family.
             case SEND ->
                 caller.can(Verb.SEND, VersionedName.family(name))
                         ? Stream.of(() -> sent.openFor(caller, () -> node.lastSent(name)))
@@ -141,7 +142,8 @@ public final class UploadCommands {
     /**
      * Starts a deployment and returns its report. A dry run only returns the plan.
      *
-     * @param view the deployments as accessed on behalf of the caller; this view recognises a repeated request
+     * @param view the deployments as accessed on behalf of the caller; the view detects a repeated request, so this
+     *     method needs no request key
      */
     public CompletionStage<?> deploy(
             Caller caller, String id, Deployments view, String name, DeployOptions options, boolean isDryRun) {
@@ -178,7 +180,7 @@ public final class UploadCommands {
      * Starts a transfer.
      *
      * @param options the options, whose recipients must already be limited to the grant
-     * @param authorise is given the name, and throws to refuse it
+     * @param authorise is called with the name under which the upload is sent, and throws to refuse the transfer
      */
     public CompletionStage<SendReport> send(
             Caller caller, String requestKey, String id, SendOptions options, Consumer<String> authorise) {

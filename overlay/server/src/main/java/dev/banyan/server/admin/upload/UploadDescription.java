@@ -23,7 +23,7 @@ public record UploadDescription(
         boolean singleFile,
         FileMetadata metadata,
         List<String> notes) {
-    /** The maximum number of repositories in a push. The node searches them for chunks that it already has. */
+    /** The maximum number of repositories that a push names. The node searches them for chunks that it already has. */
     public static final int NAMES_MAX = 8;
 
     private static final int NOTES_CHARS_MAX = 64 * 1024;
@@ -57,7 +57,7 @@ public record UploadDescription(
         }
     }
 
-    /** Returns a digest of all components except the notes, which identifies the upload. */
+    /** Returns the digest that identifies the upload. It covers all components except the notes. */
     public String digest() {
         return Sha256.hex(List.of(purpose, names, index.digest(), manifestBytes, singleFile, metadata)
                 .toString());

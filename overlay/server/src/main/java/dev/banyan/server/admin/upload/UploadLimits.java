@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param bytesMax the maximum size of one upload
  */
 public record UploadLimits(long bytesMax) {
-    /** The setting for {@link #bytesMax}. */
+    /** The name of the setting that configures {@link #bytesMax}. */
     public static final String SETTING = "banyan.remote.upload-limit";
 
     /** An upload is deleted after this time without a new chunk or a request that uses it. */

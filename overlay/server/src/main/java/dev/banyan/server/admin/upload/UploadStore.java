@@ -121,7 +121,10 @@ public final class UploadStore implements AutoCloseable {
         return upload;
     }
 
-    /** At a limit on uploads, deletes the longest-idle upload of this access grant, or throws. */
+    /**
+     * If the access grant or the node has its maximum number of uploads, deletes the grant's longest-idle upload.
+     * Throws if the grant has none that has been idle for {@link UploadLimits#REPLACEABLE_AFTER}.
+     */
     private void makeRoom(String grant) {
         List<Upload> own = uploads.values().stream()
                 .filter(upload -> upload.owner().grant().equals(grant))
@@ -175,7 +178,10 @@ public final class UploadStore implements AutoCloseable {
         return upload;
     }
 
-    /** The bytes of chunks that a client may put into its next batch. Concurrent uploads share the memory for batches. Does not block. */
+    /**
+     * Returns how many bytes of chunks a client may put into its next batch. The limit is lower while there are several
+     * uploads, because they share the memory for batches. Does not block.
+     */
     int nextBatchBytes() {
         return uploads.size() > 1 ? ChunkBatch.BASIC_CONTENT_BYTES : ChunkBatch.CONTENT_BYTES_MAX;
     }

@@ -60,7 +60,9 @@ record HostedIssuer(String name, String url, List<String> ownerClaims) {
         }
     }
 
-    /** Whether a pattern restricts a claim to one customer. The claim {@code sub} has the form {@code CLAIM:VALUE:...}. */
+    /**
+     * Whether a claim's pattern matches only one customer. A {@code sub} value has the form {@code CLAIM:VALUE:...}.
+     */
     private boolean restrictsToOneOwner(String claim, String pattern) {
         if (!claim.equals("sub")) {
             return ownerClaims.contains(claim) && pattern.matches("[^*/]+(/.*)?");

@@ -29,7 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Calls the admin API of a running node. This class has the calls about the node itself, and returns a client for each feature.
+ * Calls the admin API of a running node. This class has the general calls, such as those about the node and its group,
+ * and returns separate clients for transfers, topics and other features.
  *
  * <p>Every method blocks until the node responds, and throws a {@link CommandFailedException} if the node is unreachable or rejects the
  * request. Not thread-safe.
@@ -75,7 +76,7 @@ public final class AdminClient {
         connection.setWaitLimit(limit);
     }
 
-    /** The part of the limit given to {@link #setWaitLimit} that remains for waiting until the operation finishes. */
+    /** What remains of the limit given to {@link #setWaitLimit}; {@code limit} itself if none applies, as locally. */
     public Optional<Duration> remainingWait(Optional<Duration> limit) {
         return connection.remainingWait(limit);
     }
@@ -105,7 +106,7 @@ public final class AdminClient {
         return connection.address();
     }
 
-    /** Returns a path in a private directory: the node's state directory, or that of the stored login. */
+    /** Returns a path in a private directory: the node's state directory or, if remote, the stored login's. */
     public Path stateFile(String name) {
         return connection.stateFile(name);
     }
@@ -137,7 +138,10 @@ public final class AdminClient {
         return connection.get("/v1/members", Members.class).members();
     }
 
-    /** Fills in the members' relays, which stay unknown if the tree cannot be queried. Makes no request if no member needs a relay. */
+    /**
+     * Fills in the members' relays, which stay unknown if the node is remote or the tree cannot be queried. Makes no
+     * request if no member needs a relay.
+     */
     public List<MemberLine> withRelays(List<MemberLine> members) {
         try {
             return !isRemote() && members.stream().anyMatch(MemberLine::needsRelay)
@@ -179,7 +183,7 @@ public final class AdminClient {
         return connection.get("/v1/tree", TreeReport.class);
     }
 
-    /** Returns how a member chose its parent. */
+    /** Returns the reasons why a member chose its parent. */
     public WhyReport explainParent(String member) {
         return connection.get("/v1/members/" + UrlText.segment(member) + "/why", WhyReport.class);
     }

@@ -30,7 +30,7 @@ abstract class AdminConnection {
 
     private record EmptyBody() {}
 
-    /** The name under which this node knows an image; see {@link PushedName#withoutRemoteAddress}. */
+    /** The name under which the contacted node knows an image; see {@link PushedName#withoutRemoteAddress}. */
     PushedName nameOnNode(PushedName enteredName) {
         return enteredName;
     }
@@ -61,7 +61,7 @@ abstract class AdminConnection {
         post(target, body, EmptyBody.class);
     }
 
-    /** Posts a slow request. The node may send a success status before it has the result, and then reports an error in the body. */
+    /** Posts a slow request. The node may send a success status early, so an error can follow in the body. */
     <T> T postDeferred(String target, Object body, Class<T> type) {
         return readDeferred(send(target, body), type);
     }
@@ -112,7 +112,7 @@ abstract class AdminConnection {
     /** Returns the {@code host:port} in use. */
     abstract String address();
 
-    /** Returns a path in a directory that only this user can read. */
+    /** Returns the path of the named file in a directory that only this user can read. */
     abstract Path stateFile(String name);
 
     /** Returns the response whatever its status. Posts {@code body} as JSON, or sends a GET if it is null. */
@@ -123,7 +123,7 @@ abstract class AdminConnection {
         return exchange(target, null);
     }
 
-    /** Like {@link #exchange}, but leaves the response body to the caller. A zero {@code readTimeout} means none. */
+    /** Like {@link #exchange}, but leaves the response body to the caller. Zero disables {@code readTimeout}. */
     StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
             throws IOException {
         throw localOnly();

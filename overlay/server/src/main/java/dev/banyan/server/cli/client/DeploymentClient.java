@@ -96,7 +96,7 @@ public final class DeploymentClient {
                 PromoteRequest.of(fromEnvironment, version, options, true));
     }
 
-    /** Removes a remote node's address from the image names, because the node stores images without it. */
+    /** Removes a remote node's address from the image names, because the node's own names for images omit it. */
     private DeployOptions withImageNamesOnNode(DeployOptions options) {
         return options.images()
                 .filter(_ -> isRemote())
@@ -107,7 +107,7 @@ public final class DeploymentClient {
                 .orElse(options);
     }
 
-    /** Whether the node is remote. If so, this client retries failed requests itself. */
+    /** Whether the node is remote. If so, the connection retries failed requests, so the caller need not. */
     public boolean isRemote() {
         return connection.remote().isPresent();
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpsEndpoint {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Generous: a node is never silent for more than a few seconds, but a slow uplink may delay the request. */
+    /** A node is silent for a few seconds at most, but the request can take much longer to cross a slow uplink. */
     static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     /** @param body empty for none */
@@ -62,7 +62,7 @@ final class HttpsEndpoint {
         InetSocketAddress target = InetSocketAddress.createUnresolved(
                 origin.getHost().replaceAll("^\\[|]$", ""),
                 origin.getPort() < 0 ? origin.getDefaultPort() : origin.getPort());
-        // As in curl and Go, the proxy for plain HTTP is not used for TLS.
+        // As in curl and Go, the variable http_proxy does not apply to HTTPS requests.
         Map<String, String> variables = new HashMap<>(environment);
         variables.remove("http_proxy");
         Optional<HttpProxy> proxy = ProxyVariables.read(variables, List.of(), List.of(target), warnings).stream()

@@ -21,7 +21,7 @@ public final class ImageClient {
     /**
      * A tar archive.
      *
-     * @param content the archive, which is read once and may throw {@link UncheckedIOException}
+     * @param content the bytes of the archive, which are read once; a read may throw {@link UncheckedIOException}
      * @param file the regular file that has the same bytes, if there is one
      */
     public record Archive(InputStream content, Optional<Path> file) {}

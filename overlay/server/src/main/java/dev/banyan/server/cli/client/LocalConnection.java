@@ -194,7 +194,8 @@ final class LocalConnection extends AdminConnection {
                     int status = response.statusCode();
                     CommandFailedException rejection =
                             rejection(status, new String(body.readAllBytes(), StandardCharsets.UTF_8));
-                    // An IOException cause marks a failure as transient. 401 is, as a restart replaces the token.
+                    // An IOException cause marks a failure as transient. Status 401 counts as transient, because a
+                    // restart of the node replaces the token.
                     throw status == HttpURLConnection.HTTP_UNAUTHORIZED
                                     || status >= HttpURLConnection.HTTP_INTERNAL_ERROR
                             ? new CommandFailedException(

@@ -31,7 +31,7 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
 
     /**
-     * Reads the address from the configuration or, if no port is configured, from the node's state directory.
+     * Reads the address from the configuration or, if the configured port is 0, from the node's state directory.
      *
      * @param overrides settings in the form {@code KEY=VALUE}
      * @throws ConfigException if the configuration cannot be read

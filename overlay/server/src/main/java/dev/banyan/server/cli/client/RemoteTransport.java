@@ -96,7 +96,10 @@ final class RemoteTransport {
         return endpoints.get(preferred).address();
     }
 
-    /** Returns the response, whatever its status. Creates or renews the OIDC session, or returns the node's refusal. */
+    /**
+     * Returns the response, whatever its status. For an OIDC grant, first creates or renews the session if necessary;
+     * if the node refuses a session, returns that response instead.
+     */
     Response send(HttpsEndpoint.Request request) throws IOException {
         for (boolean mayRenew = token.secret().isEmpty(); ; mayRenew = false) {
             Optional<Response> refusal = ensureSession();
@@ -112,7 +115,7 @@ final class RemoteTransport {
         }
     }
 
-    /** The bearer token, which is a secret. For an OIDC grant, it is the session token once a request has succeeded. */
+    /** The bearer token, which is a secret. For an OIDC grant, it is the session token while there is a session. */
     synchronized String credential() {
         return sessionToken == null ? token.encode() : sessionToken;
     }

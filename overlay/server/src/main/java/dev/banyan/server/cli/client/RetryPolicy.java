@@ -11,13 +11,13 @@ import java.util.function.LongSupplier;
 
 /** Decides for how long the requests of one command are repeated, and tells the user once why it waits. Thread-safe. */
 final class RetryPolicy {
-    /** Applies until the node first responds. Short, because the address may be wrong. */
+    /** How long to retry before the node has ever responded. Short, because the address may be wrong. */
     static final Duration FIRST_CONTACT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Applies once the node has responded. Long enough for its machine to reboot. */
+    /** How long to retry once the node has responded. Long enough for its machine to reboot. */
     static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(5);
 
-    /** A node that has restarted may not know a rollout until it has rejoined its group. */
+    /** How long to retry after an outage: a restarted node might not know a rollout until it rejoins its group. */
     static final Duration REJOIN_TIMEOUT = Duration.ofMinutes(1);
 
     /** The delay between attempts. Short, so that a waiting request keeps its place in the node's queue. */

@@ -26,7 +26,7 @@ public final class StateClient {
         this.connection = connection;
     }
 
-    /** Returns the names of the tables in which a member has a value. */
+    /** Returns the names of the tables in which at least one member has a value. */
     public List<String> tables() {
         return connection.get("/v1/state", Tables.class).tables();
     }

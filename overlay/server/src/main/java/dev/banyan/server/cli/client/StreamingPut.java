@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Sends a plain HTTP PUT whose body has an unknown length. Unlike the usual clients, it awaits the response while it sends, so
- * that the node can end an upload whose input has paused.
+ * Sends a plain HTTP PUT whose body has an unknown length. Unlike common HTTP clients, this class reads the response
+ * while it sends the body. An error response from the node therefore ends the upload even if the input has paused.
  */
 final class StreamingPut {
     private static final int CHUNK_BYTES = 256 * 1024;
@@ -37,7 +37,7 @@ final class StreamingPut {
      * Uploads the content. Nothing is read from it before the server has accepted the request.
      *
      * @param timeout limits connecting, and waiting for the server to accept the request; the upload itself has no timeout
-     * @throws IOException if the connection or the content fails. The server then sees an incomplete body
+     * @throws IOException if the connection fails or the content is unreadable; the server sees an incomplete body
      */
     static Response send(URI uri, String token, InputStream content, Duration timeout) throws IOException {
         AtomicReference<IOException> readFailure = new AtomicReference<>();

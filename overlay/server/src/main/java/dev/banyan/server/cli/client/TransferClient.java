@@ -117,7 +117,10 @@ public final class TransferClient {
         return connection.upload(target, content, SendReport.class, "the transfer failed");
     }
 
-    /** Returns the progress of a transfer whose source is this node. Retries for a few seconds if the node is unavailable. */
+    /**
+     * Returns the progress of a transfer whose source is the node. Retries for a few seconds if the node is
+     * unavailable.
+     */
     public SendReport progress(String id) {
         return progress(id, false);
     }
@@ -142,13 +145,13 @@ public final class TransferClient {
         }
     }
 
-    /** Sets each node's upload limit for a transfer whose source is this node; 0 removes the limit. */
+    /** Sets each member's upload limit for a transfer whose source is the node; 0 removes the limit. */
     public SendReport setLimit(String id, BitRate limit) {
         return connection.post(
                 "/v1/transfers/" + id + "/limit", new TransferLimitRequest(limit.toString()), SendReport.class);
     }
 
-    /** Cancels a transfer whose source is this node, on all members. */
+    /** Cancels, on all members, a transfer whose source is the node. */
     public SendReport cancel(String id) {
         return connection.post("/v1/transfers/" + id + "/cancel", new EmptyRequest(), SendReport.class);
     }

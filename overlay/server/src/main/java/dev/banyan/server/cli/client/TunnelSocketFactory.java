@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Makes {@code HttpsURLConnection} connect to one target, directly or through a proxy, and gives its writes a timeout. The JDK's own tunnels disable Basic
- * authentication and give few details when the proxy refuses. Thread-safe.
+ * Makes {@code HttpsURLConnection} connect to one target, directly or through a proxy, and gives its writes a timeout.
+ * This class opens the proxy tunnel itself, because the JDK's tunnels disable Basic authentication and give few details
+ * when the proxy refuses. Thread-safe.
  */
 final class TunnelSocketFactory extends SSLSocketFactory {
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(60);

@@ -52,7 +52,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
                                 path,
                                 options.executable(),
                                 options.withOwners(),
-                                0, // The node sets the retention.
+                                0, // keepVersions, which the node sets
                                 temporaryFile()),
                         true);
     }
@@ -76,7 +76,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
                         options.reincluded(),
                         options.executable(),
                         options.withOwners(),
-                        0, // The node sets the retention.
+                        0, // keepVersions, which the node sets
                         temporaryFile()),
                 false);
     }
@@ -85,7 +85,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
         return new UploadSource(scanned.content(), scanned.header().manifestBytes(), singleFile, scanned.notes());
     }
 
-    /** Opens an image archive, and decompresses gzip so that layers that the node has can be recognized. */
+    /** Opens an image archive. Decompresses a gzipped one, so that layers the node already has can be recognized. */
     static UploadSource archive(String name, ImageClient.Archive archive) throws IOException {
         UploadSource raw = archive.file().isPresent()
                 ? new UploadSource(SourceFile.open(archive.file().get(), FileOpener.SYSTEM), 0, false, List.of())

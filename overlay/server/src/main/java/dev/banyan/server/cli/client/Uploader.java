@@ -38,16 +38,19 @@ import java.util.function.Function;
 final class Uploader {
     private static final String UPLOADS = "/v1/uploads";
 
-    /** Concurrent requests hide the round-trip time. Fewer than the five connections that the JDK keeps alive. */
+    /** Concurrent requests hide latency. The limit is below the five connections that the JDK keeps alive. */
     private static final int REQUESTS_IN_FLIGHT = 4;
 
-    /** Uploads are retried, because a node loses one when it restarts or another client's command consumes it. */
+    /** An upload is retried because it is lost if the node restarts, or if another client's command consumes it. */
     private static final int ATTEMPTS_MAX = 10;
 
     /** Without a terminal, only an upload of at least this size prints its progress. */
     private static final long PROGRESS_LOG_BYTES_MIN = 16 * 1024 * 1024;
 
-    /** Batches grow only while a batch takes less time than this, so that a slow uplink stays within the node's timeout. */
+    /**
+     * A batch may exceed the basic size only if the previous batch took less time than this. On a slow uplink, a large
+     * batch could exceed the node's timeout.
+     */
     private static final Duration QUICK_BATCH_TIME = Duration.ofSeconds(2);
 
     private static final class UploadLostException extends RuntimeException {
@@ -118,7 +121,7 @@ final class Uploader {
         }
     }
 
-    /** Parses the response. The error of a push gets the archive's name, which only the client knows. */
+    /** Parses the response. Adds the archive's name, which only the client knows, to the error of a push. */
     private <T> T result(Response response, Class<T> type) {
         String error = RemoteConnection.Failure.in(response).error();
         if (purpose == Purpose.PUSH && error != null && response.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 final class UrlText {
     private UrlText() {}
 
-    /** Returns a parameter to append to a query, or nothing if its value is empty. */
+    /** Returns {@code &name=value} to append to a query, or an empty string if the value is empty. */
     static String parameter(String name, String value) {
         return value.isEmpty() ? "" : "&" + name + "=" + encoded(value);
     }

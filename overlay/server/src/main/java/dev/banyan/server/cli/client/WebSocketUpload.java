@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the final result
  */
 public final class WebSocketUpload<R> implements WebSocket.Listener {
-    /** An upper bound on the message size limit that any node can have. */
+    /** No node accepts a larger message, whatever its configured limit. */
     public static final int MESSAGE_BYTES_MAX = 1 << 28;
 
     private static final long FINAL_REPORT_WAIT_MILLIS = 2000;
@@ -91,7 +91,7 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
             messages.sendTo(message -> awaitSent(webSocket.sendBinary(ByteBuffer.wrap(message), true)));
             awaitSent(webSocket.sendText(END_MESSAGE, true));
         } catch (ConnectionLostException e) {
-            // The node's own error report is more informative, and may still be in transit.
+            // Delay the failure: the node's own error report is more informative, and might still be in transit.
             CompletableFuture.delayedExecutor(FINAL_REPORT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .execute(() -> result.completeExceptionally(e));
         } catch (IOException | RuntimeException e) {

@@ -91,7 +91,7 @@ public final class DeployCommand implements Runnable {
         Path path = contentPath(project.flatMap(ProjectFile::path));
         String deploymentName =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
-        // Without --name, the project file supplies the name. Refuse if FILE may not be that project's content.
+        // Without --name, the project file supplies the name. Refuse if FILE might not be that project's content.
         boolean isAmbiguous = name == null
                 && (!path.endsWith(deploymentName)
                         || project.flatMap(ProjectFile::path)

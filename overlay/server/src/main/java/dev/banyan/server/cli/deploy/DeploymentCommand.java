@@ -155,8 +155,8 @@ public final class DeploymentCommand {
                         .map(report -> verifyOrRepairIfRequested(client, report, checks))
                         .toList();
         if (json) {
-            // For a named deployment, print only its default environment (whose name is empty) if it has one, for
-            // scripts that are unaware of environments.
+            // If a named deployment has a default environment (whose name is empty), print only that report, so that
+            // scripts that are unaware of environments keep working.
             console.printJson(
                     name == null
                                     || (reports.size() > 1

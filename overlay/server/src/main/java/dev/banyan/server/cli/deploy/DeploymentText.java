@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Formats deployments. A deployment's details fit on one screen, however many members it has. */
+/** Formats deployments. Lists are shortened, so that the details fit on one screen however many members there are. */
 final class DeploymentText {
     private static final int NAMES_MAX = 5;
     private static final int NOTE_LINES_MAX = 3;

@@ -44,7 +44,7 @@ public final class RollbackArguments {
         return projectLocator.name(nameArgument);
     }
 
-    /** Whether to roll back a deployment, not a sent directory. A name can be one or the other on each member. */
+    /** Whether to roll back a deployment, not a sent directory. Which of the two a name denotes can vary by member. */
     public boolean appliesTo(AdminClient client, String name, TargetOptions targets) {
         if (!targets.to().isEmpty()) {
             if (environment != null || now) {

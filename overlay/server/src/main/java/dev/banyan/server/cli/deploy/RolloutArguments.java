@@ -46,7 +46,7 @@ final class RolloutArguments {
         return mixin;
     }
 
-    /** Returns {@code base} with the options that the user gave, or throws {@link IllegalArgumentException}. */
+    /** Applies the user's options to {@code base}; throws {@link IllegalArgumentException} if they are invalid. */
     static DeployOptions apply(CommandSpec mixin, DeployOptions base) {
         DeployOptions options = base;
         for (RolloutOption option : RolloutOption.values()) {

@@ -33,7 +33,7 @@ public final class RolloutMonitor {
     /** Consecutive failed requests after which the node counts as gone. */
     private static final int ERRORS_MAX = 3;
 
-    /** The number of warnings to print; {@code banyan deployment status NAME} shows the others. */
+    /** The maximum number of distinct warnings to print; {@code banyan deployment status NAME} shows the others. */
     private static final int WARNINGS_MAX = 5;
 
     private final Console console;
@@ -72,9 +72,11 @@ public final class RolloutMonitor {
     }
 
     /**
-     * Waits for the rollout that {@code started} describes, and throws {@link CommandFailedException} unless the rollout succeeds.
+     * Waits for the rollout that {@code started} describes, and throws {@link CommandFailedException} if the rollout
+     * fails or the wait times out.
      *
-     * @param timeout how long to wait; zero for not at all, empty for no limit
+     * @param timeout how long to wait; empty for no limit. Zero returns at once, without an error if the rollout is
+     *     unfinished
      */
     public void follow(DeploymentClient client, DeploymentReport started, Optional<Duration> timeout) {
         GenerationLine generation = started.generation();

@@ -44,7 +44,7 @@ final class CacheReader extends InputStream {
     static InputStream open(Path directory, String entry, long position, long contentBytes, InputStream checksums)
             throws IOException {
         try {
-            // The buffer ensures that every read has room for a block. Reads of that size bypass it.
+            // The buffer ensures that CacheReader.read always has room for a block. Reads of a block or more bypass it.
             return new BufferedInputStream(
                     new CacheReader(openEntry(directory, entry), checksums, position, contentBytes),
                     BlockChecksums.BLOCK_BYTES);

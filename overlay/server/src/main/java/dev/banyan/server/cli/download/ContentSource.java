@@ -41,7 +41,7 @@ interface ContentSource {
     /**
      * Opens the content.
      *
-     * @throws IOException if another attempt, another source or a restart may succeed
+     * @throws IOException if another attempt, another source or a download from the start might succeed
      * @throws dev.banyan.server.cli.CommandFailedException if the failure is permanent
      */
     Opened open(long position) throws IOException;

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The destination of a download: stdout, or a file that appears atomically. One thread writes; any thread may close it.
+ * The destination of a download: stdout, a device or pipe, or a file that appears atomically. One thread writes; any
+ * thread may close it.
  */
 final class ContentTarget implements AutoCloseable {
     private final @Nullable Path file;
@@ -58,7 +59,7 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /**
-     * Like {@link #stdout}, but writes to a file. The new file inherits the permissions of a replaced file that this user owns.
+     * Like {@link #stdout}, but writes to a file. If it replaces a file that this user owns, the permissions are kept.
      *
      * @param isPrivate whether a new file is accessible only to its owner
      */
@@ -111,12 +112,12 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Returns the temporary file; empty for a pipe or a device. */
+    /** Returns the temporary file; empty for stdout, a pipe or a device. */
     Optional<Path> temporaryFile() {
         return Optional.ofNullable(tempFile);
     }
 
-    /** Returns the number of bytes written. */
+    /** Returns the number of bytes written, including those of a resumed partial file. */
     long bytes() {
         return bytes;
     }
@@ -199,7 +200,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Returns whether {@link #restart} is possible, which it is not after writing to a pipe. */
+    /** Returns whether {@link #restart} is possible, which it is not after writing to stdout, a pipe or a device. */
     boolean canRestart() {
         return tempFile != null || bytes == 0;
     }
@@ -251,7 +252,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Copies permissions only from a file of the same owner: another user could plant a file to gain access. */
+    /** Copies permissions if both files have one owner. Otherwise another user could plant a file to gain access. */
     static void inheritAccess(Path replaced, Path replacement) throws IOException {
         try {
             if (Files.getOwner(replaced).equals(Files.getOwner(replacement))) {
@@ -272,7 +273,7 @@ final class ContentTarget implements AutoCloseable {
         }
         try {
             if (tempFile == null) {
-                // Without the lock, which a write to a pipe can hold indefinitely.
+                // Close without the lock, because a blocked write to a pipe can hold it indefinitely.
                 out.close();
             } else {
                 keepOrDelete(tempFile);

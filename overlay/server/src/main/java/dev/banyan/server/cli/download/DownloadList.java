@@ -50,7 +50,8 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
      * Parses a list and drops repeated entries.
      *
      * @param writesFiles whether each entry needs an output name of its own
-     * @throws IllegalArgumentException naming the first invalid line, but not its text, which may contain secrets
+     * @throws IllegalArgumentException with the number of the first invalid line, but not its text, which may contain
+     *     secrets
      */
     static DownloadList parse(String text, FetchOptions options, boolean writesFiles) {
         DownloadList list = new DownloadList(text, options, writesFiles);
@@ -143,7 +144,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
                 : url.userInfo() + "@" + url.server() + url.target();
     }
 
-    /** Throws if two entries with the same key conflict. Otherwise returns whether the second has a digest. */
+    /** Throws if two entries with the same key conflict. Returns whether the second has a digest, and so is kept. */
     private static boolean checkRepeatHasDigest(Entry first, Entry second) {
         if (!first.url().equals(second.url()) || !first.name().equals(second.name())) {
             throw invalid(second.line(), "line " + first.line() + " has the same output name; change it with out=NAME");

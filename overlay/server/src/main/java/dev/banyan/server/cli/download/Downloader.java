@@ -36,7 +36,7 @@ final class Downloader implements AutoCloseable {
     private final Set<String> reportedReasons = new HashSet<>();
     private @Nullable AdminClient client;
     private Optional<Path> cacheDirectory = Optional.empty();
-    /** Why there is no client; null until the first download has looked for the node. */
+    /** The reason to report if {@link #client} is null. Null until the first download has looked for the node. */
     private @Nullable String noNodeReason;
     /** Created only if the command downloads from the origin itself. */
     private final Lazy<OriginClient> origin;

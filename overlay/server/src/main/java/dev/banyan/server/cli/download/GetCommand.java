@@ -194,7 +194,10 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    /** If true, callers make the output private, because other local users could not download it themselves. */
+    /**
+     * Whether the request may carry credentials, in its headers or its URL. The output is then made private, because
+     * other local users might not be allowed to download the content.
+     */
     private static boolean hasCredentials(URI uri, FetchOptions options, Netrc netrc) {
         return !Credentials.areAbsent(
                 HttpUrl.of(uri), netrc.addLogin(uri, options).headers());
@@ -325,7 +328,7 @@ public final class GetCommand implements Runnable {
         try {
             return Path.of(path);
         } catch (InvalidPathException e) {
-            // Strip a drive letter, because its colon is valid.
+            // Strip a drive letter, so that its colon is not reported as the invalid character.
             String names = path.replace('\\', '/').replaceFirst("^\\p{Alpha}:", "");
             throw new UsageException("cannot write '" + path + "' (-o): "
                     + FileNames.violation(names).orElse(e.getReason()));

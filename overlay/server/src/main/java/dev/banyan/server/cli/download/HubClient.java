@@ -91,7 +91,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
                             new HubSnapshot.File(file.path("size").asLong(), digest));
                 }
             }
-            // Only the query is used, so that a link cannot take the token to another server.
+            // Use only the link's query string, so that a link to another server cannot make us send the token there.
             query = page.next().map(link -> link.substring(link.indexOf('?') + 1));
         }
         return files;
@@ -110,7 +110,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
                 0, HttpUrl.parse(url), digest.startsWith(Sha256.PREFIX) ? options.withDigest(digest) : options, path);
     }
 
-    /** Encodes like the hub's own client, to share its cache entries: a small file's cache key includes the URL. */
+    /** Encodes like the hub's own client, so that both use the same cache key, which for a small file has the URL. */
     private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8)
                 .replace("+", "%20")

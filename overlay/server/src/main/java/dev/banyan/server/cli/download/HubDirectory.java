@@ -33,8 +33,8 @@ final class HubDirectory {
     /**
      * The content of {@code .banyan-hub/files.json}.
      *
-     * @param files the digests of the files that {@code banyan get} has written, by path. Other files are deleted only
-     *     to be replaced
+     * @param files the digests of the files that {@code banyan get} has written, by path. A file that is not listed
+     *     here is deleted only if a download replaces it
      */
     record Contents(int format, String repository, String commit, Map<String, String> files) {}
 
@@ -78,7 +78,8 @@ final class HubDirectory {
             snapshot.selected()
                     .forEach(entry ->
                             files.put(entry.name(), snapshot.file(entry).digest()));
-            // If the download needs credentials, hide the digests: each gives access to the content in the cache.
+            // If the download needs credentials, only the owner may read the digests: each gives access to the content
+            // in the cache.
             boolean isPrivate =
                     !snapshot.selected().getFirst().options().headers().isEmpty();
             (isPrivate ? AtomicFile.at(contentsFile).withPermissions("rw-------") : AtomicFile.at(contentsFile))

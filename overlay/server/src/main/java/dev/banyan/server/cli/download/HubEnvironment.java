@@ -37,7 +37,7 @@ record HubEnvironment(Map<String, String> variables) {
         }
     }
 
-    /** Adds the token, unless the options have credentials or the environment disables implicit tokens. */
+    /** Adds the token, unless the options have an Authorization header or the environment disables implicit tokens. */
     FetchOptions addToken(FetchOptions options) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(options.headers());

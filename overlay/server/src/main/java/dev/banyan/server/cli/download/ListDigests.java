@@ -64,7 +64,10 @@ final class ListDigests {
         return digests;
     }
 
-    /** Returns the digest if it is the whole trailing comment; empty for prose. Rejects other labelled digests. */
+    /**
+     * Returns the digest if it is the whole trailing comment; empty for prose. Rejects a comment that starts with any
+     * other labelled digest, or that contains one and has no space after the {@code #}.
+     */
     static Optional<String> ofComment(String comment) {
         if (comment.isEmpty() || !IN_COMMENT.matcher(comment).lookingAt()) {
             return Optional.empty();

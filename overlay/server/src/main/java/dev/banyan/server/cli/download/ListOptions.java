@@ -62,8 +62,8 @@ final class ListOptions {
     }
 
     /**
-     * Requires either {@code -i} or an argument. Rejects the {@code singleOnly} options for a list or an hf:// reference, and the
-     * {@code listOnly} options for any other argument.
+     * Requires either {@code -i} or a positional argument, but not both. Rejects the {@code singleOnly} options for a
+     * list or an hf:// reference, and the {@code listOnly} options for any other argument.
      */
     void validate(CommandSpec spec, List<String> singleOnly, List<String> listOnly) {
         ParseResult parsed = spec.commandLine().getParseResult();
@@ -72,7 +72,7 @@ final class ListOptions {
                     "give either " + spec.positionalParameters().getFirst().paramLabel() + " or -i LIST");
         }
         String argument = parsed.matchedPositionalValue(0, "");
-        // Reject only files whose name suggests a list: a container image may have the same name as a local file.
+        // Catch a forgotten -i, but only if the name suggests a list: an image can have the name of a local file.
         if (LIST_FILE_NAME.matcher(argument).matches() && new File(argument).isFile()) {
             throw new UsageException("'" + argument + "' is a file; to read URLs from it, use -i " + argument);
         }

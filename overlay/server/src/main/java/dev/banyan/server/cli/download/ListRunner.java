@@ -22,7 +22,7 @@ final class ListRunner {
     private final AtomicInteger nextIndex = new AtomicInteger();
     private final AtomicInteger succeededCount = new AtomicInteger();
 
-    // Guarded by this, as is the bar.
+    // These three fields and the bar are guarded by this.
     private long doneBytes;
     private long knownSizeBytes;
     private int knownSizeCount;
@@ -40,7 +40,7 @@ final class ListRunner {
      */
     void run(int parallel, BiConsumer<DownloadList.Entry, Progress> work) {
         if (entries.isEmpty()) {
-            // The command that generates the list may have failed.
+            // Treat this as an error, because the command that generated the list may have failed.
             throw CommandFailedException.usage("the list (-i) has no entries; write one URL per line");
         }
         List<Callable<Object>> tasks = Collections.nCopies(parallel, Executors.callable(() -> runEntries(work)));
@@ -79,7 +79,7 @@ final class ListRunner {
             } catch (RuntimeException e) {
                 unexpected = unexpected == null ? e : unexpected;
             }
-            // An entry's timeout must not interrupt the next entry.
+            // Clear any interrupt from this entry's timeout, so that it does not abort the next entry.
             Thread.interrupted();
         }
         if (unexpected != null) {

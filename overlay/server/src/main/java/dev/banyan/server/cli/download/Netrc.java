@@ -30,7 +30,7 @@ final class Netrc {
     private static final Pattern TOKEN = Pattern.compile("\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<bare>[^\\s\\h]+)");
     private static final Pattern MACRO = Pattern.compile("(?ms)^[ \\t]*macdef\\s.*?(^[ \\t]*$|\\z)");
 
-    /** {@code user:password} by host, in lower case. */
+    /** {@code user:password} by lower-case host name. */
     private final Map<String, String> logins;
 
     private Netrc(Map<String, String> logins) {
@@ -99,7 +99,7 @@ final class Netrc {
         return Optional.ofNullable(logins.get(host.toLowerCase(Locale.ROOT)));
     }
 
-    /** Adds the login for the URL's host, unless the URL is signed or it or a header already has credentials. */
+    /** Adds the login for the URL's host, unless the URL is signed, or the URL or a header already has credentials. */
     FetchOptions addLogin(URI uri, FetchOptions options) {
         HttpUrl url = HttpUrl.of(uri);
         Optional<String> login = login(url.bareHost());

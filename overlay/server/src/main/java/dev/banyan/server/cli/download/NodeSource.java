@@ -25,7 +25,7 @@ final class NodeSource implements ContentSource {
     private record ErrorBody(String error) {}
 
     /**
-     * Paths that both the command and the node may have access to. If they do, the content bypasses the socket.
+     * Paths that might be accessible to both the command and the node. If so, the content bypasses the socket.
      *
      * @param cache the node's cache directory
      * @param output the file that the command writes

@@ -17,8 +17,8 @@ import java.util.Optional;
  * The output of an interrupted download, kept beside its target as {@code .banyan-HASH.partial} for the next command. A command claims and releases
  * the file by renaming it, so two commands never write to it at once.
  *
- * <p>Format 1: the content, then a line with {@code banyan partial 1}, the SHA-256 of the URL and the content's
- * version, a string of 64 characters.
+ * <p>Format 1: the content, then a line of three parts: {@code banyan partial 1}; the SHA-256 of the URL; and the
+ * content's version, a string of 64 characters.
  */
 final class PartialFile {
     private static final int NAME_HASH_CHARS = 16;
@@ -47,7 +47,10 @@ final class PartialFile {
         AtomicFile.at(path).moveFrom(temporary);
     }
 
-    /** Replaces an empty temporary file with the kept content, and returns its version. Content of another URL or format is discarded. */
+    /**
+     * Replaces an empty temporary file with the kept content, and returns the content's version; empty if there is no
+     * usable content. Content of another URL or format is discarded.
+     */
     Optional<String> claimInto(Path temporary) throws IOException {
         try {
             // In a shared directory, another user could have planted the file.

@@ -374,7 +374,7 @@ public final class PreloadCommand implements Runnable {
                 .withTimeout(remainingTime());
     }
 
-    /** All transfers of an image or a list share one timeout. */
+    /** The time left of --timeout, which all transfers of an image or a list share; negative once it has passed. */
     private Optional<Duration> remainingTime() {
         return waiting.limit().map(time -> time.minusNanos(System.nanoTime() - startNanos));
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ResumableDownload {
     private static final int BUFFER_BYTES = BlockChecksums.BLOCK_BYTES;
     private static final int RESTARTS_MAX = 3;
-    /** A request that fails after this long may only have hit the node's idle timeout, due to a slow origin. */
+    /** If a request fails after at least this long, a slow origin has probably triggered the node's idle timeout. */
     private static final Duration NODE_IDLE_TIMEOUT_MIN = Duration.ofSeconds(2);
 
     private final Console console;
@@ -43,7 +43,7 @@ final class ResumableDownload {
      * @param url the URL without secrets, for messages
      * @param directSource returns a source that reads from the origin; its argument is the reason for bypassing the node
      * @param openProgress opens the progress display for the content's size
-     * @param retryAfterMax the longest {@code Retry-After} delay to honour
+     * @param retryAfterMax how long to keep honouring {@code Retry-After} while the download makes no progress
      */
     ResumableDownload(
             Console console,
@@ -125,8 +125,8 @@ final class ResumableDownload {
                 return directSource.apply("the node no longer responds");
             }
             if (attemptDuration.compareTo(NODE_IDLE_TIMEOUT_MIN) >= 0) {
-                // Probably the node's idle timeout, so retry at once. The loop ends because the node has its own
-                // timeout for the origin, which a later response reports.
+                // Probably the node's idle timeout, so retry at once. These retries are finite: the node's own
+                // request to the origin eventually times out, and the node then responds with that error.
                 return source;
             }
         }

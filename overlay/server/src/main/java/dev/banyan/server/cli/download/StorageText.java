@@ -97,7 +97,7 @@ final class StorageText {
         return lines;
     }
 
-    /** Replaces control characters, because names and paths may come from other members. */
+    /** Replaces control characters with spaces, so that text from other members cannot control the terminal. */
     static String printable(String text) {
         return text.replaceAll("\\p{Cc}", " ");
     }

@@ -25,7 +25,7 @@ public final class CompletionScript {
                   %s
                 fi""".formatted(EXPANDING_REPLY);
 
-    /** Picocli's script uses the previous word as a regular expression, so any word that matches part of an option counts as that option. */
+    /** Picocli's option test uses the previous word as a regular expression, so it also accepts part of an option. */
     private static final Pattern OPTION_TEST = Pattern.compile("\"(\\$\\{\\w+})\" =~ (\\$\\{previousWord})");
 
     private CompletionScript() {}

@@ -81,7 +81,7 @@ public final class ManualPage {
         page.append(line).append('\n');
     }
 
-    /** Escapes a leading dot (a roff command), and hyphens and quotes so that they can be pasted into a shell. */
+    /** Escapes roff syntax. Hyphens and apostrophes are kept as ASCII, so that examples can be pasted into a shell. */
     private static String escaped(String text) {
         String roff = text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
         return roff.startsWith(".") ? "\\&" + roff : roff;

@@ -149,7 +149,10 @@ public final class IdentityReset {
                         .toList());
     }
 
-    /** Deletes the key first, because a join after a crash would reuse it. The empty directory marks a node that has yet to join. */
+    /**
+     * Empties the identity directory; an empty one marks a node that has yet to join. The key is deleted first, because
+     * a join would reuse a key that a crash left behind.
+     */
     private void deleteIdentity() throws IOException {
         SecretFiles.createDirectory(identity.path());
         AtomicFile.at(identity.files().key()).delete();
@@ -161,7 +164,7 @@ public final class IdentityReset {
         AtomicFile.at(identity.files().certificate()).syncParent();
     }
 
-    /** Deletes a path recursively without following symbolic links, unless the path is or contains the receive directory. */
+    /** Deletes a path recursively, unless it is or contains the receive directory. Follows no symbolic links. */
     private void delete(Path path) throws IOException {
         Optional<Path> receiveDirectory =
                 banyan.section("bulk").optionalPath("receive-directory").filter(Files::exists);

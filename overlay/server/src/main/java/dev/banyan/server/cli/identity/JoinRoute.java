@@ -65,7 +65,7 @@ final class JoinRoute {
             return ProxySettings.from(linkConfig);
         }
         if (identity.hasCertificate()) {
-            // Scripts repeat the command, and a brief outage must not move the node to a proxy.
+            // Do not search again: scripts repeat the command, and a brief outage must not move the node to a proxy.
             ProxySettings stored = identity.proxy(noProxy());
             return proxyOption.isEmpty() || proxyOption.get().proxy().equals(stored.proxy())
                     ? stored

@@ -51,7 +51,7 @@ final class NodeSetup {
     private static final int LINK_PORT = 7360;
     private static final int PORT_MAX = 65_535;
 
-    /** The control port is this far below the link port, and the admin port this far above it. */
+    /** By default, the control port is this far below the link port, and the admin port this far above it. */
     private static final int PORT_OFFSET = 10;
 
     private final SetupOptions options;
@@ -188,7 +188,7 @@ final class NodeSetup {
                         + address + "'");
     }
 
-    /** The host that the configuration file advertises; empty if it names none. */
+    /** The configured advertised host, or else {@code link.host}; empty if that is a wildcard or 127.0.0.1. */
     private String configuredHost() {
         String advertised = existing.getString("link.advertised-host");
         String host = existing.getString("link.host");
@@ -373,6 +373,7 @@ final class NodeSetup {
         append(lines);
     }
 
+    /** Appends the lines, unless the configuration already has all their values. */
     private void append(List<String> lines) throws IOException {
         if (!hasValues(ConfigFactory.parseString(String.join("\n", lines)))) {
             append(

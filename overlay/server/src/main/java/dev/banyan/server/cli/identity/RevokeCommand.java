@@ -129,7 +129,7 @@ public final class RevokeCommand implements Runnable {
                 requireCovered(record);
             } else if (name != null && exportFile != null && caDirectory != null) {
                 if (Files.isRegularFile(exportFile) && Files.size(exportFile) > 0) {
-                    // Only an earlier export may be replaced, because a mistyped name could overwrite a file of the CA.
+                    // Fail unless the file is an earlier export, so that a typo cannot overwrite a file of the CA.
                     read(exportFile);
                 }
                 DurableRecord record =
@@ -203,7 +203,7 @@ public final class RevokeCommand implements Runnable {
         }
     }
 
-    /** Fails if the revoked node may have renewed its certificate since the revocation was signed, and so escapes it. */
+    /** Fails if the revoked node might have a renewed certificate that the revocation does not cover. */
     private void requireCovered(DurableRecord record) throws IOException {
         Revocation revocation = RecordSignatures.revocationIn(record).orElseThrow();
         IssuerDirectory issuer = IssuerDirectory.in(node.stateDirectory());

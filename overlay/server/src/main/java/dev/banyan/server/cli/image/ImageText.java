@@ -23,7 +23,7 @@ final class ImageText {
                 + image.digest();
     }
 
-    /** A clause that names the selector of the push; empty if it targets all members. */
+    /** A clause that names the selector of the push; empty if the push targets all members. */
     static String selectorClause(ImageLine image) {
         return image.selector().isEmpty()
                 ? ""

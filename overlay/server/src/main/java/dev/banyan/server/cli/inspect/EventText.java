@@ -21,7 +21,8 @@ final class EventText {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
     /**
-     * Matches incarnations and reason codes, as in {@code node-4#1700000000000 closed the link: CLOSED_HERE: timeout}.
+     * Matches incarnations and reason codes, which are not shown, such as {@code #1700000000000} and {@code
+     * CLOSED_HERE: }.
      */
     private static final Pattern INTERNAL_CODES = Pattern.compile("#[0-9]{10,}|\\b[A-Z]+(_[A-Z]+)+: ");
 

@@ -55,7 +55,7 @@ final class TreeText {
         return Integer.MAX_VALUE;
     }
 
-    /** Returns the lines that precede the drawing of a large group or a subtree. */
+    /** Returns the lines above the drawing: the totals if the group is large, and the path to a drawn subtree. */
     List<String> summary() {
         List<String> lines = new ArrayList<>();
         int members = report.nodes().size() + report.silent().size();

@@ -76,7 +76,7 @@ final class IssuerPod {
         // The ID depends only on the Secret's name, so a new token replaces that of an earlier installation.
         String id = JoinToken.idOf(workload.secretName());
         Optional<JoinToken> token = secret.token();
-        // Create no token if the administrator supplies one (an "operator token"), as earlier Helm charts required.
+        // Create no token if the administrator supplies one (an "operator token"). Earlier Helm charts required one.
         if (workload.hasOperatorToken()
                 || (pod.hasOperatorToken() && !pod.core().hasOperatorToken() && token.isEmpty())) {
             issuer.deleteToken(id);

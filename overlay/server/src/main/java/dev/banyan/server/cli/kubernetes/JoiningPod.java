@@ -27,7 +27,7 @@ final class JoiningPod {
     private final KubernetesApi api;
     private final Console console;
 
-    /** Obtains the pod's certificate with a token that is bound to its service account. */
+    /** Obtains the pod's certificate with a join token that also requires the pod's service account token. */
     interface Joiner {
         /** Returns the reason why the pod must wait; empty if it has a certificate. */
         Optional<String> join(JoinToken token) throws IOException;
@@ -74,13 +74,16 @@ final class JoiningPod {
         if (secret.requiresServiceAccount()) {
             return joiner.join(token.get());
         }
-        // The token is not bound to a service account: the issuer, which an upgrade restarts last, still runs 0.3.0.
+        // The join token needs no service account: the issuer, which an upgrade restarts last, still runs 0.3.0.
         SecretFiles.write(SecretFiles.Content.secret(
                 pod.output().resolve(TOKEN_FILE), token.get().text()));
         return Optional.empty();
     }
 
-    /** Whether the identity is from another cluster: both the CA and the issuer's key differ. Within a cluster, only one changes at a time. */
+    /**
+     * Whether the stored identity is from another cluster: both its CA and its issuer's key differ from those in the
+     * Secret. Within a cluster, only one of the two changes at a time.
+     */
     private boolean isFromOtherCluster(JoinToken token, Optional<String> caKeyId) throws IOException {
         IdentityDirectory identity = pod.identity();
         return caKeyId.isPresent()

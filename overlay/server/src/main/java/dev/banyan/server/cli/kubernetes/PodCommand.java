@@ -30,7 +30,7 @@ public final class PodCommand {
     private static final Duration POLL_MIN = Duration.ofSeconds(1);
     private static final Duration POLL_MAX = Duration.ofSeconds(10);
 
-    /** The pause between attempts is the time waited divided by this, so that thousands of pods do not overload the API server. */
+    /** Each pause is the total wait so far divided by this, so that many pods do not overload the API server. */
     private static final int POLL_DIVISOR = 15;
 
     /** After this time, the container fails, and the kubelet starts it again. */

@@ -64,7 +64,8 @@ public final class AnswerCommand implements Runnable {
             description = "Kill the program if it runs longer than this (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
-    // The node splits the value at commas: picocli would split "," into an empty list, which selects the default.
+    // The node, not picocli, splits the value at commas. Picocli would turn the value "," into an empty list, which
+    // would select the default.
     @Option(
             names = "--from",
             paramLabel = "NODES",
@@ -152,7 +153,7 @@ public final class AnswerCommand implements Runnable {
             Thread.currentThread().interrupt();
             throw new CommandFailedException("the responder was interrupted", e);
         } finally {
-            // Child processes of the program may hold its stdout open.
+            // Kill the program's descendants too, because they could keep its stdout open.
             program.descendants().forEach(ProcessHandle::destroyForcibly);
             program.destroyForcibly();
         }

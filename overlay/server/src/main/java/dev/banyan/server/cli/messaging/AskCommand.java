@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"banyan ask uptime", "banyan ask version nginx --where role=web --timeout 30s"})
 public final class AskCommand implements Runnable {
-    /** The number of members that are named for each distinct response. */
+    /** The maximum number of members that are named for each distinct response. */
     private static final int EXAMPLES_MAX = 3;
 
     private final Console console;

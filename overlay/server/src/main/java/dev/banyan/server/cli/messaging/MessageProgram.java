@@ -43,7 +43,7 @@ final class MessageProgram {
             this.exitCode = exitCode;
         }
 
-        /** Whether a termination signal has ended the command. */
+        /** Whether the exit code indicates that SIGHUP, SIGINT or SIGTERM has ended the command. */
         boolean wasSignalled() {
             return SIGNAL_EXIT_CODES.contains(exitCode);
         }

@@ -62,7 +62,10 @@ final class PositionSaver implements AutoCloseable {
         printed.lastReadAck().ifPresent(ack -> acknowledger.acknowledge(ack, true));
     }
 
-    /** Like {@link #end}, but even if no event was read, so that the node does not count a failed delivery attempt. */
+    /**
+     * Like {@link #end}, but ends the subscription even if no event was read, so that the node does not count a failed
+     * delivery attempt.
+     */
     synchronized void endWithoutFailedDelivery() {
         isClosed = true;
         acknowledger.acknowledge(printed.lastReadAck().orElse(null), true);

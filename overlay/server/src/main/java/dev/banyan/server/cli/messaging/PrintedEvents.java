@@ -20,10 +20,10 @@ final class PrintedEvents {
 
     private final LongSupplier bytesInPipe;
 
-    /** Bounded, because the node limits the number of unacknowledged events. */
+    /** Needs no limit of its own, because the node limits the number of unacknowledged events. */
     private final Queue<Event> unread = new ArrayDeque<>();
 
-    /** One byte per character, so it may be too low. At worst, an event is acknowledged late and is redelivered. */
+    /** Counts one byte per character, so it can be too low. At worst, an event is acknowledged late and redelivered. */
     private long printedBytes;
 
     private @Nullable String lastReadAck;

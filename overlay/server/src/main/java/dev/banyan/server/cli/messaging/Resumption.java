@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets {@code subscribe} resume after a reconnection: parses Server-Sent Events for their IDs, and detects duplicates. Not thread-safe. */
 final class Resumption {
-    /** Beyond this limit, publishers are forgotten, and their messages may be printed again after a reconnection. */
+    /** Beyond this, the least recently seen publisher is forgotten, so a reconnection might repeat its messages. */
     private static final int PUBLISHERS_MAX = 10_000;
 
     private static final String DATA_PREFIX = "data: ";
@@ -59,7 +59,7 @@ final class Resumption {
                 && event.number() <= lastNumbers.getOrDefault(event.publisher(), 0L);
     }
 
-    /** Records that an event has been printed, or that its command has succeeded. */
+    /** Records that an event has been printed, or that the command that was run for it has succeeded. */
     void markProcessed(TopicLine event) {
         if (TopicLine.MESSAGE.equals(event.type()) && event.publisher() != null && event.number() != null) {
             lastNumbers.merge(event.publisher(), event.number(), Math::max);

@@ -65,7 +65,7 @@ public final class SubscribeCommand implements Runnable {
     /** How long to wait for a stalled reader of stdout before saving the position, while no event arrives. */
     private static final Duration IDLE_STALL_TIMEOUT = Duration.ofMillis(3);
 
-    /** The same timeout at the end of the subscription, and always with --max-deliveries. */
+    /** Replaces {@link #IDLE_STALL_TIMEOUT} at the end of the subscription, and throughout with --max-deliveries. */
     private static final Duration FINAL_STALL_TIMEOUT = Duration.ofSeconds(10);
 
     /** The wait before a reconnection doubles from RETRY_MIN to RETRY_MAX. */
@@ -155,7 +155,7 @@ public final class SubscribeCommand implements Runnable {
 
     private @Nullable MessageProgram program;
 
-    /** The number of messages still to print. */
+    /** The number of messages still to print or to pass to --exec. */
     private long remaining;
 
     private final PrintedEvents printed;
@@ -248,7 +248,10 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    /** With only --durable, reconnects once it has been ready: an earlier failure is probably a usage mistake. */
+    /**
+     * Without --reconnect, a durable subscription reconnects only if it has been ready before, because a failure before
+     * that is probably a usage mistake.
+     */
     private boolean shouldReconnect() {
         return reconnect || (durable != null && wasReady);
     }
@@ -298,7 +301,7 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    /** Whether a reconnection resumes from the last Server-Sent Events ID, for lack of a saved position. */
+    /** Whether a reconnection resumes from the last Server-Sent Events ID, because the node saves no position. */
     private boolean usesEventIds() {
         return reconnect && durable == null;
     }
@@ -313,7 +316,7 @@ public final class SubscribeCommand implements Runnable {
             }
             Runnable onIdle = () -> {
                 explainDelay();
-                // With --max-deliveries, no message arrives until the last one is acknowledged, so wait longer.
+                // With --max-deliveries, no message arrives until the previous one is acknowledged, so wait longer.
                 printed.awaitReader(maxDeliveries == null ? IDLE_STALL_TIMEOUT : FINAL_STALL_TIMEOUT);
                 saver.save();
             };
@@ -385,7 +388,10 @@ public final class SubscribeCommand implements Runnable {
         return true;
     }
 
-    /** Whether a gap ends the command now. A durable replay first reads adjacent gaps, or they would fail a rerun. */
+    /**
+     * Whether a gap ends the command now. During a durable replay, the command first reads on to the next message, so
+     * that the saved position passes all consecutive gaps. Otherwise each of them would fail another run.
+     */
     private boolean mustStopAtGap() {
         return fatalGapCause != null && (durable == null || !isReplaying);
     }

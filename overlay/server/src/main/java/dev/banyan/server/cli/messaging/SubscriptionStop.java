@@ -34,7 +34,7 @@ final class SubscriptionStop {
         signals.redirect(new FirstSignal(signals, System::nanoTime, this::onSignal));
     }
 
-    /** Sets the action that ends the current connection. The action must be idempotent. */
+    /** Sets the action that saves the position and ends the current connection. It must be idempotent. */
     void setEndAction(Runnable action) {
         endAction = action;
     }
@@ -73,7 +73,10 @@ final class SubscriptionStop {
         }
     }
 
-    /** Runs the {@code --exec} command for a message unless a signal has arrived. A later signal lets the command finish. */
+    /**
+     * Runs the {@code --exec} command for a message unless a signal has arrived. If the first signal arrives during the
+     * command, the handler waits for the command to finish.
+     */
     void runGuarded(Runnable command) {
         commandLock.lock();
         try {

@@ -195,7 +195,8 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
         if (usesConfiguredLogLevel) {
             process.setLogLevel(settings.config().getString("banyan.log-level"));
         }
-        // Handle signals before starting, because other nodes may depend on this one before startup completes.
+        // Install the signal handler before starting. Other nodes can depend on this one before its startup completes,
+        // so it must leave gracefully even then.
         starting = true;
         signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, this::onSignal));
         NodeRunner.Running node = startNode(settings, process);
@@ -218,14 +219,14 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
         try {
             return runner.start(settings, process);
         } catch (OverlayException | UnavailableSettingException e) {
-            // Exit with code 1, not 2 (invalid configuration), after which systemd would not restart the node.
+            // Exit with code 1. After code 2 (invalid configuration), systemd would not restart the node.
             throw new CommandFailedException(e);
         }
     }
 
     private void awaitEnd(NodeRunner.Running node) {
         CompletableFuture<Done> ended = node.ended().toCompletableFuture();
-        var _ = receivedSignal.thenRun(() -> closeOnSignal(node, ended)); // close() reports failures through ended
+        var _ = receivedSignal.thenRun(() -> closeOnSignal(node, ended)); // a failure is reported through ended
         try {
             readiness.awaitReady(node, ended);
         } catch (CommandFailedException e) {
@@ -245,7 +246,7 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
         }
     }
 
-    /** Runs on the signal's thread, so a failure must be passed to the main thread. */
+    /** Usually runs on the signal's thread, so it passes a failure to the main thread through {@code ended}. */
     private static void closeOnSignal(NodeRunner.Running node, CompletableFuture<Done> ended) {
         try {
             node.close();

@@ -21,9 +21,9 @@ import picocli.CommandLine.TypeConversionException;
  * Notifies systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
  *
  * <p>A start fails if the node does not reach its cluster in time, so an active unit implies a connected node. A marker
- * file in the unit's runtime directory records the failure. The next start then waits longer before it fails, so that a
- * node whose seeds are down keeps serving its cache. That wait is limited too, because commands and other units may be
- * waiting for the start.
+ * file in the unit's runtime directory records the failure. The next start then waits longer before it fails, because
+ * the node can serve its cache while it waits, even if its seeds are down. That wait is limited too, because commands
+ * and other units may be waiting for the start.
  */
 final class ReadinessNotifier {
     private static final String TIMEOUT_VARIABLE = "BANYAN_READY_TIMEOUT";
@@ -34,7 +34,7 @@ final class ReadinessNotifier {
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(10);
     private static final Duration EXTRA_WAIT_AFTER_FAILURE = Duration.ofMinutes(10);
 
-    /** Added to systemd's start timeout, so that the node has time to report why it is not ready, and to stop. */
+    /** Added when systemd's start timeout is extended, so that the node has time to report a failure and stop. */
     private static final Duration EXIT_ALLOWANCE = Duration.ofMinutes(2);
 
     /** Keeps a notification within systemd's receive buffer. */
@@ -125,7 +125,7 @@ final class ReadinessNotifier {
         }
     }
 
-    /** Builds the notification without control characters, because a peer's text could otherwise inject a second assignment. */
+    /** Replaces control characters, because a newline in a peer's text could inject a second assignment. */
     private static String statusLine(String text) {
         return "STATUS="
                 + text.substring(0, Math.min(text.length(), STATUS_CHARS_MAX)).replaceAll("\\p{Cc}+", " ");

@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The command-line options for sending a directory: its files, their metadata, and the number of versions to retain. */
+/** The command-line options for a directory: which files and metadata to send, and how many versions to retain. */
 public final class DirectoryArguments {
     private static final Set<String> BUILD_DIRECTORIES = Set.of("dist", "build", "out", "target", "public", "_site");
 

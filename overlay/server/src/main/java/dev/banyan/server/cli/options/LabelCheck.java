@@ -18,9 +18,9 @@ public final class LabelCheck {
     private LabelCheck() {}
 
     /**
-     * Checks a selector that the node stores and evaluates later. Warns of unknown labels only if the selector uses
-     * {@code !=}, where a typo would select too many members, and only for a local client, because a remote one may not
-     * see all members.
+     * Checks a selector that the node stores and evaluates later. Applies {@link #refuseInferredSites}. Warns of
+     * unknown labels only if the selector uses {@code !=}, where a typo would select too many members, and only for a
+     * local client, because a remote one might not see all members.
      */
     public static void checkBeforeStoring(Selector selector, Console console, AdminClient client) {
         boolean checksSpelling = !client.isRemote() && selector.toString().contains("!=");

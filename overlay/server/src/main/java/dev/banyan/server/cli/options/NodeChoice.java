@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Chooses between a remote node and the local one, for a command without {@code --node}. An access token in the environment always applies. A stored
- * login applies only without a local node, so that it cannot redirect or break local scripts.
+ * Chooses between a remote node and the local one, for a command without {@code --node}. An access token in the
+ * environment always selects its node. A stored login is used only if there is no local node, so that it cannot
+ * redirect or break local scripts.
  *
  * @param config the default configuration file, which need not exist
  */
@@ -22,8 +23,8 @@ public record NodeChoice(Path config, Map<String, String> environment) {
     private static final String TOKEN_SOURCE = "the token in " + AccessToken.VARIABLE;
 
     /**
-     * Whether this user can control a node on this machine: its state directory has files, or its configuration is
-     * invalid. A configuration file alone is no proof, because packages and checkouts include one.
+     * Whether this user has a node on this machine: the configuration file is readable, and either is invalid or names
+     * a state directory with files. The file alone is no proof, because packages and checkouts include one.
      */
     public boolean hasLocalNode() {
         if (!Files.isReadable(config)) {

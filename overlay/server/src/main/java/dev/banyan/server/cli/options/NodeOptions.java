@@ -50,7 +50,7 @@ public final class NodeOptions {
                     "Override a setting of CONFIG. Pass the overrides that the node was started with." + " Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
-    /** Whether the options select a local node although an access token is set; suggested commands must do so too. */
+    /** Whether the options select a local node despite an access token. Suggested commands must then select it too. */
     private boolean overridesToken;
 
     /** Cached, so that a command uses only one connection and one session. */
@@ -83,7 +83,7 @@ public final class NodeOptions {
         return config;
     }
 
-    /** Selects the configuration file in a command's {@code --directory}, which excludes {@code --node}. */
+    /** Selects the configuration file in a command's {@code --directory}. Fails if {@code --node} selects one too. */
     public void selectFile(Path file) {
         if (!isDefault()) {
             throw CommandFailedException.usage("pass either --directory or --node");
@@ -169,7 +169,7 @@ public final class NodeOptions {
                 .orElseThrow();
     }
 
-    /** As {@link #originSettings}; without a configuration file, the defaults. */
+    /** Returns {@link #originSettings}, or the defaults if the configuration file is missing or unreadable. */
     public OriginSettings originSettingsOrDefaults() {
         return Files.isReadable(config) ? originSettings() : OriginSettings.defaults();
     }
@@ -181,7 +181,7 @@ public final class NodeOptions {
                 .withTls(RegistryCertificates.from(MirrorSettings.from(banyan.section("mirror"))));
     }
 
-    /** As {@link #client}, for a command that also works through a remote port. {@link NodeChoice} has the rules. */
+    /** As {@link #client}, for a command that also works through a remote port. {@link NodeChoice} picks the node. */
     public AdminClient localOrRemoteClient(Console console) {
         if (cachedClient == null) {
             boolean isExplicit = isExplicit();

@@ -134,7 +134,7 @@ public final class TargetOptions {
         } catch (OverlayException e) {
             throw new CommandFailedException(e);
         }
-        // A node that the client reaches remotely is not in the member list that it returns.
+        // A node that is reached remotely omits itself from its member list.
         if (!withSelf && !client.isRemote()) {
             String self = client.status().name();
             chosen.remove(self);

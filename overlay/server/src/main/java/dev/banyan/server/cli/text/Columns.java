@@ -21,7 +21,7 @@ public final class Columns {
     }
 
     /**
-     * Returns one line per row, without trailing spaces.
+     * Returns one line per row, without trailing spaces. A column whose cells are all empty is omitted.
      *
      * @param aligns one per column
      * @param rows one cell per column in each row

@@ -124,13 +124,13 @@ final class FileReception {
             throw new CommandFailedException("received the directory " + fileName + ", but " + target
                     + " already exists (--into); move it away and repeat the command");
         }
-        // Without --file, the sender chooses the name, and must not be able to replace an existing file.
+        // Without --file, the sender chooses the name, so replacing would let it overwrite any file in the directory.
         if (request.fileName().isEmpty() && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandFailedException("received " + fileName + ", but " + target
                     + " already exists; to replace it, repeat the command with --file " + ShellWord.of(fileName));
         }
         try {
-            // A received directory is a symbolic link to its current version.
+            // A received directory is a symbolic link to its current version, so move the link's target.
             AtomicFile.at(target).moveFrom(staging.resolve(fileName).toRealPath());
             return target;
         } catch (IOException e) {
@@ -210,7 +210,7 @@ final class FileReception {
         }
     }
 
-    /** Returns a warning if all known nodes are in other groups, which suggests a misspelled group name. */
+    /** Returns a warning if the other known nodes are only in other groups, which suggests a misspelled group name. */
     private Optional<String> groupMismatch() {
         List<String> groups = node.cluster().toCompletableFuture().join().otherGroups();
         return groups.isEmpty() || groups.contains(request.group())

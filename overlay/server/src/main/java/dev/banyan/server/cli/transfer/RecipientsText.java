@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Formats each recipient's progress in a transfer. Problems are listed last, or first if the list is shortened. */
+/** Formats each recipient's progress in a transfer. Unverified recipients come last, or first in a shortened list. */
 final class RecipientsText {
     private static final String VERIFIED = "VERIFIED";
 
@@ -101,7 +101,7 @@ final class RecipientsText {
         };
     }
 
-    /** Formats the member's progress as a percentage, or as bytes while a stream grows; empty if the progress is unknown. */
+    /** Formats the member's progress as a percentage, or in bytes while the file still grows; empty if unknown. */
     private static String progress(Member member, TransferReport transfer) {
         boolean known = member.state().equals("RECEIVING") || member.verifiedBytes() > 0;
         if (!known && !member.state().equals(VERIFIED)) {

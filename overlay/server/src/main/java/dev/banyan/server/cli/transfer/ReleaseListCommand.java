@@ -117,7 +117,7 @@ public final class ReleaseListCommand implements Runnable {
         }
     }
 
-    /** Prints the members that are not on the most common version, and the non-senders that lack the directory. */
+    /** Prints the members not on the most common version (all, in a tie), and non-senders that lack the directory. */
     private void noteDifferences(String directory, ReleasesReport report) {
         Map<String, List<String>> membersByCurrentVersion = new TreeMap<>();
         Set<String> lacking = new TreeSet<>(report.members());

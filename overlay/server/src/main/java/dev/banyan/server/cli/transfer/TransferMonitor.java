@@ -24,11 +24,14 @@ import java.util.function.Supplier;
 public final class TransferMonitor {
     private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(200);
 
-    /** Short, to report quick transfers promptly. The interval grows by the elapsed time / {@link #POLL_DIVISOR}. */
+    /**
+     * The initial poll interval, which is short so that quick transfers are reported promptly. Later intervals are
+     * longer by the elapsed time divided by {@link #POLL_DIVISOR}.
+     */
     private static final long POLL_NANOS_MIN = 20_000_000;
 
     private static final int POLL_DIVISOR = 16;
-    /** The largest file that can travel inside a transfer's announcement, whatever banyan.bulk.inline-limit says. */
+    /** The upper bound of banyan.bulk.inline-limit. A larger file never travels inside an announcement. */
     private static final int INLINE_BYTES_MAX = 32 << 10;
 
     private static final int LISTED_FAILURES_MAX = 5;
@@ -148,7 +151,7 @@ public final class TransferMonitor {
             try (Progress progress = initial.rollbackVersion() != null
                     ? _ -> {}
                     : console.progressOrLog("sending", initial.fileBytes(), "per recipient")) {
-                // The transfer of piped input has been running since its first bytes were read.
+                // Include the time that has already passed: piped input is sent while it is still being read.
                 progress.setPriorElapsed(Duration.ofMillis(Math.round(initial.seconds() * 1000)));
                 try {
                     return watch(client, initial, progress);

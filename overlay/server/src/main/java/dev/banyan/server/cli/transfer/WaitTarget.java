@@ -38,7 +38,7 @@ public record WaitTarget(int members) {
         return members == 0;
     }
 
-    /** Returns whether the transfer is over, or enough recipients have verified the file and run their hooks. */
+    /** Returns whether the transfer is over, or enough recipients have the file and their hooks, if any, succeeded. */
     boolean isReached(SendReport report) {
         return report.done() || report.succeededCount() >= members;
     }

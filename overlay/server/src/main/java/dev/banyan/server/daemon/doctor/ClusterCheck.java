@@ -101,7 +101,7 @@ final class ClusterCheck {
         return loopback;
     }
 
-    /** Whether the host is known not to be a loopback address. */
+    /** Whether the host resolves to an address other than loopback. False if it does not resolve. */
     static boolean isRemote(String host) {
         try {
             return !InetAddress.getByName(host).isLoopbackAddress();
@@ -196,7 +196,7 @@ final class ClusterCheck {
         };
     }
 
-    /** Reports clock skew. If most seeds differ, this machine's clock is assumed to be wrong. */
+    /** Reports clock skew. If the local clock disagrees with those of most seeds, it is assumed to be the wrong one. */
     private void checkClocks(List<Diagnosis> diagnoses) {
         List<Diagnosis> withKnownClock = diagnoses.stream()
                 .filter(diagnosis -> diagnosis.clockAhead().isPresent())

@@ -47,6 +47,7 @@ final class ClusterNameProbe implements AutoCloseable {
 
     /**
      * If the node at {@code linkAddress} belongs to another cluster, returns its reason for refusing the link.
+     * Blocking.
      *
      * @param controlAddress the address of the probed node's control channel
      */

@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Diagnoses a node's configuration, its machine and its connectivity. Changes nothing and joins no cluster, so the node
- * may be running.
+ * Diagnoses a node's configuration, its machine and its connectivity. Changes nothing and joins no cluster, so it is
+ * safe to use while the node is running.
  */
 public final class Doctor {
     /** With less free space, a node will soon fail to write its state. */
@@ -63,7 +63,10 @@ public final class Doctor {
         return List.copyOf(doctor.findings);
     }
 
-    /** Applies the role of the running node, because 'banyan node --role' and '--edge-seed' override the configuration file. */
+    /**
+     * If the running node is an edge node, applies that role and its seeds, because 'banyan node --role' and
+     * '--edge-seed' override the configuration file.
+     */
     private static OverlaySettings withRoleOf(NodeStatus running, OverlaySettings configured) {
         boolean isEdge = NodeRole.EDGE.text().equals(running.role());
         return isEdge ? configured.withEdgeSeeds(running.membership().seeds()) : configured;

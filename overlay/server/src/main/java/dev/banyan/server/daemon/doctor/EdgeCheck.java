@@ -13,7 +13,7 @@ import java.util.Optional;
 final class EdgeCheck {
     private EdgeCheck() {}
 
-    /** @param hasParent whether the node is running and attached to a parent, so that it needs no seed for now */
+    /** @param hasParent whether the node is running and attached to a parent; if so, it needs no seed for now */
     static List<Finding> run(OverlaySettings configured, NodeSettings settings, boolean hasParent, Machine machine) {
         List<Finding> findings = new ArrayList<>();
         String host = settings.link().listen().advertisedHost();

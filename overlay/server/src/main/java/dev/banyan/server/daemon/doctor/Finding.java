@@ -5,7 +5,7 @@ package dev.banyan.server.daemon.doctor;
  *
  * @param check the name of the check: configuration, host, port, directory, disk, files, congestion, platform, ownership, service, deployment, store, identity, certificate, signatures, security, issuer, clock, seeds, sites, reachability, relay, versions or node
  * @param problem true if it prevents the node from working; false for a warning
- * @param text one line: the fault, the value and the next step
+ * @param text one line that states what is wrong, the offending value, and what to do about it
  */
 public record Finding(String check, boolean problem, String text) {
     static Finding problem(String check, String text) {

@@ -119,7 +119,7 @@ final class IssuerCheck {
                     "this issuer cannot reach its own address; if a router forwards that address, enable hairpin NAT on it so that machines on this network can join: "
                             + failure.getMessage());
         }
-        // A permanent failure of kind RETRY means that a proxy rejects this node. That also blocks its transfers.
+        // Kind RETRY without mayRetry means that a proxy refuses this node, which also blocks the node's transfers.
         return failure.kind() == EnrolResponse.Cause.RETRY && !failure.mayRetry()
                 ? Finding.problem(CHECK_NAME, String.valueOf(failure.getMessage()))
                 : Finding.warning(
@@ -138,7 +138,10 @@ final class IssuerCheck {
         }
     }
 
-    /** Reports an identity from another cluster. Only a warning while other nodes accept this node, as the issuer may merely be new. */
+    /**
+     * Reports an identity from another cluster. If other nodes accept this node, the finding is only a warning, because
+     * the same cluster may merely have a new issuer.
+     */
     private static Finding foreignIdentity(String evidence, Optional<NodeStatus> runningStatus) {
         boolean isAccepted = runningStatus
                 .filter(status -> (status.place().attached() && status.place().parent() != null)

@@ -72,7 +72,7 @@ interface Machine {
 
     boolean usesEpoll(LinkSettings settings);
 
-    /** Whether native libraries load from the temporary directory. If not, a node may use its state directory. */
+    /** Whether native libraries load from the temporary directory. If not, a node tries its state directory. */
     boolean canLoadNativeLibraries();
 
     /** The text of a file below {@code /proc}; empty if it cannot be read. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Warns if this machine cannot load native libraries, or cannot create links in the receive directory. Blocks. */
+/** Warns if this machine cannot load native libraries, or create symbolic links in the receive directory. Blocks. */
 public final class PlatformCheck {
     /** The name of the check in a {@link Finding}. */
     public static final String NAME = "platform";

@@ -102,8 +102,9 @@ public final class ServiceCheck {
     }
 
     /**
-     * Whether the file belongs to another user, and its mode denies {@code access}. The group bits count as the user's,
-     * except in a read test of a file with group root. In a write test they always count, as they may be an ACL mask.
+     * Whether the file belongs to another user, and its mode denies {@code access}. The user is assumed to be in the
+     * file's group, unless that group is root. A write test counts the group bits even then, because they may be an ACL
+     * mask.
      */
     private boolean isDenied(Path path, int access) {
         try {

@@ -12,7 +12,9 @@ import java.util.Map;
 public final class TraceExport implements AutoCloseable {
     private static final Map<String, String> DEFAULTS = Map.of("otel.service.name", "banyan");
 
-    /** These override the environment, whose platform-wide values may need libraries that a node lacks. */
+    /**
+     * These override the {@code OTEL_*} variables, which a platform might set to values that need missing libraries.
+     */
     private static final Map<String, String> OVERRIDES = Map.of(
             "otel.exporter.otlp.traces.protocol", TracingSettings.PROTOCOL,
             "otel.propagators", "tracecontext",

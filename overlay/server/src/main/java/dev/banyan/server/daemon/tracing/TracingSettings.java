@@ -42,7 +42,7 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
         throw section.invalid("endpoint", "must be a URL such as \"http://127.0.0.1:4318\", was '" + text + "'");
     }
 
-    /** Warns and returns true if gRPC is selected. Not fatal, as a platform may set that for all its processes. */
+    /** Warns and returns true if gRPC is selected. Not fatal, because a platform might select it for all processes. */
     private static boolean warnIfGrpc(Map<String, String> environment) {
         String tracesProtocol = environment.getOrDefault("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "");
         String protocol =

@@ -19,7 +19,7 @@ import org.bouncycastle.asn1.x509.NameConstraints;
 import org.bouncycastle.asn1.x509.PKIXNameConstraintValidator;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 
-/** Checks a CA and its certificates against RFC 5280, as the JDK's path validation ignores the CA's extensions. */
+/** Checks a CA and its certificates against RFC 5280, because the JDK ignores the extensions of a trust anchor. */
 final class CaChecks {
     private static final int KEY_CERT_SIGN_BIT = 5;
 

@@ -50,7 +50,7 @@ import org.bouncycastle.util.IPAddress;
  * @param signer its key, its certificate, and any CAs above it
  */
 public record CertificateAuthority(Signer signer) {
-    /** Certificates are backdated by this time, or by a tenth of their lifetime if that is less, for machines whose clocks are behind. */
+    /** Certificates are backdated by up to this time, for machines whose clocks are behind; see {@link #validFrom}. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
     private static final int BACKDATE_LIFETIME_DIVISOR = 10;
@@ -67,7 +67,7 @@ public record CertificateAuthority(Signer signer) {
      * The subject of a node certificate.
      *
      * @param node becomes a DNS subject alternative name; a name that is not valid in DNS, such as one with an
-     *     underscore, is only the common name
+     *     underscore, appears only as the common name
      * @param edge whether the certificate is restricted to the edge role
      */
     public record Subject(String node, PublicKey key, boolean edge) {}
@@ -120,7 +120,10 @@ public record CertificateAuthority(Signer signer) {
         return signer.certificate();
     }
 
-    /** Returns a new certificate's start of validity: backdated, but not so far that a revocation would cover it. */
+    /**
+     * Returns a new certificate's start of validity. It is backdated by at most a tenth of the lifetime, and is after
+     * the cutoff of every revocation, even if that puts it in the future.
+     */
     public static Instant validFrom(Instant now, Duration lifetime, List<Revocation> revocations) {
         Instant backdated =
                 now.minus(Collections.min(List.of(CLOCK_TOLERANCE, lifetime.dividedBy(BACKDATE_LIFETIME_DIVISOR))));
@@ -181,8 +184,8 @@ public record CertificateAuthority(Signer signer) {
     }
 
     /**
-     * Issues a certificate for a TLS server. Never call this on a cluster's CA: the holder could pose as a node with
-     * any of the host names.
+     * Issues a certificate for a TLS server. Never call this on a cluster's CA: the holder could use any of the host
+     * names as a node name.
      *
      * @param hosts host names and IP addresses, in addition to the node's name
      */

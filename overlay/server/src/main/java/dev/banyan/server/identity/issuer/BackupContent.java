@@ -16,8 +16,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The stored form of an {@link IssuerBackup}: a line with the format and a SHA-256, then compressed JSON in Base64. It is text, so that it survives
- * terminals and secret stores.
+ * The stored form of an {@link IssuerBackup}: a line with the format version and the body's SHA-256, then the body,
+ * which is compressed JSON, in Base64. It is text, so that it survives terminals and secret stores.
  *
  * @param stateDirectory the state directory from which the backup was taken
  * @param config the text of the node's configuration file
@@ -55,7 +55,8 @@ record BackupContent(
     }
 
     static BackupContent decode(InputStream in) throws IOException {
-        // PowerShell saves redirected output as UTF-16. Check the head first, so that a wrong file is not read whole.
+        // Detect the charset, because PowerShell saves redirected output as UTF-16.
+        // Check the head first, so that a wrong file is not read whole.
         byte[] head = in.readNBytes(HEAD_BYTES);
         Charset charset = TextFile.detectCharset(head);
         String start = new String(head, charset).replace("\uFEFF", "").stripLeading();

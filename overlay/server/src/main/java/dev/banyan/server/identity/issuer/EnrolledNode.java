@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param validFromMillis the start of validity of its latest certificate, in epoch milliseconds
  * @param token the ID of the token with which it joined; empty if its certificate was imported
  * @param byName whether this machine, or an earlier one with the name, joined with a token that was made for exactly this name
- * @param declaration the link address that the node last reported, and the names to which it grants permissions
+ * @param declaration the link address that the node last reported, and the node names to which it grants permissions
  * @param first the certificate from which the machine's later ones descend by renewal
  */
 public record EnrolledNode(
@@ -80,7 +80,7 @@ public record EnrolledNode(
                 || revocation.covers(first.keyId(), Instant.ofEpochMilli(first.validFromMillis()));
     }
 
-    /** Returns a revocation that also covers the latest certificate, if this machine has renewed since {@code revocation} was signed. */
+    /** Extends a revocation of this machine to its latest certificate; empty if that is not necessary. */
     public Optional<Revocation> extendRevocation(Revocation revocation) {
         if (!isCoveredBy(revocation) || isLatestCoveredBy(revocation)) {
             return Optional.empty();

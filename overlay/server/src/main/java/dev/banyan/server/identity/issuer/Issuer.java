@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * certificate in the registry of {@link EnrolledNode}s on disk before returning it. Thread-safe; blocking.
  */
 public final class Issuer {
-    /** The node on which the issuer runs. Its methods are called while a request is being handled. */
+    /** The node on which the issuer runs. Its methods may be called while the issuer's lock is held. */
     public interface Host {
         String name();
 
@@ -68,7 +68,7 @@ public final class Issuer {
     private static final Logger LOG = LoggerFactory.getLogger(Issuer.class);
     private static final int EDGE_SEEDS_MAX = 7;
 
-    /** At this many revocations, replacements stop, to leave the rest of the CA's record quota to operators. */
+    /** At this many revocations, machines are no longer replaced, which leaves operators half of the CA's quota. */
     private static final int REPLACEMENTS_MAX = RecordTable.CA_QUOTA / 2;
 
     private final IssuerDirectory directory;
@@ -78,7 +78,7 @@ public final class Issuer {
     private final String keyId;
     private final RateLimit failureLimit = new RateLimit(10, Duration.ofSeconds(6));
 
-    /** Limits how often a token gives a name to a new machine, because each time adds a permanent revocation. */
+    /** Limits how often a token replaces a name's machine, because each replacement adds a permanent revocation. */
     private final RateLimit replacementLimit = new RateLimit(200, Duration.ofSeconds(2));
 
     /** By normalized name. Written under the lock of this object. */
@@ -122,7 +122,7 @@ public final class Issuer {
         }
     }
 
-    /** The enrolled nodes that have not been revoked, by name. Does not block. */
+    /** The enrolled nodes that have not been revoked, sorted by name. Does not block. */
     public List<EnrolledNode> activeNodes() {
         return nodes.values().stream().filter(this::isActive).toList();
     }
@@ -131,11 +131,7 @@ public final class Issuer {
         return host.trust().revocationsOf(node.name()).stream().noneMatch(node::isCoveredBy);
     }
 
-    /**
-     * Handles an untrusted request.
-     *
-     * @param clientAddress the client's address
-     */
+    /** Handles an untrusted request. Failed requests are rate-limited by {@code clientAddress}. */
     public synchronized EnrolResponse handle(String clientAddress, byte[] bytes) {
         EnrolRequest.Received received;
         try {
@@ -254,7 +250,7 @@ public final class Issuer {
             return ((JoinRules.Refuse) decision).response();
         }
         if (!token.listsExactly(name) && sameMachine.filter(this::isActive).isEmpty()) {
-            // A name is reserved if some node permits it as a sender, and a damaged entry could hide that.
+            // A name is reserved if any node permits it as a sender. A damaged entry might do so, so fail on one.
             for (String other : damaged.keySet()) {
                 requireIntact(other);
             }
@@ -322,7 +318,7 @@ public final class Issuer {
                 .findFirst();
     }
 
-    /** Revokes the name's former machine with the earliest cutoff, so that the new certificate can be backdated. */
+    /** Revokes the name's former machine. The cutoff is early, so that the new certificate can still be backdated. */
     private void revokeFormer(String name, Optional<EnrolledNode> former, Instant now) throws IOException {
         Instant backdated = CertificateAuthority.validFrom(now, settings.certificateLifetime(), List.of());
         Instant cutoff = former.map(
@@ -384,7 +380,8 @@ public final class Issuer {
         EnrolRequest request = received.request();
         String name = request.name();
         X509Certificate current = request.chain().getFirst();
-        // A certificate supersedes those that start earlier, so it is not backdated beyond its predecessor.
+        // A certificate supersedes only those that start earlier, so backdating must stop after its predecessor's
+        // start.
         Instant afterCurrent =
                 Collections.min(List.of(now, current.getNotBefore().toInstant().plusSeconds(1)));
         Instant backdated = CertificateAuthority.validFrom(
@@ -402,7 +399,7 @@ public final class Issuer {
         return chain;
     }
 
-    /** Deletes the join tokens of revoked machines, whichever node issued the revocation. Returns their IDs. */
+    /** Deletes the join tokens of machines that any node has revoked, except kept tokens. Returns the deleted IDs. */
     synchronized List<String> deleteTokensOfRevoked() throws IOException {
         List<String> deleted = new ArrayList<>();
         for (EnrolledNode node : nodes.values()) {
@@ -429,7 +426,7 @@ public final class Issuer {
         }
     }
 
-    /** Reads the CA anew for each request, so that it can be rotated without a restart. */
+    /** Reads and checks the CA. Called for each new certificate, so that the CA can be rotated without a restart. */
     private CertificateAuthority readAuthority(Instant now) throws IOException {
         CertificateAuthority authority = directory.ca().read();
         if (!authority.certificate().getNotAfter().toInstant().isAfter(now)) {

@@ -153,7 +153,7 @@ public final class IssuerBackup {
         }
     }
 
-    /** Throws if an existing issuer or identity differs from the backup, apart from missing tokens. */
+    /** Throws if an existing issuer or identity differs from the backup. Ignores tokens that only the backup has. */
     private void requireNothingToLose(Path config, Path state) throws IOException {
         for (String directory : IRREPLACEABLE_DIRECTORIES) {
             SortedMap<String, String> present = IssuerFiles.read(state, List.of(directory));

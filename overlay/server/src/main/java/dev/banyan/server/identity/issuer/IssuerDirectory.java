@@ -37,8 +37,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The directory {@code issuer} in a node's state directory; a node that has one is the issuer. Commands write the tokens and the node writes the rest,
- * so neither needs a lock. All methods block.
+ * The directory {@code issuer} in a node's state directory; a node that has one is the issuer. Commands write {@code
+ * tokens} and {@code kept}, while the running node writes {@code uses} and {@code nodes}, so neither needs a lock. All
+ * methods block.
  *
  * <pre>
  * ca.key, ca.pem, revocations.d/   a {@link CaDirectory}
@@ -270,7 +271,7 @@ public record IssuerDirectory(Path path) {
         write("nodes", CertificateNames.normalized(node.name()), node);
     }
 
-    /** Issues a certificate to the issuer's own node, which needs no token, however long ago its certificate expired. */
+    /** Issues a certificate to the issuer's own node. This needs no token, even if its certificate expired long ago. */
     public List<X509Certificate> issueToSelf(
             String name, PublicKey key, Declaration declaration, Duration lifetime, Instant now) throws IOException {
         List<X509Certificate> chain = ca().read()
@@ -321,8 +322,8 @@ public record IssuerDirectory(Path path) {
                 throw new IOException("it does not have format " + FORMAT);
             }
             if (type == EnrolledNode.class && fields instanceof ObjectNode node) {
-                // Earlier releases omit "first" (the first certificate), but never replace a key, so the current one
-                // stands in. They also ignore the field when reading, so the format number is unchanged.
+                // Earlier releases omit "first" (the first certificate), but never replace a key, so the current
+                // certificate stands in. They also ignore the field when reading, so the format number is unchanged.
                 node.putIfAbsent("first", node.deepCopy().retain("keyId", "validFromMillis"));
             }
             if (fields.get("terms") instanceof ObjectNode terms) {

@@ -60,7 +60,7 @@ import org.slf4j.LoggerFactory;
 public final class IssuerService implements EnrolmentPort, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerService.class);
 
-    /** Further requests would time out at their clients while queued. */
+    /** A longer queue would be useless: clients would time out before their requests were handled. */
     private static final int QUEUED_MAX = 128;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -98,7 +98,8 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     }
 
     /**
-     * Reads the issuer's key, if the node's state directory has an issuer. Clients are told to retry until {@link #start}. Blocks.
+     * Reads the issuer's key, if the node's state directory has an issuer. Until {@link #start} is called, clients are
+     * told to retry. Blocks.
      *
      * @throws OverlayException if the key cannot be used
      */
@@ -145,7 +146,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                             () -> revocationTargets(started),
                             this::maintain);
             if (isLocationPublished) {
-                // Contact all enrolled nodes: those of other groups would otherwise keep using the former address.
+                // Contact all enrolled nodes: those of other groups would otherwise keep the issuer's old address.
                 revocationTargets(started).forEach(target -> target.address().ifPresent(node.trust()::reconcileWith));
             }
 
@@ -195,7 +196,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /** Renews the certificate of an issuer's own node if it has expired, which must happen before the node starts. Blocks. */
+    /** Renews the issuer node's certificate if it has expired or soon will. Call before the node starts. Blocks. */
     public static void renewExpired(Config config, IssuerSettings settings) {
         Section banyan = Section.at(config, "banyan");
         IssuerDirectory directory = banyan.optionalPath("state-directory")
@@ -265,7 +266,10 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /** Makes new nodes reject further records of expired certificates. Skipped until a peer has sent its records. */
+    /**
+     * Endorses the known records that were signed with certificates that have since expired, and makes new nodes reject
+     * any other such record. Skipped until a peer has sent its records.
+     */
     private void cutOffExpired(NodeHost host, Signer authority) throws IOException {
         if (host.node().trust().records().received().isDone()) {
             Instant now = Instant.now();
@@ -292,7 +296,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /** Publishes the issuer's location unless the current CA has already signed it. Returns whether it published. */
+    /** Publishes the issuer's location unless the current CA has signed the same one. Returns whether it published. */
     private boolean publishLocation(NodeHost host, Signer authority) throws IOException {
         OverlayNode node = host.node();
         String author = RecordSignatures.authorOf(authority.certificate());

@@ -23,7 +23,8 @@ final class JoinRules {
      * @param enrolled the machine that has or last had the name
      * @param isMember whether a running member has the name
      * @param isIssuer whether the issuer itself has the name
-     * @param reservedBy a node that grants a permission to this name; only a token for exactly this name may take it
+     * @param reservedBy a node that grants a permission to this name. If there is one, a new machine obtains the name
+     *     only with a token for exactly this name
      */
     record NameState(
             String name,
@@ -155,7 +156,10 @@ final class JoinRules {
         return Optional.empty();
     }
 
-    /** Refuses a token that is bound to a service account, unless a pod of that account requests its own name. An edge pod uses its host's name. */
+    /**
+     * Refuses a token that is bound to a service account, unless a pod of that account requests its permitted name: the
+     * pod's name if the token is for core nodes, and otherwise the name of the pod's Kubernetes node.
+     */
     static Optional<Refused> refuseByPod(TokenEntry token, String name, Optional<PodIdentity> pod) {
         Optional<String> permittedName = pod.filter(
                         one -> one.serviceAccount().equals(token.terms().serviceAccount()))

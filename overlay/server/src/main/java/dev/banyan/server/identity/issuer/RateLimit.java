@@ -22,6 +22,7 @@ final class RateLimit {
         this.intervalNanos = interval.toNanos();
     }
 
+    /** Whether the key's bucket is empty, so that one more event would exceed the limit. */
     boolean isExceeded(String key, long nowNanos) {
         return fullAtNanos.getOrDefault(key, nowNanos) - nowNanos > (burst - 1) * intervalNanos;
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /** Restores the configuration and certificates of an {@link IssuerBackup}, outside the state directory. Blocking. */
 record RestoredConfig(Path configFile, Path stateDirectory, BackupContent backup) {
-    /** Whether the file is missing, or is writable and sets no name or certificate, like the installed default. */
+    /** Whether the configuration is missing, or is writable and sets no name or certificate, as when installed. */
     boolean isReplaceable() throws IOException {
         if (Files.notExists(configFile)) {
             return true;
@@ -64,7 +64,10 @@ record RestoredConfig(Path configFile, Path stateDirectory, BackupContent backup
         return ConfigUtil.quoteString(path.toString());
     }
 
-    /** Saves the backup's configuration beside the existing one. Empty if equal, or if the directory is read-only. */
+    /**
+     * Saves the backup's configuration beside the existing one, and returns the new file. Returns empty, and saves
+     * nothing, if the two are equal or the directory is read-only.
+     */
     Optional<Path> writeBeside() throws IOException {
         if (RootAccess.read(configFile).equals(relocatedConfig())
                 || !Files.isWritable(configFile.resolveSibling("."))) {

@@ -23,7 +23,7 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
      *
      * @param uses the maximum number of machines; 0 for no limit
      * @param core whether the token enrols core nodes rather than edge nodes
-     * @param names the allowed names in lower case, in which {@code *} matches any text; empty for all
+     * @param names the allowed node names in lower case, in which {@code *} matches any text; empty for all
      * @param replace whether a joining machine may take the name of an enrolled node
      * @param deployers the nodes whose deployments the machines follow
      * @param serviceAccount a Kubernetes service account as {@code NAMESPACE:NAME}, or empty. If it is set, only pods

@@ -1,5 +1,5 @@
 /**
- * The issuer: signs certificates for machines with a join token, and renews them.
+ * The issuer: signs certificates for machines that present a join token, and renews those certificates.
  *
  * <p>Its inputs are requests on the link port and the token files that commands write. It produces certificates,
  * revocations of replaced machines, and the registry of enrolled nodes. The client is in {@code group.enrol}.

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The pod to which Kubernetes has issued a service account token. The token also proves the machine, because a kubelet
- * obtains tokens only for its own pods.
+ * The pod to which Kubernetes has issued a service account token. The token also identifies the pod's machine, because
+ * a kubelet obtains tokens only for its own pods.
  *
  * @param serviceAccount as {@code NAMESPACE:NAME}
  * @param name the name of the pod
@@ -24,7 +24,8 @@ public record PodIdentity(String serviceAccount, String name, String machine) {
     private static final String SUBJECT_PREFIX = "system:serviceaccount:";
 
     /**
-     * Verifies an untrusted token by authenticating with it. Unlike a TokenReview, this needs no other credential. Blocks.
+     * Verifies an untrusted token by authenticating to the API server with it. Unlike a TokenReview, this needs no
+     * other credential. Blocks.
      *
      * @param api a client that authenticates with this token
      * @return empty if the token is invalid or expired, or if it belongs to no existing pod
@@ -45,7 +46,7 @@ public record PodIdentity(String serviceAccount, String name, String machine) {
         }
         String machine = kubernetesClaims.at("/node/name").asText();
         if (machine.isEmpty()) {
-            // Tokens name the node only since Kubernetes 1.30.
+            // Tokens name the machine only since Kubernetes 1.30.
             machine = api.get("/api/v1/namespaces/"
                             + kubernetesClaims.path("namespace").asText() + "/pods/" + pod)
                     .at("/spec/nodeName")

@@ -1,7 +1,7 @@
 /**
  * The client of the Kubernetes API, for the pods of the Helm chart.
  *
- * <p>Given a service account token, it accesses Kubernetes objects and identifies the token's pod. It does not handle join tokens.
+ * <p>It accesses Kubernetes objects, and identifies the pod of a service account token. It does not handle join tokens.
  */
 @NullMarked
 package dev.banyan.server.identity.kubernetes;

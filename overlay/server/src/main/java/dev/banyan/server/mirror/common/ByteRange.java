@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 public record ByteRange(long from, long to) {
     private static final Pattern SINGLE = Pattern.compile("(?i)bytes=\\s*(?:(\\d+)-(\\d*)|-(\\d+))\\s*");
-    /** A number with more digits may overflow, and is beyond any blob. */
+    /** A number with more digits might overflow a long, and is treated as an offset beyond the end of any blob. */
     private static final int DIGITS_MAX = 18;
 
     /**

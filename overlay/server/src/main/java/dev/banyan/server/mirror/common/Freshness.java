@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * The times until which a shared cache may use a response without asking the origin server (RFC 9111; RFC 5861, section
  * 4). Times are milliseconds since the epoch.
  *
- * @param generatedMillis when the response was generated, so that its age was 0
+ * @param generatedMillis when the response was generated, that is, when its age was 0
  * @param staleMillis when it becomes stale
  * @param expiryMillis from when it must not be used even if the origin server is down
  */
@@ -26,7 +26,7 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
     private static final List<String> NO_STALE_USE_DIRECTIVES =
             List.of("must-revalidate", "proxy-revalidate", "s-maxage");
 
-    /** The heuristically cacheable statuses (RFC 9110, 15.1), and 304, which confirms a cached response. */
+    /** Some of the heuristically cacheable statuses (RFC 9110, 15.1), and 304, which confirms a cached response. */
     private static final List<Integer> CACHEABLE_BY_DEFAULT = List.of(200, 203, 206, 301, 304, 308, 404, 410);
 
     private record ParsedDate(String text, Optional<Instant> date) {}

@@ -19,7 +19,7 @@ public final class MirroredHeaders {
     /** The response header that reports where the node got the content. */
     public static final String SOURCE = "Banyan-From";
 
-    /** The request header that lists additional header fields that a registry requires. */
+    /** The request header in which a client lists the further fields that must be forwarded to a registry. */
     public static final String FORWARD = "Banyan-Forward";
 
     public static final String VIA = "1.1 banyan";
@@ -68,8 +68,8 @@ public final class MirroredHeaders {
             "Npm-Notice");
 
     /**
-     * Taken from the requested server only: the target of a redirect must not ask for credentials, or make the URL
-     * cacheable.
+     * Taken from the requested server only, so that another server to which it redirects cannot ask the client for
+     * credentials, or make the URL cacheable.
      */
     private static final List<String> ORIGIN_FIELDS =
             List.of("WWW-Authenticate", "Cache-Control", "Age", "Expires", "RateLimit", "RateLimit-Policy");
@@ -98,8 +98,8 @@ public final class MirroredHeaders {
         for (String name : String.join(",", exchange.headers("Connection")).split(",", -1)) {
             selectors.remove(name.strip());
         }
-        // The node sends "Accept: */*" by default. Selectors can be part of the cache key, so keeping this one could
-        // make the request miss a file that was preloaded without it.
+        // The node sends "Accept: */*" by default. Selectors can be part of the cache key, so keeping this
+        // one could cause a cache miss for a file that was preloaded without an Accept field.
         selectors.remove("Accept", "*/*");
         return selectors;
     }

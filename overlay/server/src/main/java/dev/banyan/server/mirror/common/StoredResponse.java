@@ -78,7 +78,7 @@ public record StoredResponse(
         return new ResponseHead(HttpUrl.parse(url), status, aged, Map.of());
     }
 
-    /** Returns whether a later response, which need not have a body, shows that this response is still valid. */
+    /** Returns whether the status and header fields of a later response show that this response is still valid. */
     public boolean isConfirmedBy(ResponseHead later) {
         boolean isNotModified = later.status() == Status.NOT_MODIFIED;
         if (status != (isNotModified || later.status() == Status.PARTIAL_CONTENT ? Status.OK : later.status())) {

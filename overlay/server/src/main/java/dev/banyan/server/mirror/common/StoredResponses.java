@@ -25,7 +25,7 @@ public final class StoredResponses {
     private static final Logger LOG = LoggerFactory.getLogger(StoredResponses.class);
     private static final String KEY_PREFIX = "response ";
 
-    /** The key suffix of the tombstone of {@link #withdraw}. Members never request it, so no transfer overwrites it. */
+    /** The key suffix of the second copy of a tombstone. Members never request that key, so no transfer replaces it. */
     private static final String WITHDRAWAL_SUFFIX = " withdrawn";
 
     /** Limits the number of responses. The cache limits only bytes, but eviction slows down with more entries. */
@@ -90,7 +90,7 @@ public final class StoredResponses {
     }
 
     private synchronized void write(OriginRequest request, String key, StoredResponse response, byte[] body) {
-        // An entry from the future, after the clock was set back, must remain replaceable.
+        // Keep a later entry, unless its time lies in the future, as it can after the clock was set back.
         if (read(request, key)
                 .map(StoredResponse::receivedMillis)
                 .filter(millis -> millis > response.receivedMillis() && millis <= System.currentTimeMillis())
@@ -113,7 +113,8 @@ public final class StoredResponses {
     }
 
     /**
-     * Returns the body as a stream that stores the response once it has been read to its end. The caller closes the stream.
+     * Wraps the body in a stream that stores the response once the whole body has been read. Nothing is stored if the
+     * body exceeds {@link #BODY_BYTES_MAX} or the free buffer space. The caller closes the stream.
      *
      * @param bytes the length of the body; negative if it is unknown
      */

@@ -22,11 +22,12 @@ import org.slf4j.LoggerFactory;
  * @param port the port for clients that name the registry in each request, and for pushed images; 0 for none
  * @param registries the registries served on that port, by name
  * @param ports the registries that have a dedicated port, by port
- * @param withoutOrigin whether cached content and the last known digests of tags are served during a registry outage
+ * @param withoutOrigin whether all cached images are served without authorization during a registry outage; tags then
+ *     resolve to their last known digests
  * @param http the origins of the HTTP mirror, by port
- * @param pushedNames the registries, namespaces and repositories in which pushed images take precedence
+ * @param pushedNames the registries, namespaces and repositories in which pushed images override the registry's
  * @param hostsDirectory containerd's {@code config_path}, whose certificates the node uses
- * @param publicMaxAge how long an image last found to be public is served during an outage; zero for never
+ * @param publicMaxAge an image is served during an outage if it was found to be public within this time; zero for never
  * @param publicTags whether {@code publicMaxAge} also applies to tags, although any member can forge a tag's digest
  * @param users the local users, besides root and the node's user, who may read private content; {@code *} for all
  * @param contentStore containerd's content store, whose blobs the node offers to the group

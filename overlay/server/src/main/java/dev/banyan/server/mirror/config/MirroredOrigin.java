@@ -21,7 +21,8 @@ public record MirroredOrigin(String base) {
     /**
      * Parses a base URL.
      *
-     * @throws IllegalArgumentException if the text is not such a URL; the message contains no secrets
+     * @throws IllegalArgumentException if the text is not an HTTP URL, or has a login or a query; the message contains
+     *     no secrets
      */
     public static MirroredOrigin parse(String text) {
         HttpUrl url = HttpUrl.parse(text);
@@ -32,7 +33,7 @@ public record MirroredOrigin(String base) {
         return new MirroredOrigin(url.toString().replaceFirst("/+$", ""));
     }
 
-    /** Returns the URL for a request target; empty if the target names a server or could leave the base path. */
+    /** Returns the URL for a request target; empty if the target lacks a leading slash or could leave the base path. */
     public Optional<URI> resolve(URI target) {
         // Use the target's text, not its path, because URI takes the first segment of "//a/b" for a host.
         if (!target.toString().startsWith("/")) {

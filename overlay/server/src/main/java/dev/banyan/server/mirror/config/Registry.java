@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * A mirrored registry.
  *
  * @param name the registry part of image names: {@code docker.io}, {@code registry.local:5000}
- * @param base the URL of its server, without a trailing slash. API URLs append {@code /v2}, unless its path already has
- *     that segment
+ * @param base the URL of its server, without a trailing slash. API URLs append {@code /v2}, unless this URL's path
+ *     already has that segment
  */
 public record Registry(String name, URI base) {
     public static final String DOCKER_HUB = "docker.io";

@@ -70,7 +70,7 @@ final class AwaitedRange extends BlockInputStream {
         return 1;
     }
 
-    /** Waits one interval for the shared download. On arrival, verifies and skips the bytes already returned. */
+    /** Waits up to one interval for the download to arrive. If it does, verifies and skips the returned lead bytes. */
     private boolean awaitArrival() throws IOException {
         try {
             arrival.get(interval.toNanos(), TimeUnit.NANOSECONDS);

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 public record HttpMirror(
         MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, StoredResponses stored) {
     /**
-     * Makes the shared origin client trust the digests that mirrored Hugging Face hubs state, and use them as cache
-     * keys. Files larger than the cache are excluded: they are fetched in segments, which need the HTTP validator
+     * Makes the shared origin client trust the digests reported by the mirrored Hugging Face hubs, and use them as
+     * cache keys. Files larger than the cache are excluded: they are fetched in segments, which need the HTTP validator
      * instead.
      */
     public HttpMirror {

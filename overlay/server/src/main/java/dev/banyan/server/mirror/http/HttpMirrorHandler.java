@@ -88,7 +88,10 @@ record HttpMirrorHandler(
         }
     }
 
-    /** Sends 403 and returns true if a server would get a client certificate that the local user may not use. */
+    /**
+     * Sends 403 and returns true if the node has a client certificate for one of the servers, and the local user may
+     * not use it.
+     */
     boolean rejectIfForbidden(HttpExchange exchange, Stream<HttpUrl> servers) throws IOException {
         Optional<String> refusal = servers.anyMatch(resources::hasClientCertificate)
                 ? users.refusal(exchange, "an origin for which the node has a client certificate is")

@@ -24,7 +24,10 @@ final class HubHeadCache {
      */
     private static final Duration SIGNED_URL_REUSE = Duration.ofSeconds(10);
 
-    /** A hub client starts each download with HEAD, so extra reuse for its GET does not delay a revocation. */
+    /**
+     * Identifies the requests to which {@link #SIGNED_URL_REUSE} applies. That longer reuse does not delay a revocation
+     * of access, because a hub client starts each download with HEAD, to which it does not apply.
+     */
     enum RequestKind {
         HUB_CLIENT_HEAD,
         HUB_CLIENT_GET,
@@ -76,6 +79,7 @@ final class HubHeadCache {
         }
     }
 
+    /** Returns the cached answer if it can be reused. Otherwise caches the candidate, and returns empty. */
     private synchronized Optional<CompletableFuture<Optional<OriginResponse>>> findOrAdd(
             String key, CachedHead candidate) {
         CachedHead cached = headsByKey.get(key);

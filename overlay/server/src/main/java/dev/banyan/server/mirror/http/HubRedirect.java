@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Handles the Hugging Face Hub's redirect to its CDN. The redirect has all the metadata that the hub's client reads
- * from the response to a HEAD request, so that request need not wait for the CDN.
+ * from the response to a HEAD request, so the mirror can answer such a request without contacting the CDN.
  */
 final class HubRedirect {
     private HubRedirect() {}

@@ -23,8 +23,8 @@ final class MirrorLinks {
     private final int port;
 
     /**
-     * The origins' base URLs by port, each with a trailing slash. This port comes first, so that it is preferred if
-     * several origins match a link: the client's login is valid for this port.
+     * The origins' base URLs by port, each with a trailing slash. The origin of {@link #port} comes first, so that it
+     * is preferred if several origins match a link: the client's login is valid for that port.
      */
     private final Map<Integer, HttpUrl> bases = new LinkedHashMap<>();
 
@@ -40,7 +40,7 @@ final class MirrorLinks {
         this.configHash = Sha256.hex(bases.toString()).substring(0, HASH_CHARS);
     }
 
-    /** A hash of the configured origins, which is appended to entity tags so that clients do not keep outdated links. */
+    /** A hash of the configured origins. Entity tags include it, so that clients drop pages with outdated links. */
     String configHash() {
         return configHash;
     }
@@ -69,7 +69,7 @@ final class MirrorLinks {
                 .orElse(link);
     }
 
-    /** Returns the mirror's URL for a URL of a configured origin. */
+    /** Returns the URL at which the mirror serves {@code url}; empty unless that belongs to a configured origin. */
     Optional<String> mirrorUrlOf(String host, HttpUrl url) {
         for (Map.Entry<Integer, HttpUrl> entry : bases.entrySet()) {
             HttpUrl base = entry.getValue();

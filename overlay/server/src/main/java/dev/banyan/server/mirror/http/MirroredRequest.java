@@ -47,10 +47,13 @@ final class MirroredRequest {
     /** Smaller files are not worth a transfer in the group. */
     private static final int SHARED_BYTES_MIN = 64 * 1024;
 
-    /** The group supplies content of unknown length only when it is complete, but clients wait as little as 10 s for the header. */
+    /**
+     * Limits the wait for content of unknown length, which the group supplies only when complete. Some clients wait
+     * only 10 s for the header.
+     */
     private static final Duration UNKNOWN_LENGTH_TIMEOUT = Duration.ofSeconds(5);
 
-    /** A shorter range is not worth a wait for the shared download. */
+    /** A shorter range is relayed to the origin, rather than waiting for the shared download to reach it. */
     private static final int AWAITED_BYTES_MIN = 512 * 1024;
 
     /** The open-ended range of a resumed download. */
@@ -58,7 +61,10 @@ final class MirroredRequest {
 
     private static final Map<String, String> FIRST_BYTE = Map.of("Range", new ByteRange(0, 1).rangeHeader());
 
-    /** The probe's statuses that are relayed. Other errors may be caused by the probe's range, so the client's own request is sent next. */
+    /**
+     * The probe's statuses that are relayed. Any other error might be caused by the probe's range, so after one the
+     * client's own request is sent.
+     */
     private static final Set<Integer> FINAL_STATUSES =
             Set.of(Status.NOT_MODIFIED, Status.UNAUTHORIZED, Status.NOT_FOUND, Status.TOO_MANY_REQUESTS);
 
@@ -113,7 +119,10 @@ final class MirroredRequest {
         return outageCopy.isPresent() && (outageCopy.get().serve() || serveFullMetadata());
     }
 
-    /** {@code npm ci} prefers abbreviated metadata, but also accepts the full form that {@code npm install} has requested. */
+    /**
+     * Serves the stored full metadata, which {@code npm install} requests, to {@code npm ci}, which prefers the
+     * abbreviated form but accepts both.
+     */
     private boolean serveFullMetadata() throws IOException {
         String accept = request.headers().getOrDefault("Accept", "");
         // Do not fall back if this request has its own stored entry: that entry could not be served because the origin
@@ -134,7 +143,7 @@ final class MirroredRequest {
                 .orElse(true);
     }
 
-    /** False for a short range, which costs no more than a probe, and a package index, best relayed compressed. */
+    /** False for a short range (as cheap as a probe) and for a package index (better relayed compressed). */
     private boolean isWorthProbing() {
         if (!exchange.method().equals("GET") || response.index().isPresent()) {
             return false;
@@ -147,7 +156,10 @@ final class MirroredRequest {
                         .isPresent();
     }
 
-    /** Returns the client's range fields, or else asks for gzip. Ranges and HEAD refer to the uncompressed file, as the group does. */
+    /**
+     * Returns the client's range fields, or else asks for gzip. Ranges and HEAD never use gzip: they must refer to the
+     * uncompressed file, which is what the group stores.
+     */
     private Map<String, String> rangeOrGzipFields() {
         if (response.index().isEmpty() && exchange.header("Range").isPresent()) {
             return MirroredHeaders.ofRequest(exchange, MirroredHeaders.RANGE_FIELDS);
@@ -243,7 +255,7 @@ final class MirroredRequest {
             HubRedirect.send(originResponse, response);
             return;
         }
-        // Signed URLs are often valid for GET only.
+        // Signed URLs are often valid for GET only, so answer the HEAD request from a probe.
         if (exchange.isHead() && originResponse.status() == Status.FORBIDDEN) {
             askOrigin("GET", FIRST_BYTE, this::onProbe);
         }
@@ -291,7 +303,7 @@ final class MirroredRequest {
             if (unknownLengthKey.isPresent() && MirroredResponse.peek(body, SHARED_BYTES_MIN) == SHARED_BYTES_MIN) {
                 serveShared(probe, offered, unknownLengthKey.get());
             }
-            // A body of one byte may be the requested range, sent with the status 200.
+            // Do not relay a one-byte body: it might be only the probe's range, sent with status 200.
             if (!exchange.isCommitted() && MirroredResponse.peek(body, 2) != 1) {
                 relay(probe, body);
             }
@@ -331,8 +343,8 @@ final class MirroredRequest {
     }
 
     /**
-     * Whether to wait for the shared download to reach the range. Not if the file exceeds the cache and has a digest,
-     * because such a file is read only from its start.
+     * Whether to wait for the shared download to reach the range. Not if the file both exceeds the cache and has a
+     * digest, because such a file can be read only from its start.
      */
     private boolean isWorthAwaiting(OriginContent offered, ByteRange range, RangeDemand.FileRequests demand)
             throws InterruptedException {

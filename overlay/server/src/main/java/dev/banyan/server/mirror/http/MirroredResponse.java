@@ -48,7 +48,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
         return "-" + links.configHash() + "\"";
     }
 
-    /** Returns the client's range, unless it is to be ignored for this content. */
+    /** Returns the range that the client requests; empty if there is none, or it does not apply to this response. */
     Optional<ByteRange> range(ResponseHead head, long bytes) {
         Optional<String> expected = exchange.header("If-Range");
         boolean isSameVersion = expected.isEmpty()
@@ -110,7 +110,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
         }
     }
 
-    /** Waits for the next bytes of a stream that supports marks, without consuming them. Returns their number. */
+    /** Waits for {@code bytesMax} bytes or the end of a markable stream, and returns the count. Consumes nothing. */
     static int peek(InputStream body, int bytesMax) throws IOException {
         body.mark(bytesMax);
         int count = body.readNBytes(bytesMax).length;

@@ -30,7 +30,10 @@ final class OriginWait {
     /** An older failure says nothing about the origin's present state. */
     private static final Duration FAILURE_MEMORY = Duration.ofMinutes(2);
 
-    /** Limits the requests that outlast the wait. Each holds a thread until it ends, even if its client was served. */
+    /**
+     * With this many requests still running after their timeout, a stored response may be served without a request.
+     * Each such request holds a thread until it ends, even if its client has been served.
+     */
     private static final int OVERDUE_MAX = 16;
 
     /** At {@link #OVERDUE_MAX}, a request with a stored response goes to the origin only this often, to notice its recovery. */
@@ -120,8 +123,8 @@ final class OriginWait {
             failedNanos = OptionalLong.empty();
             answer.complete(response);
         } catch (OriginException e) {
-            // Only slow failures mark the origin as down; after a prompt failure, there is no need to shorten later
-            // waits.
+            // Only slow failures mark the origin as down. That shortens later waits, which is unnecessary if requests
+            // fail promptly anyway.
             if (e.isTimeout() || (e.isOutage() && System.nanoTime() - startNanos > TIMEOUT.toNanos())) {
                 failedNanos = OptionalLong.of(System.nanoTime());
             }

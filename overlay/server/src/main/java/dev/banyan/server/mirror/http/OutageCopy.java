@@ -44,8 +44,8 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     private static final Pattern LISTING_FLAGS = Pattern.compile("(?i)((recursive|expand)=(true|false)&?){1,2}");
 
     /**
-     * Returns empty if the node has no cache, or the request may carry credentials: a client certificate, a query other
-     * than {@link #LISTING_FLAGS}, or a header other than Accept.
+     * Returns empty if the node has no cache, or if the request might carry credentials because it has a client
+     * certificate, a query other than {@link #LISTING_FLAGS}, or a header other than Accept.
      */
     static Optional<OutageCopy> of(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
         boolean isAnonymous = request.url().query().stream().allMatch(LISTING_FLAGS.asMatchPredicate())
@@ -121,7 +121,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
                 .orElse(body);
     }
 
-    /** Invalidates an outdated response, and returns the one to store; empty if none may or need be stored. */
+    /** Invalidates an outdated response. Returns the one to store; empty if storing is forbidden or unnecessary. */
     private Optional<StoredResponse> prepareUpdate(OriginResponse answer, int status, String contentKey) {
         invalidateIfOutdated(answer);
         long now = System.currentTimeMillis();
@@ -144,7 +144,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         return MirroredHeaders.hasCacheDirective(response.exchange(), directive);
     }
 
-    /** Like {@link #serve}, for an origin that may only be slow: the response must be fresh. */
+    /** Like {@link #serve}, but only if the response is fresh. For an origin that might be slow rather than down. */
     boolean serveFresh() throws IOException {
         return !clientDemands("max-age")
                 && !clientDemands("min-fresh")

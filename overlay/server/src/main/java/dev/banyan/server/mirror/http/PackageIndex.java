@@ -18,7 +18,10 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** A page that tells a client where to download files. It is recognized by the request, so that ordinary HTML and JSON files are never altered. */
+/**
+ * A page that tells a client where to download files. It is recognized from the request, not from the response, so that
+ * ordinary HTML and JSON files are never altered.
+ */
 enum PackageIndex {
     /** The simple repository API, in HTML (PEP 503) or JSON (PEP 691). */
     PYTHON,
@@ -59,13 +62,16 @@ enum PackageIndex {
         return isNpm && !NPM_FILE.matcher(url.path()).find() ? Optional.of(NPM) : Optional.empty();
     }
 
-    /** Whether the client itself redirects this link to its configured registry. Its lock file then keeps the public URL. */
+    /**
+     * Whether the client itself redirects this link to its configured registry. Such a link is not translated, so that
+     * the client's lock file keeps the public URL.
+     */
     static boolean isRewrittenByClient(String userAgent, String link) {
         return link.startsWith(MirroredOrigin.NPM_REGISTRY + "/")
                 && NPM_7_OR_LATER.matcher(userAgent).lookingAt();
     }
 
-    /** Returns whether the response is complete and has a content type that this kind of index uses. */
+    /** Returns whether the response is a whole page, not a range or an error, with a content type of this index. */
     boolean hasFormatOf(ResponseHead response) {
         return response.isWhole() && (hasType(response, "json") || (this == PYTHON && hasType(response, "html")));
     }

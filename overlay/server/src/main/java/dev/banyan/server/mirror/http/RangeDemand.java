@@ -18,7 +18,10 @@ final class RangeDemand {
     static final int FILES_MAX = 1024;
     static final Duration IDLE_MAX = Duration.ofMinutes(10);
 
-    /** A client that has requested the first 1/16 wants the whole file. Until then, the origin serves its ranges. */
+    /**
+     * A client wants the whole file once it has requested the first 1/16, or the first {@link #START_BYTES_MAX} bytes
+     * if that is less. Until then, the origin serves the client's ranges.
+     */
     private static final int START_DIVISOR = 16;
 
     private static final long START_BYTES_MAX = 128L << 20;

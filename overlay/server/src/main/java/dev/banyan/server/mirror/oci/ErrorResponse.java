@@ -20,7 +20,10 @@ public final class ErrorResponse {
 
     private ErrorResponse() {}
 
-    /** Forwards the registry's error status (503 if none), Retry-After and, unless redirected, WWW-Authenticate. */
+    /**
+     * Forwards the registry's error status (503 if there is none) and Retry-After. Also forwards WWW-Authenticate,
+     * unless the request failed at another server to which the registry had redirected it.
+     */
     public static void send(Exchange exchange, OriginException failure, String message) throws IOException {
         if (failure.redirectTarget().isEmpty()) {
             exchange.responseHeaders().set("WWW-Authenticate", failure.challenges());

@@ -18,7 +18,7 @@ public record ImageName(String registry, String repository, String reference) {
      * Reads {@code nginx}, {@code ghcr.io/team/app:1.2} and {@code localhost:5000/app@sha256:...}, as Docker does. A digest takes
      * precedence over a tag.
      *
-     * @throws IllegalArgumentException if it is not a valid image name
+     * @throws IllegalArgumentException if the text is not a valid image name
      */
     public static ImageName parse(String text) {
         int slash = text.indexOf('/');

@@ -81,7 +81,8 @@ public record Platform(String os, String osVersion, String architecture, String 
 
     /**
      * Ranks an image for machines of this platform; the lowest number fits best, and empty means that it does not fit.
-     * Earlier variants also fit. If either side has no variant, any other variant fits as a last resort.
+     * An image for an earlier variant also fits. If the image or this platform has no variant, an image whose variant
+     * would not otherwise fit is accepted as a last resort.
      */
     public OptionalInt distanceTo(Platform image) {
         if (!os.equals(image.os)

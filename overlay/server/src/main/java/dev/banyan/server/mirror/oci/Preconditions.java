@@ -15,7 +15,7 @@ public final class Preconditions {
         return satisfiesIfMatch(exchange, digest) && !matchesIfNoneMatch(exchange, digest);
     }
 
-    /** Sets the entity tag for GET or HEAD. If a precondition fails, responds with 304 or 412 and returns true. */
+    /** Sets the ETag of a GET or HEAD response. If a precondition fails, sends 304 or 412 and returns true. */
     public static boolean respondIfUnmet(Exchange exchange, String digest) throws IOException {
         exchange.responseHeaders().set("ETag", quoted(digest)).set("Docker-Content-Digest", digest);
         if (!satisfiesIfMatch(exchange, Optional.of(digest))) {
@@ -26,7 +26,7 @@ public final class Preconditions {
         return exchange.isCommitted();
     }
 
-    /** The {@code Range} header, unless {@code If-Range} has a different entity tag. */
+    /** The {@code Range} header; empty if {@code If-Range} holds anything other than this digest's entity tag. */
     public static Optional<String> range(Exchange exchange, String digest) {
         return exchange.header("Range")
                 .filter(_ -> exchange.header("If-Range").stream().allMatch(quoted(digest)::equals));

@@ -18,7 +18,7 @@ public record RegistryPath(String name, String kind, String reference) {
     public static final String TAGS = "tags";
     public static final String REFERRERS = "referrers";
 
-    /** Anchored at the end, since a repository name may itself contain {@code blobs} or {@code manifests}. */
+    /** The kind is the second-last segment, as a repository name may contain {@code blobs} or {@code manifests}. */
     private static final Pattern PATH_PATTERN;
 
     static {

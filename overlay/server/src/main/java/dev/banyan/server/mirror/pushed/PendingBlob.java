@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * verifies the digest. Blocking; not thread-safe.
  */
 final class PendingBlob extends BlockInputStream {
-    /** How long a large blob waits for a background download to start; below the clients' timeout of 30 s. */
+    /** How long a read of a large blob waits for a background download to start; below the clients' 30 s timeout. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -75,7 +75,7 @@ final class PendingBlob extends BlockInputStream {
         }
     }
 
-    /** Opens the content at the current position, or at its end if it is shorter than its descriptor states. */
+    /** Opens the content at the current position, or at its end if the content is truncated before that position. */
     private InputStream fromPosition(FetchedContent content) {
         return content.stream(Math.min(position, content.bytes()));
     }

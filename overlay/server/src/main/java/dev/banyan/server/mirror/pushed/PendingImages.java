@@ -95,7 +95,7 @@ public final class PendingImages {
     /**
      * Finds the blob or manifest with a digest in the given images.
      *
-     * @throws IOException if the digest may be listed in a manifest that no member has delivered
+     * @throws IOException if the digest is not found, and a manifest that might list it was not fetched
      */
     Optional<Part> find(List<String> images, String digest) throws IOException {
         Predicate<Part> isSought = part -> part.digest().equals(digest);

@@ -55,7 +55,7 @@ public record PushedName(String repository, String reference) {
                 .orElse(this);
     }
 
-    /** Returns the repository for the image name in a request's path, if the request names no other registry. */
+    /** Returns the repository for the image name in a request's path. For requests that name no other registry. */
     public static String repositoryOf(String path) {
         return repositoryOf("localhost", path);
     }

@@ -81,7 +81,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         for (ServedImage image : candidates) {
             Path file = image.blob(digest).orElse(null);
             if (file != null) {
-                // If the copy has lost files, start its repair before the client requests those files.
+                // If the copy has lost files that no group can supply, start its repair before they are requested.
                 if (isRequested(image) && !image.isComplete().getAsBoolean() && group.isEmpty()) {
                     return respondDamaged(image.verify());
                 }
@@ -171,7 +171,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
     /**
      * Serves a file as the requested blob, and returns true.
      *
-     * @param repair is run if the file does not have the requested digest
+     * @param repair is run if the file proves damaged; its digest is checked only if the whole file is sent
      */
     public boolean serveBlob(Path file, Runnable repair) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {

@@ -93,7 +93,7 @@ record PushedReferrers(
         exchange.responseHeaders().set("Link", "<" + path + "?last=" + digest + query + ">; rel=\"next\"");
     }
 
-    /** Maps the digest of each possible referrer to its image. Includes the entries of the index under the OCI referrers fallback tag. */
+    /** Maps the digest of each possible referrer, also those that the fallback tag's index lists, to its image. */
     private SortedMap<String, ServedImage> candidates() throws IOException {
         SortedMap<String, ServedImage> candidates = new TreeMap<>();
         for (ServedImage image : images) {
@@ -139,7 +139,7 @@ record PushedReferrers(
         return Optional.of(descriptor);
     }
 
-    /** Returns the bytes of a manifest; empty if it is absent or damaged. A wrong digest also starts a repair of the image. */
+    /** Reads a manifest; empty if it is absent or damaged. A digest mismatch also starts a repair of the image. */
     private Optional<byte[]> readManifest(ServedImage image, String digest) throws IOException {
         if (image.layout().isEmpty() && group.isPresent()) {
             return Optional.of(group.get().images().fetchManifest(image.digest(), digest));

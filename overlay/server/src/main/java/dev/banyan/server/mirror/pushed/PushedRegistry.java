@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * registry. A request that names a registry gets a pushed image only if {@code banyan.mirror.pushed-names} covers the
  * image's name.
  *
- * @param pending gives access to this member's images, and fetches the parts that it has not stored yet
+ * @param pending gives access to this member's images, and fetches the parts that the member has not stored yet
  */
 public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     private static final Logger LOG = LoggerFactory.getLogger(PushedRegistry.class);
@@ -61,7 +61,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
 
     /**
      * Serves a request from the pushed images, and returns whether it has responded. First waits until this member
-     * knows the latest pushes, unless it has the requested digest.
+     * knows the latest pushes, unless the request is for a digest that can already be served.
      *
      * @param isOverride whether the request names a mirrored registry, which serves the request if no pushed image does
      */

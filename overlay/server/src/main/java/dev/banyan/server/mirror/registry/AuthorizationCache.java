@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Caches one registry's recent decisions on whether a client may read a blob. A decision covers only one blob of one
- * repository. Access to a whole repository would not be safe: its manifests can name any digest, and the group caches
- * the blobs of all repositories together. Only hashes of the credentials are kept. Thread-safe.
+ * repository. A decision for a whole repository would be unsafe: its manifests can name any digest, and the group
+ * caches the blobs of all repositories together. Only hashes of the credentials are kept. Thread-safe.
  */
 final class AuthorizationCache {
     private static final int ENTRIES_MAX = 4096;

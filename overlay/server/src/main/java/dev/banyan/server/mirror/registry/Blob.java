@@ -51,7 +51,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
             return;
         }
         if (registryResponse.status() == Status.OK || registryResponse.status() == Status.PARTIAL_CONTENT) {
-            // The storage server that a registry redirects to omits this header.
+            // If the registry has redirected to a storage server, the response lacks this header.
             exchange().responseHeaders().set(Relay.DIGEST_HEADER, path.reference());
         }
         Relay.send(exchange(), registryResponse);
@@ -73,7 +73,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
         }
     }
 
-    /** Returns false if nothing was sent. With {@code onlyCached}, the registry is not contacted. */
+    /** Returns false if no response was sent. With {@code onlyCached}, the registry is not contacted. */
     private boolean sendFromGroup(boolean onlyCached) throws IOException {
         FetchedContent content = onlyCached ? pull.fetch(path, true) : pull.fetchBlob(path);
         if (exchange().isHead()) {

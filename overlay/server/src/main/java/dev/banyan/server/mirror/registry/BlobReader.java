@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a range of a blob for one response. The bytes come from the group, but from the registry if the range is far ahead of the group's
- * download or the group fails midway. Used by the handler's thread only.
+ * Reads a range of a blob for one response. The bytes normally come from the group. They come from the registry if the
+ * range is far ahead of the group's download, or if that download fails midway. Used by the handler's thread only.
  */
 final class BlobReader implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(BlobReader.class);
@@ -32,7 +32,7 @@ final class BlobReader implements Closeable {
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
     private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(200);
-    /** The maximum number of times that one response is resumed from the registry. Each retry requires progress. */
+    /** How often one response may be resumed from the registry. It is never resumed twice at the same position. */
     private static final int RESUMES_MAX = 8;
 
     private final Pull pull;
@@ -99,7 +99,8 @@ final class BlobReader implements Closeable {
                 end.readAllBytes();
             }
             if (content.available() < content.bytes()) {
-                // A second read would fetch evicted segments again, and stop before the digest check.
+                // Some segments have been evicted. Reading the range would fetch them again, and would end before the
+                // blob's digest is checked again.
                 throw new IOException("the verified blob does not fit into the cache");
             }
         }
@@ -110,7 +111,8 @@ final class BlobReader implements Closeable {
      * Reads the next bytes.
      *
      * @return the number of bytes, or -1 at the end of the range
-     * @throws IOException if no source has the rest, or instead of the last bytes of a blob that does not match its digest
+     * @throws IOException if no source has the rest, or if the blob does not match its digest, in which case its last
+     *     bytes are not returned
      */
     int read(byte[] buffer) throws IOException {
         try {
@@ -126,7 +128,7 @@ final class BlobReader implements Closeable {
             try {
                 return readSource(buffer);
             } catch (IOException e) {
-                // Without a digest, nothing would check the bytes that the group has delivered so far.
+                // After a switch to the registry, only the digest can check the unverified bytes read from the group.
                 boolean isSafeToResume = isFromRegistry || !isUnverified || digest.isPresent();
                 if (onlyCached
                         || !isSafeToResume
@@ -164,8 +166,9 @@ final class BlobReader implements Closeable {
     }
 
     /**
-     * Returns whether the download, at its current rate, has {@code needed} bytes within {@link #WAIT_MAX}. A lazy pull, which first
-     * reads the end of a layer, must not wait for a slow download, but parallel range requests should share a fast one.
+     * Waits until the download has {@code needed} bytes. Returns false as soon as its current rate shows that this
+     * would take longer than {@link #WAIT_MAX}. A lazy pull, which first reads the end of a layer, must not wait for a
+     * slow download, but parallel range requests should share a fast one.
      */
     private boolean arrivesSoon(long needed) {
         long available = content.available();
@@ -183,7 +186,7 @@ final class BlobReader implements Closeable {
     /**
      * Switches to the registry at the current position.
      *
-     * @param maySkip whether to read up to the position if the registry ignores the range
+     * @param maySkip whether to accept a response with the whole blob, and discard its bytes before the position
      * @return false if the registry does not deliver the range
      */
     private boolean openRegistry(boolean maySkip) throws IOException {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * An authentication challenge (RFC 9110, section 11.6.1).
  *
  * @param scheme in lower case
- * @param parameters by name in lower case, in order
+ * @param parameters keyed by lower-case name, in the order in which they appear
  */
 record Challenge(String scheme, Map<String, String> parameters) {
     /** A scheme, or a parameter with a quoted or a bare value. */

@@ -25,14 +25,17 @@ import org.slf4j.LoggerFactory;
  *   <li>the content from the group, after the registry has authorized the client;
  *   <li>the registry's response to the client's own request;
  *   <li>during an outage, cached content that is public, or any cached content with {@code serve-without-origin};
- *   <li>the registry's redirect, if this node cannot follow it;
+ *   <li>for a blob, the registry's redirect, if this node cannot follow it;
  *   <li>the failure.
  * </ol>
  */
 final class Failover {
     private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
 
-    /** With {@code serve-without-origin}, the wait for the registry; clients give up before the usual timeout. */
+    /**
+     * With {@code serve-without-origin}, how long to wait for the registry before trying the cache. Clients would give
+     * up before the usual timeout expires.
+     */
     private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
 
     private final Pull pull;
@@ -41,7 +44,7 @@ final class Failover {
     private final boolean serveWithoutOrigin;
 
     private boolean hasTriedCache;
-    /** Where the registry redirected the client's own request, if this node could not follow. */
+    /** Where the registry redirected the client's own request for a blob, if this node could not follow. */
     private Optional<URI> redirect = Optional.empty();
 
     Failover(Pull pull, Resource resource, boolean serveWithoutOrigin) {
@@ -167,7 +170,7 @@ final class Failover {
         }
     }
 
-    /** If the refusal has {@code Retry-After}, responds from the cache or with that refusal, and returns true. */
+    /** For an outage with {@code Retry-After}, responds from the cache or with the refusal, and returns true. */
     private boolean honourRetryAfter(CheckedDownloads.RefusedException refusal) throws IOException {
         boolean asksToWait = Status.isOutage(refusal.status) && !refusal.retryAfter.isEmpty();
         String message = String.valueOf(refusal.getMessage());
@@ -180,8 +183,9 @@ final class Failover {
     }
 
     /**
-     * Whether to forward the client's request after the mirror's own request (often a HEAD) has failed. It may still succeed, but
-     * must not ignore a delay that the registry asked for, or double a timeout that the user set.
+     * Whether to forward the client's request after the mirror's own request (often a HEAD) has failed. The client's
+     * request may still succeed, but forwarding it must not ignore a delay that the registry asked for, or make the
+     * client wait a second time for the timeout that the user set.
      */
     private static boolean isWorthForwarding(OriginException failure) {
         boolean isTimeout = failure.getCause() instanceof InterruptedIOException;
@@ -193,8 +197,8 @@ final class Failover {
         try {
             return pull.forward(resource.uri());
         } catch (OriginException e) {
-            // Redirect only for blobs: the client verifies their digests even if it skips TLS checks for an insecure
-            // mirror.
+            // A client that treats the mirror as insecure may also skip the TLS checks of the redirect's target. So it
+            // is redirected only for blobs, whose digests it verifies.
             redirect = e.redirectTarget().filter(_ -> resource instanceof Blob);
             throw e;
         }
@@ -202,7 +206,7 @@ final class Failover {
 
     /** Serves from the cache during an outage, if allowed, and returns whether it did. {@code status} is the registry's; 0 if none. */
     private boolean serveCached(String outage, int status) throws IOException {
-        // A rate limit is no outage: it affects only this client, which may get the current tag from another host.
+        // A rate limit does not justify a cached public image: the client may get the current tag from another host.
         boolean isAllowed = serveWithoutOrigin
                 || (pull.registryClient().publicImages().isEnabled() && status != Status.TOO_MANY_REQUESTS);
         if (!isAllowed || hasTriedCache || MirroredHeaders.hasCacheDirective(exchange, "no-cache")) {

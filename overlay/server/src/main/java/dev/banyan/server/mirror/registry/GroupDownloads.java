@@ -13,7 +13,7 @@ interface GroupDownloads {
     /** Returns content after its origin has authorized the request; see {@link dev.banyan.overlay.Group#fetch}. */
     CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options);
 
-    /** Like {@link #fetch}, but fails without a download if the origin reports another length. */
+    /** Like {@link #fetch}, but fails without a download if the origin's length is not {@code bytes}. */
     CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes);
 
     /** Returns content for which the caller has already checked access; the origin is not asked to authorize it. */

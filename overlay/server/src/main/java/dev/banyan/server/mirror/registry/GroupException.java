@@ -2,7 +2,7 @@ package dev.banyan.server.mirror.registry;
 
 import java.io.IOException;
 
-/** The group cannot deliver content. The registry may still deliver it directly. */
+/** Thrown if the group cannot deliver some content. The registry might still deliver it directly. */
 final class GroupException extends IOException {
     private static final long serialVersionUID = 1;
 

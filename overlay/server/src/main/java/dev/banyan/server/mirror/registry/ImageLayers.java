@@ -32,7 +32,10 @@ final class ImageLayers {
 
     private static final long READ_AHEAD_LAYER_BYTES = 1 << 20;
 
-    /** Without read-ahead, bundles start after this many consecutive requests; a client may need only a few layers. */
+    /**
+     * Without read-ahead, bundles start only after a client has requested this many adjacent layers, because it might
+     * need only a few layers.
+     */
     private static final int CONSECUTIVE_MIN = 4;
 
     /** Without read-ahead, a bundle starts when it is at most this many layers ahead of the client. */
@@ -53,7 +56,7 @@ final class ImageLayers {
         /** A hash of the credentials with which the client obtained the manifest. */
         final String credentialsHash;
 
-        /** Each bundle's layer indexes until it starts. All nodes derive the same bundles from a manifest. */
+        /** Each bundle's layer indexes, cleared when it starts. All nodes derive the same bundles from a manifest. */
         final Deque<BitSet> bundles = new ArrayDeque<>();
 
         /** The configuration blob, which some clients request last. Empty once it has been read ahead. */
@@ -98,7 +101,7 @@ final class ImageLayers {
 
     /**
      * @param readsAhead whether layers are authorized and fetched before the client requests them. This is useful only
-     *     if authorizations are cached for the client's own request
+     *     if authorizations are cached, so that the client's own request can reuse them
      * @param startBundle runs under this object's lock, so that a bundle starts before any of its layers is fetched
      */
     ImageLayers(LongSupplier nanoClock, boolean readsAhead, Consumer<List<Bundle.Part>> startBundle) {
@@ -133,7 +136,10 @@ final class ImageLayers {
         return path.hasDigest() && !isForeign && bytes > 0 ? Optional.of(new Layer(path, bytes)) : Optional.empty();
     }
 
-    /** Records an unchecked request. Calls {@link #onGranted} if the manifest was served for the same credentials. */
+    /**
+     * Records a request for a blob before the registry has authorized it. If it has the credentials that obtained the
+     * manifest, returns the result of {@link #onGranted}; otherwise an empty list.
+     */
     synchronized List<Layer> onRequested(RegistryPath blob, String credentials) {
         Image image = imageOf(blob).orElse(null);
         if (image == null) {
@@ -143,7 +149,10 @@ final class ImageLayers {
         return image.credentialsHash.equals(Sha256.hex(credentials)) ? onGranted(blob) : List.of();
     }
 
-    /** Starts the bundles after an authorized blob. Returns the layers to read ahead, each once per {@link Image}. */
+    /**
+     * Handles an authorized request for a blob: starts the bundles of the layers that follow it, and returns the layers
+     * to read ahead, each only once per {@link Image}.
+     */
     synchronized List<Layer> onGranted(RegistryPath blob) {
         Image image = imageOf(blob).orElse(null);
         if (image == null) {
@@ -173,7 +182,7 @@ final class ImageLayers {
         return List.of();
     }
 
-    /** Starts the bundles with a layer in {@code [from, to)}, omitting skipped and already requested layers. */
+    /** Starts the bundles with a layer in {@code [from, to)}, omitting earlier and already requested layers. */
     private void startBundles(Image image, int from, int to) {
         for (BitSet bundle : image.bundles) {
             int first = bundle.nextSetBit(from);

@@ -38,7 +38,7 @@ public final class ImageRegistry {
      * A manifest or blob of an image.
      *
      * @param options the part's digest and the headers for the registry
-     * @param bytes empty if its descriptor states no length
+     * @param bytes the part's length; empty if its descriptor states none
      */
     public record Part(URI uri, FetchOptions options, Optional<Long> bytes) {}
 
@@ -135,7 +135,7 @@ public final class ImageRegistry {
                         .toList());
     }
 
-    /** Returns the flattened descriptors of an index. Fetches its nested indexes, and adds them to the map. */
+    /** Returns an index's entries, with each nested index replaced by its entries and added to {@code partSizes}. */
     private List<JsonNode> entriesOf(Document index, Map<RegistryPath, Optional<Long>> partSizes)
             throws OriginException {
         List<JsonNode> entries = new ArrayList<>();
@@ -156,7 +156,10 @@ public final class ImageRegistry {
         return entries;
     }
 
-    /** Returns all entries that fit best, because clients choose among them by other criteria, such as compression or a Windows build. */
+    /**
+     * Returns the entry that best matches the platform. In a tie, returns all tied entries, because clients choose
+     * among them by other criteria, such as compression or a Windows build.
+     */
     private List<JsonNode> bestMatches(List<JsonNode> entries, Platform platform) {
         TreeMap<Integer, List<JsonNode>> byDistance = new TreeMap<>();
         for (JsonNode entry : entries) {

@@ -70,7 +70,10 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
                 && send(resolution.get(), true);
     }
 
-    /** Whether all blobs are known to be public: podman, unlike containerd, gets them from the manifest's mirror. */
+    /**
+     * Whether all blobs are known to be public. Podman, unlike containerd, gets the blobs only from the mirror that
+     * served the manifest, so this mirror must be able to serve them too.
+     */
     private boolean hasOnlyPublicBlobs(Tags.Resolution resolution) throws IOException {
         JsonNode manifest;
         try (InputStream stream = pull.fetch(byDigest(resolution.digest()), true).stream(0)) {
@@ -148,7 +151,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         }
     }
 
-    /** Infers the media type from the body, as after a preload. A body without {@code mediaType} must be OCI. */
+    /** Used if the registry's type is unknown, as after a preload. A body without {@code mediaType} is taken as OCI. */
     private static String declaredType(byte[] body) throws IOException {
         JsonNode manifest = JSON.readTree(body);
         String declared = manifest.path("mediaType").asText();

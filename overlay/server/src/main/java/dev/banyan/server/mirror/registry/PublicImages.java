@@ -40,9 +40,9 @@ import org.slf4j.LoggerFactory;
  * Records the tags, manifests and blobs that one registry has served without credentials, so that they may be served during an outage.
  * A record is valid for only one URL, because the cache is shared by all repositories. Blocking; any thread.
  *
- * <p>A bearer token does not show whether the client has logged in. The node therefore repeats such a request in the
- * background, with an anonymous token. A refusal withdraws all records of the repository: clients stop at their first
- * refusal, so the repository's other URLs would never be checked.
+ * <p>A bearer token does not show whether the client has logged in. The node therefore repeats a request with such a
+ * token in the background, with an anonymous token. A refusal withdraws all records of the repository: clients stop at
+ * their first refusal, so the repository's other URLs would never be checked.
  */
 final class PublicImages {
 
@@ -80,12 +80,16 @@ final class PublicImages {
     /** @param tokenHeaders the headers of an anonymous client; empty if the registry has refused anonymous access */
     private record AnonymousAccess(long sinceMillis, Optional<Map<String, String>> tokenHeaders) {}
 
-    /** Content to which the registry has granted access. {@code length} is its required size; empty if the digest was confirmed. */
+    /**
+     * Content to which the registry has granted access. If the response did not confirm the digest, {@code length} is
+     * the size that the cached content must have; otherwise it is empty.
+     */
     private record Grant(String digest, String type, String length) {}
 
     /**
      * @param lifetime how long a record is valid; zero disables recording
-     * @param resolvesTags whether to trust the records of tags, which are unsigned. A tag cannot verify its content
+     * @param resolvesTags whether to trust the records of tags. They are unsigned, and content can be verified against
+     *     a digest, but not against a tag
      */
     PublicImages(
             Registry registry,
@@ -118,7 +122,7 @@ final class PublicImages {
         }
         String authorization = request.headers().getOrDefault("Authorization", "");
         Optional<Grant> granted = grantInResponse(request, response);
-        // Any forwarded header except Accept may be a credential, so the request may not be anonymous.
+        // Any forwarded header except Accept may be a credential, so the request might not be anonymous.
         if (request.headers().keySet().stream().anyMatch(name -> !name.equalsIgnoreCase("Accept"))) {
             boolean needsUpdate =
                     !isLatestTag(request) && recentRecord(request, granted).isEmpty();
@@ -152,7 +156,7 @@ final class PublicImages {
         }
     }
 
-    /** Detects a grant whose 200 response was not the content but, for example, a login page. */
+    /** Returns false if the length shows that the grant's 200 response was not the content but, say, a login page. */
     private boolean matchesCachedLength(Grant grant) {
         return grant.length().isEmpty()
                 || grant.length().equals(Long.toString(cached(grant.digest()).bytes()));
@@ -229,8 +233,8 @@ final class PublicImages {
     }
 
     /**
-     * Whether the response may depend on a client certificate. Both tests are needed: a server can request the certificate after
-     * the handshake, and a connection can outlive the certificate's file.
+     * Whether the response might depend on a client certificate. Both tests are needed: a server can request the
+     * certificate after the handshake, and a connection can outlive the certificate's file.
      */
     private boolean mayNeedCertificate(ResponseHead response) {
         return origins.hasClientCertificate(response.url())
@@ -257,7 +261,7 @@ final class PublicImages {
         if (isRefusal(response)) {
             stored.withdraw(key(repository(request.url())), now);
         }
-        // For the expiry, treat the registry's redirect as a 200 response: the content is the same at any location.
+        // To compute the expiry, treat the registry's redirect as a 200 response: the content is the same anywhere.
         List<ResponseHead> registryResponses = response.responses().stream()
                 .filter(head -> request.url().sharesCredentialsWith(head.url()))
                 .map(head -> head.withStatus(Status.OK))

@@ -26,8 +26,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One HTTP request of a container client to the mirror, and the blocking calls to the registry and the group on its behalf. The calls
- * carry the client's credentials and no others, and end when the client disconnects. Used by the handler's thread only.
+ * One HTTP request of a container client to the mirror, and the blocking calls to the registry and the group on its
+ * behalf. The calls carry the client's credentials and no others, and stop waiting when the client disconnects. Used by
+ * the handler's thread only.
  */
 final class Pull {
     /** The registry has not responded within the limit that {@link #limitWait} set. */
@@ -57,13 +58,13 @@ final class Pull {
         return registryClient.registry();
     }
 
-    /** The URL of a path at the registry, with the client's query. */
+    /** The URL of a path at the registry, with the client's query except for its {@code ns} parameter. */
     URI uri(RegistryPath path) {
         String query = RegistryQuery.withoutNamespace(exchange);
         return registry().apiUrl(path + (query.isEmpty() ? "" : "?" + query));
     }
 
-    /** Limits later waits for the registry, until the response begins. If empty, only download timeouts apply. */
+    /** Limits each later wait until the response to the client has begun. If empty, only download timeouts apply. */
     void limitWait(Optional<Duration> limit) {
         waitLimit = limit;
     }
@@ -113,7 +114,7 @@ final class Pull {
     /**
      * Gets content by its digest through the group.
      *
-     * @param onlyCached whether to take only what members have, without asking the registry
+     * @param onlyCached whether to use only the members' caches, without contacting the registry
      * @throws GroupException if the group cannot deliver it, or the registry refuses it
      */
     FetchedContent fetch(RegistryPath path, boolean onlyCached) throws IOException {
@@ -152,7 +153,10 @@ final class Pull {
         }
     }
 
-    /** Caches the blob's size as the client's authorization, or empty if the fetch fails or bypasses the cache. */
+    /**
+     * Starts a fetch, and caches its outcome as this client's authorization for the blob. The cached value is the
+     * blob's size, or empty if the fetch fails or bypasses the cache.
+     */
     private CompletableFuture<FetchedContent> fetchAndCacheAuthorization(
             RegistryPath path, Supplier<CompletableFuture<FetchedContent>> request) {
         long startNanos = System.nanoTime();

@@ -72,7 +72,7 @@ final class RegistryClient {
                 parts -> group.bundles().ifPresent(bundles -> bundles.startJobFor(parts)));
     }
 
-    /** Whether the node may authenticate to the registry with a certificate of its own. Blocking. */
+    /** Whether the node has a certificate of its own with which it might authenticate to the registry. Blocking. */
     boolean hasClientCertificate() {
         return resources.hasClientCertificate(HttpUrl.of(registry.base()));
     }
@@ -128,7 +128,7 @@ final class RegistryClient {
                 resources.clientPool()));
     }
 
-    /** Like {@link #fetch}, for a manifest whose digest or tag has just passed the access check {@code grant}. */
+    /** Like {@link #fetch}, for a manifest whose digest or tag has just passed {@link #checkAccess}. */
     CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginResponse grant) {
         OriginRequest request = OriginClient.request(uri, options);
         Representation manifest = resources.origin().describe(request, grant);
@@ -178,7 +178,7 @@ final class RegistryClient {
                     new IOException(registry.name() + " has not responded to " + PENDING_MAX + " requests"));
         }
         long startNanos = System.nanoTime();
-        // Composed, so that the permit is also released if starting the request throws.
+        // Start the request inside thenCompose, so that the permit is also released if starting it throws.
         return CompletableFuture.completedFuture(request)
                 .thenCompose(Supplier::get)
                 .whenComplete((_, fault) -> {
@@ -209,7 +209,7 @@ final class RegistryClient {
         return fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
     }
 
-    /** Logs a problem, unless one was logged recently. Clients bypass a failing mirror without reporting it. */
+    /** Logs a problem, unless one was logged recently. Needed because clients silently bypass a failing mirror. */
     synchronized void warn(String message) {
         long now = System.nanoTime();
         if (now - nextWarningNanos >= 0) {

@@ -7,12 +7,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A circuit breaker that spares requests the wait for a registry that does not respond. It opens only after a request
- * has failed slowly, since a quick failure costs nothing to repeat. While it is open, requests share one probe, and the
- * first response closes it. Thread-safe.
+ * A circuit breaker that spares requests the wait for a registry that does not respond. It opens when a request stalls
+ * or fails slowly, but not after a quick failure, which costs nothing to repeat. While it is open, requests share one
+ * probe. Any response or quick failure closes it. Thread-safe.
  */
 final class RegistryHealth {
-    /** A failure that takes this long opens the breaker. Callers wait for a probe only until it is this old. */
+    /**
+     * A failure that takes this long opens the breaker. It also limits the wait for a probe, from the probe's start.
+     */
     static final Duration SLOW_THRESHOLD = Duration.ofSeconds(2);
     /** A probe that hangs is replaced after this time, so that a recovery is noticed. */
     static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
@@ -25,7 +27,7 @@ final class RegistryHealth {
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
     private long probeStartNanos;
 
-    /** @param prober starts a request without blocking; its outcome is reported to this object before its future completes */
+    /** @param prober starts a probe without blocking; must record the outcome here before the future completes */
     RegistryHealth(LongSupplier nanoClock, Supplier<CompletableFuture<?>> prober) {
         this.nanoClock = nanoClock;
         this.prober = prober;
@@ -48,7 +50,7 @@ final class RegistryHealth {
         isOpen = true;
     }
 
-    /** Whether a failure opened the breaker; false if the registry may be merely slow. */
+    /** Whether the breaker is open after a failure; false after only a stall, as the registry may merely be slow. */
     synchronized boolean isDown() {
         return isDown;
     }

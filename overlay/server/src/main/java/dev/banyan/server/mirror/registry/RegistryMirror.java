@@ -123,7 +123,7 @@ public final class RegistryMirror {
         }
     }
 
-    /** The registry of this port, or the configured one that the client names. */
+    /** The registry to which this port is dedicated, or else the configured registry that the request names. */
     private Optional<Registry> registry(HttpExchange exchange, int port) {
         return Optional.ofNullable(settings.ports().get(port))
                 .or(() -> RegistryQuery.namespace(exchange)

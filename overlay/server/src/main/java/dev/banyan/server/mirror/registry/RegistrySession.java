@@ -40,7 +40,7 @@ final class RegistrySession {
     private final Optional<String> userAuthorization;
 
     private Optional<String> loginHeader = Optional.empty();
-    /** The lookup waits until the registry asks for a login, as a credential helper may be slow or interactive. */
+    /** The lookup is deferred until the registry asks for a login: a credential helper can be slow or interactive. */
     private boolean isLoginLookedUp;
 
     /**
@@ -158,8 +158,9 @@ final class RegistrySession {
         for (Challenge challenge : challenges) {
             if (challenge.scheme().equals("bearer") && challenge.parameters().containsKey("realm")) {
                 URI server = tokenServer(challenge);
-                // Send the password to the token server, as Docker does, but only if nobody on the network can forge
-                // the challenge or read the password.
+                // Send the password to the token server, as Docker does, but only if that server is the registry
+                // itself, or if both use TLS, so that nobody on the network can forge the challenge or read the
+                // password.
                 boolean isTrusted = OriginClient.isSameServer(registry.base(), server)
                         || (registry.usesTls() && server.getScheme().equalsIgnoreCase("https"));
                 Optional<String> login = isTrusted ? loginHeader() : Optional.empty();

@@ -37,7 +37,7 @@ interface Resource {
         return false;
     }
 
-    /** Like {@link #serveCached}, but only if the registry has served the resource without credentials before. */
+    /** Like {@link #serveCached}, but only if the registry has served the resource to an anonymous client before. */
     default boolean servePublic() throws IOException {
         return false;
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Relays a request for an image's signatures in OpenShift's API extension. podman and CRI-O request them
- * from the mirror that served the manifest, and reject an unsigned image if their policy requires signatures.
+ * from the mirror that served the manifest, and would otherwise reject the image if their policy requires them.
  */
 record Signatures(Pull pull, URI uri) implements Resource {
     private static final String PREFIX = "/extensions";

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * The credentials that {@code docker login} and {@code podman login} have stored for the current user, in their files or with a credential
- * helper. For commands only: a node never reads them. Blocking.
+ * helper. Only CLI commands read them, never a node. Blocking.
  */
 public final class StoredCredentials {
     /** The key under which Docker stores the login for Docker Hub. */
@@ -32,15 +32,15 @@ public final class StoredCredentials {
     private static final Set<String> DOCKER_HUB_HOSTS = Set.of("index.docker.io", "registry-1.docker.io");
     /** Azure Container Registry accepts an identity token as the password of this user. */
     private static final String IDENTITY_TOKEN_USER = "00000000-0000-0000-0000-000000000000";
-    /** A helper may ask the user to unlock a keychain. */
+    /** Long, because a helper might wait for the user to unlock a keychain. */
     private static final Duration HELPER_TIMEOUT = Duration.ofSeconds(30);
 
     private final Map<String, String> environment;
     private final Consumer<String> warnings;
 
     /**
-     * @param warnings receives messages about files and helpers that cannot be used; public images can be pulled
-     *     despite such errors
+     * @param warnings receives messages about files and helpers that cannot be used; these problems are not fatal,
+     *     because public images need no login
      */
     public StoredCredentials(Map<String, String> environment, Consumer<String> warnings) {
         this.environment = Map.copyOf(environment);

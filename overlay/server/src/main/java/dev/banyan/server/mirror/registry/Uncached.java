@@ -23,7 +23,7 @@ record Uncached(Pull pull, RegistryPath path) implements Resource {
         Relay.send(pull.exchange(), response);
     }
 
-    /** Rewrites the link to the next page so that it leads to the mirror, without the registry's host and path prefix. */
+    /** Makes the link to the next page lead to the mirror, by removing the registry's host and path prefix. */
     private String rewriteLink(String link) {
         String linkToSamePath = "<[^>?]*/" + Pattern.quote(path.kind() + "/" + path.reference()) + "\\?";
         String namespace = RegistryQuery.namespace(pull.exchange()).isPresent()

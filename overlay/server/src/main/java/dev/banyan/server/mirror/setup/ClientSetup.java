@@ -46,7 +46,7 @@ public final class ClientSetup {
     }
 
     /**
-     * Returns the lines of all configuration files or shell snippets. A comment with its path precedes each file.
+     * Returns the lines of all configuration files or shell snippets. Each file begins with its path, as a comment.
      *
      * @param caFile the additional certificate authorities that the node trusts; the client needs them when it bypasses the mirror
      * @param etc the machine's {@code /etc}, which is searched for the settings that the client already has

@@ -201,7 +201,10 @@ public final class ContainerdSetup {
         }
     }
 
-    /** Returns the certificates as new PEM blocks, because the file may also hold a key, or have a form that containerd rejects. */
+    /**
+     * Encodes the file's certificates as new PEM blocks. The file itself cannot be copied, because it may also hold a
+     * key, or have a form that containerd rejects.
+     */
     private List<String> readPemBlocks(Path file) {
         List<String> blocks = new ArrayList<>();
         try {

@@ -42,7 +42,7 @@ public record DockerDaemonConfig(Path file, ObjectNode settings) {
         return url.asText().replaceAll("^https?://|/+$", "");
     }
 
-    /** Returns the file's new text: the mirror at {@code port} comes first, and the node's others are removed. */
+    /** Returns the file's new text, with the mirror at {@code port} first, and none at the other {@code nodePorts}. */
     String withMirror(int port, List<Integer> nodePorts) {
         ObjectNode changed = settings.deepCopy();
         ArrayNode mirrors = changed.putArray(MIRRORS).add("http://127.0.0.1:" + port);

@@ -53,8 +53,9 @@ record HostsDirectory(Path root) {
     }
 
     /**
-     * Whether the folder's {@code hosts.toml} refers to the registry's folders below another root. That suggests that containerd
-     * sees this directory at another path, and would not find the paths that this process writes.
+     * Whether the folder's {@code hosts.toml} names TLS files in one of the registry's folders, but below another root
+     * and at a path that does not exist here. That suggests that containerd sees this directory at another path, and
+     * would not find the paths that this process writes.
      */
     boolean isMountedElsewhere(Registry registry, HostsFolder folder) throws IOException {
         return HostsFile.parse(folder.path(), folder.text().orElse("")).routes(registry).stream()

@@ -26,7 +26,7 @@ final class HostsEntry {
         return text.lines().anyMatch(line -> HEADER.matcher(line).lookingAt());
     }
 
-    /** Whether the text has a table that could be the mirror's: pasted by the operator, or stripped of its comment. */
+    /** Whether a table looks like the mirror's, even if it lacks {@link #MARK}, as when the operator has pasted it. */
     static boolean mayBeUnmarkedIn(String text) {
         return text.contains("dial_timeout")
                 && LOOPBACK_HOST_HEADER.matcher(text).find();
@@ -34,7 +34,8 @@ final class HostsEntry {
 
     /**
      * Returns the text without the table and its subtables. The table's keys are removed too, or they would apply to the
-     * registry or to another host. Unindented keys that follow the table's keys are kept: the operator appended them for the registry.
+     * registry or to another host. Other unindented keys at the end of the table are kept, because the operator
+     * appended them for the registry.
      */
     static String removeFrom(String text) {
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));

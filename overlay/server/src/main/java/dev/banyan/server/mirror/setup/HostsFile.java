@@ -114,7 +114,10 @@ record HostsFile(Path folder, String text, ObjectNode root) {
         return "[host." + Toml.quoted(url) + "]";
     }
 
-    /** Whether the file has a {@code host} table. If not, containerd 1 ignores the file and finds certificates by their extension. */
+    /**
+     * Whether the file has a {@code host} table. If not, containerd 1 ignores the file, and finds the certificates in
+     * its folder by their file name extensions.
+     */
     boolean hasHostTable() {
         return root.has(HOST);
     }
@@ -126,7 +129,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
         return Stream.concat(hosts().stream(), Stream.of(last)).toList();
     }
 
-    /** The first route that allows pulls from the registry's base URL, from which the node downloads. */
+    /** The first route that allows pulls and leads to the registry's base URL, which the node downloads from. */
     Optional<Route> routeTo(Registry registry) {
         return routes(registry).stream()
                 .filter(route -> route.leadsTo(HttpUrl.of(registry.base())) && route.hasCapability("pull"))

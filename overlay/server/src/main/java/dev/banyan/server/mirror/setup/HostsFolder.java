@@ -13,16 +13,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One folder of containerd's {@code config_path}, as it is and as it would be without Banyan. Comments in {@code hosts.toml} record what
- * Banyan added, so that information changes atomically with the file. Once somebody edits a file that Banyan created,
- * the file counts as the operator's.
+ * One folder of containerd's {@code config_path}, as it is and as it would be without Banyan. Comments in {@code
+ * hosts.toml} record what Banyan added, so this record always changes atomically with the file. Once somebody edits a
+ * file that Banyan created, the file counts as the operator's.
  *
  * @param text the content of {@code hosts.toml}; empty if there is no such file
  * @param original the content without Banyan's changes; empty if the file would not exist
  * @param isCreatedByBanyan whether the folder exists only because of Banyan
  */
 record HostsFolder(Path path, Optional<String> text, Optional<String> original, boolean isCreatedByBanyan) {
-    /** Banyan's copy of CA certificates. containerd loads a .pem file only if {@code hosts.toml} names it. */
+    /** Banyan's copy of CA certificates. Its suffix makes containerd load it only if {@code hosts.toml} names it. */
     static final String CA_COPY = "banyan-ca.pem";
 
     /** The temporary name of a new {@code hosts.toml}. The usual temporary name could collide with an operator's file. */
@@ -47,7 +47,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
 
     /** Reads a folder. A folder that does not exist yet counts as created by Banyan. */
     static HostsFolder read(Path path) throws IOException {
-        // Java reports a path below a regular file as missing.
+        // Without this check, Java would only report hosts.toml as missing if the folder is a regular file.
         if (Files.exists(path) && !Files.isDirectory(path)) {
             throw new IOException(path + " is not a directory");
         }
@@ -99,7 +99,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
         return path.resolve(HostsFile.NAME);
     }
 
-    /** Whether Banyan generates the whole file, which has no operator's content, or only adds the mirror's table. */
+    /** True if the file has no operator's content, so that Banyan generates all of it, not just the mirror's table. */
     boolean isGenerated() {
         return original.orElse("").isEmpty();
     }

@@ -9,11 +9,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A file lock that serializes the processes that change containerd's {@code config_path}. It leaves no file behind. Blocking. */
+/**
+ * A file lock that serializes the processes that change the files in containerd's {@code config_path} directory. It
+ * leaves no file behind. Blocking.
+ */
 final class HostsLock {
     private static final String NAME = ".banyan-lock";
 
-    /** Each failed attempt means that another process has had its turn. */
+    /** An attempt fails only if another process has held the lock, and has released it. */
     private static final int ATTEMPTS_MAX = 100;
 
     interface Change {

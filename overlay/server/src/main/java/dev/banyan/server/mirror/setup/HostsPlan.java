@@ -93,7 +93,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         return configured.routes(registry).stream().anyMatch(route -> route.leadsTo(HttpUrl.parse(mirrorUrl())));
     }
 
-    /** Whether the whole file is Banyan's, and not only the mirror's entry. */
+    /** Whether Banyan generates the target's whole file, rather than only the mirror's entry in it. */
     boolean isGenerated() {
         return target.isGenerated();
     }
@@ -175,7 +175,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 target.path(), configured.text().isEmpty() ? generate(caFile) : configured.portableText());
     }
 
-    /** Generates a hosts.toml. It names the certificates, because containerd then no longer searches for them. */
+    /** Generates a hosts.toml. It must name the certificates: containerd searches for none once the file exists. */
     private String generate(Optional<Path> caFile) {
         TlsFiles tlsWithNodeCas = registry.usesTls()
                 ? tls().mergedWith(new TlsFiles(caFile.stream().toList(), List.of()))
@@ -208,7 +208,8 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 .filter(header -> MirroredHeaders.isSelector(header.getKey()))
                 .forEach(header -> headers.set(
                         header.getKey().replaceFirst("(?i)^authorization$", "Authorization"), header.getValue()));
-        // List the headers that the node must forward. It stores no values, so other local users gain no access.
+        // Name the headers that the node must forward. The node does not store their values, so other local users
+        // cannot use them through the mirror.
         if (headers.size() > (headers.has("Authorization") ? 1 : 0)) {
             headers.put(
                     MirroredHeaders.FORWARD,

@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Changes the files below containerd's {@code config_path} so that pulls work after every step. An empty folder would
- * keep containerd from falling back to another one, such as {@code _default}, so folders are created and removed by
- * atomic renames. A CA file exists for as long as {@code hosts.toml} names it. Blocking; needs the {@link HostsLock}.
+ * Changes the files below containerd's {@code config_path}, in such an order that pulls work after every step. An empty
+ * folder would keep containerd from falling back to another one, such as {@code _default}, so folders are created and
+ * removed by atomic renames. A CA file exists for as long as {@code hosts.toml} names it. Blocking; needs the {@link
+ * HostsLock}.
  */
 record HostsWriter(Path root, AtomicFile.Opener opener) {
     /** The directory in which a folder is prepared or deleted. No registry can have this name. */
@@ -111,7 +112,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         }
     }
 
-    /** Removes the root and its parents, as far as Banyan has created them and they are empty. */
+    /** Removes the root and then each of its parents, provided that Banyan has created it and it is empty. */
     void removeRoot() throws IOException {
         for (Path path = root;
                 path != null && atomicFile(path.resolve(CREATED_MARKER)).delete();

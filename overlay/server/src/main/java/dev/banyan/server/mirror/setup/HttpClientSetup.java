@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Generates the snippets that point a client, such as apt or pip, at one port of the HTTP mirror. */
+/** Generates the configuration snippets that point a client, such as apt or pip, at one port of the HTTP mirror. */
 record HttpClientSetup(int port, MirroredOrigin origin) {
     private static final String PYPI = "https://pypi.org";
     private static final String PYPI_FILES = "https://files.pythonhosted.org";

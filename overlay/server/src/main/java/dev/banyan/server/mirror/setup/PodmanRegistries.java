@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The {@code registries.conf} of podman, CRI-O, buildah and skopeo, with its drop-in files. The entry with the longest prefix applies to an
- * image, and replaces an earlier file's entry of that prefix as a whole.
+ * The {@code registries.conf} of podman, CRI-O, buildah and skopeo, with its drop-in files. The entry with the longest
+ * matching prefix applies to an image. If several files have an entry for one prefix, the last file's entry replaces
+ * the others completely.
  *
  * @param files the drop-in files, in the order in which they apply
  * @param entries the effective entries of all files, by prefix
@@ -37,7 +38,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
                     port, table.path(MIRROR).path(0).path(LOCATION).asText().replaceFirst("/.*", ""));
         }
 
-        /** Whether the operator blocks these images, or pulls them from another location than the node would. */
+        /** Whether this entry blocks its images, or has them pulled from another location than the node would use. */
         boolean excludes(Registry registry) {
             String location = table.path(LOCATION).asText();
             boolean isRemapped = !location.isEmpty() && !location.equals(prefix);
@@ -109,7 +110,9 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
                 .toList();
     }
 
-    /** Creates an entry for a registry that has none, with the settings of the best host or wildcard entry. */
+    /**
+     * Creates an entry for a registry that has none, with the settings of the longest matching host or wildcard entry.
+     */
     private Entry inheritedEntry(Registry registry) {
         String host = registry.name().replaceFirst(":\\d+$", "");
         Optional<Entry> wider = entries.values().stream()
@@ -134,7 +137,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         return entry;
     }
 
-    /** Returns a drop-in file that does not exist yet, and sorts after the files of the replaced entries. */
+    /** Returns the path for a new drop-in file, whose name sorts after the files of the replaced entries. */
     Path fileAfter(List<Entry> replaced) {
         Path defaultFile = directory.resolve(FILE);
         boolean isUsable = !files.contains(defaultFile)

@@ -23,7 +23,7 @@ public final class RuntimeSurvey {
         BYPASSES,
         /** The runtime is meant to use the mirror, but is misconfigured. */
         BROKEN,
-        /** The configuration is not visible to this process, or its effect depends on the registry. */
+        /** The configuration is unreadable, its effect is uncertain, or containerd's layers cannot be shared. */
         UNKNOWN
     }
 

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Reads and writes the TOML of container runtimes. Writing does not use Jackson: it emits dotted keys instead of table
- * headers, and containerd takes the order of hosts from those headers.
+ * Reads and writes the TOML of container runtimes. Jackson is not used for writing, because it emits dotted keys
+ * instead of table headers, and containerd takes the order of hosts from those headers.
  */
 final class Toml {
     private static final int FILE_BYTES_MAX = 1 << 20;

@@ -17,7 +17,7 @@ final class AccessRateEstimator {
     /**
      * The highest measured upload rate is reported as the uplink's capacity if a window with a saturated uplink
      * exceeded this fraction of that rate. The fraction is below 1 because the highest measurement may be too high:
-     * bytes count as sent while they only fill the send buffers.
+     * bytes count as sent as soon as they enter the send buffers.
      */
     private static final double SATURATED_RATE_SHARE = 0.75;
 

@@ -4,8 +4,8 @@ import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.tree.protocol.NodeId;
 
 /**
- * Reports the members' download and upload rates, and their failed connection attempts (dials), to the root of the group's tree while
- * transfers are active. The root uses them to plan the trees along which chunks are sent.
+ * Reports the members' download and upload rates, and the outcomes of their connection attempts (dials), to the root of
+ * the group's tree while transfers are active. The root uses the reports to plan the trees along which chunks are sent.
  */
 final class AccessReports {
     /** The smallest relative change of a rate that is reported. A smaller one would not change the plan. */

@@ -39,7 +39,7 @@ public record Bundle(String scope, List<Part> parts) {
     private static final int SCOPE_CHARS = 16;
     private static final Pattern PART_PATTERN = Pattern.compile("([\\w-]{43}):([1-9]\\d{0,6})");
 
-    /** A blob of a bundle, whose key is {@code sha256:} and 64 lower-case hexadecimal digits. */
+    /** One blob of a bundle. The blob's key is {@code sha256:} followed by 64 lower-case hexadecimal digits. */
     public record Part(String key, int bytes) {}
 
     public Bundle {

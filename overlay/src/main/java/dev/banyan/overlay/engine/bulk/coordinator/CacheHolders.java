@@ -11,8 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The tree root's record of members that have some content in their caches (holders): one per cache key and site, from the latest
- * {@link CacheLookup}. If another member of that site requests the content, the holder is added to the transfer to serve its site.
+ * The tree root's record of holders: members that have the content of a cache key in their caches. It keeps one per key
+ * and site, from the latest {@link CacheLookup}. If another member of that site requests the content, the holder is
+ * added to the transfer to serve its site.
  */
 final class CacheHolders {
     /** Equals the maximum number of downloads that one node may have in progress ({@code FetchCore.INCOMPLETE_MAX}). */
@@ -47,7 +48,7 @@ final class CacheHolders {
     }
 
     /**
-     * Adds to the transfer's participants the holder of each site that already has a participant. Skips the source's
+     * For each site that already has a participant, adds that site's holder to the participants. Skips the source's
      * site, and holders with no slots for children, because such members do not relay data.
      *
      * @param roster all members in the root's tree

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * of in each site. It sends its parent a <em>final response</em> when it and each of its children have finished
  * searching or have missed their deadline.
  *
- * <p>Later lookups do not wait for a child that has missed a deadline, until that child responds again. A lookup that
- * has returned no holder can therefore still choose a holder that is reported later.
+ * <p>Later lookups do not wait for a child that has missed a deadline, until that child responds again. Such a child
+ * can report a holder after the lookup has returned none. The lookup then returns a second result, with that holder.
  */
 final class CacheLookup {
     /**
@@ -40,8 +40,8 @@ final class CacheLookup {
     private static final Duration NEARER_HOLDER_TIMEOUT = Duration.ofMillis(750);
 
     /**
-     * The time after which a lookup for a bundle returns a result without a holder. The bundle may be downloaded only if every
-     * member has responded that it has none of the parts.
+     * The time after which a lookup for a bundle returns a result without a holder. Downloading the bundle is permitted
+     * only if every member has responded that it has none of the parts.
      */
     private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -216,7 +216,7 @@ final class CacheLookup {
     }
 
     /**
-     * Records a cache holder.
+     * Records a cache holder, and forwards the report to the parent unless the result is false.
      *
      * @param via the child that reported the holder; null if the holder is this node
      * @param site the holder's site according to the root's member list
@@ -226,7 +226,7 @@ final class CacheLookup {
     boolean recordHolder(TransferMessage.ContentKept message, @Nullable NodeId via, Site site, long nowNanos) {
         Lookup lookup = lookups.get(message.key());
         if (lookup == null) {
-            // This node has not seen the query, because the child received it from its previous parent.
+            // This node has not seen the query: the child received it while it still had another parent.
             lookup = new Lookup(0, null);
             remember(message.key(), lookup);
         }

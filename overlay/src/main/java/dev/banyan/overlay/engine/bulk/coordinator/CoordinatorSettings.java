@@ -8,7 +8,7 @@ import java.time.Duration;
  * Settings for announcing a group's transfers and collecting their results, from {@code banyan.bulk}.
  *
  * @param transfersMax maximum number of concurrent transfers on a node, not counting downloads; 1..10000
- * @param membersMax maximum number of members whose results are kept per transfer; 1..1000000
+ * @param membersMax maximum number of members in a transfer's plan, and in its results; 1..1000000
  * @param endedMax number of ended transfers that are remembered, so that a late announcement does not restart them
  * @param keep how long a finished transfer stays available to members that join later; not negative
  * @param orphanKeep how long a transfer continues after its source has left the roster; progress by the recipients

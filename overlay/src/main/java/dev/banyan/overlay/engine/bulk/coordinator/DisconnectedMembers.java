@@ -21,12 +21,12 @@ import java.util.TreeSet;
  */
 final class DisconnectedMembers {
     private final long timeoutNanos;
-    /** The deadline of each member, in the order of disconnection. */
+    /** The deadline of each disconnected member, in the order of disconnection. */
     private final LinkedHashMap<NodeId, Long> deadlineNanos = new LinkedHashMap<>();
 
     /**
      * The unreported members: recipients that are not in the roster, and from which a source has had no report. They
-     * share one deadline, which is recomputed whenever one is added.
+     * share one deadline, which is recomputed whenever a member is added.
      */
     private final TreeSet<NodeId> unreported = new TreeSet<>();
 
@@ -75,9 +75,7 @@ final class DisconnectedMembers {
         return deadlineNanos.isEmpty() && unreported.isEmpty();
     }
 
-    /**
-     * Counts the disconnected members that are in the given roster, excluding the unreported ones.
-     */
+    /** Counts the disconnected members that are in the given roster. Unreported members do not count. */
     int countAmong(Set<NodeId> roster) {
         return (int) deadlineNanos.keySet().stream().filter(roster::contains).count();
     }

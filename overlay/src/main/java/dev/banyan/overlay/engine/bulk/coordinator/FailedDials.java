@@ -21,7 +21,7 @@ final class FailedDials {
 
     /**
      * How long a failed dial within one site is remembered. The time is shorter because the cause is more likely a
-     * temporary outage than a firewall rule, unless the member is {@link #isolated}.
+     * temporary outage than a firewall rule. If the member is {@link #isolated}, {@link #RETENTION} applies instead.
      */
     private static final Duration RETENTION_INSIDE_SITE = Duration.ofMinutes(10);
 

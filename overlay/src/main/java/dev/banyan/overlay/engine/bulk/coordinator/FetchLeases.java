@@ -58,8 +58,8 @@ final class FetchLeases {
     private static final Duration SLOW_OFFER_TIMEOUT = Duration.ofSeconds(14);
     /**
      * The timeout that replaces {@link #STALL_TIMEOUT} and {@link #SLOW_OFFER_TIMEOUT} while the root is short of CPU time, during a
-     * repair of the tree, and for {@link #STALL_TIMEOUT} after a repair. The root cannot wait for repairs to end, because some
-     * part of a large tree is always being repaired.
+     * repair of the tree, and for {@link #STALL_TIMEOUT} after a repair. The root must not simply wait until all
+     * repairs have ended, because some part of a large tree is always being repaired.
      */
     private static final Duration EXTENDED_TIMEOUT = Duration.ofSeconds(20);
 
@@ -238,8 +238,7 @@ final class FetchLeases {
 
     /**
      * Records that the content has made progress, which restarts the {@link #STALL_TIMEOUT} and {@link #CLAIM_DELAY} timeouts on this
-     * node. Called when data has arrived from the group or the origin server, and while this node's download is still
-     * waiting for its first byte.
+     * node. Called when this node's state in the content's transfer changes, as when data has arrived from the group.
      */
     void progressSeen(String key, long nowNanos) {
         LocalDemand demand = demands.get(key);
@@ -249,7 +248,7 @@ final class FetchLeases {
     }
 
     /**
-     * Like {@link #progressSeen}, for this node's own download or a patch that it awaits.
+     * Like {@link #progressSeen}, for this node's own download, even before its first byte, or a patch that it awaits.
      *
      * @param downloadedBytes the position of the download; 0 if there is none or it is unknown
      */
@@ -295,7 +294,7 @@ final class FetchLeases {
         }
         if (demand.grant > 0 && handovers.hasOffered(key, demand.grant)) {
             // This node was slow and has handed its lease over. Delay joining the new leaseholder's transfer, because
-            // the first recipient to join relays all stripes.
+            // the first recipient to join relays all stripes, and that should not be a slow node.
             demand.progressNanos = nowNanos;
             demand.joinNanos = nowNanos + CLAIM_DELAY.toNanos();
         }
@@ -634,7 +633,10 @@ final class FetchLeases {
         }
     }
 
-    /** Accepts an offered lease, unless the download has ended or changed hands. Progress reports tell the root. */
+    /**
+     * Accepts an offered lease, unless the download ended or changed hands. The root learns of this from progress
+     * reports.
+     */
     void acceptOfferedLease(String key, long grant, long nowNanos) {
         if (mayAcceptOfferedLease(key, grant)) {
             onLeaseGranted(new TransferMessage.FetchGranted(key, neighbourhood.self, grant), nowNanos);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * actions. Running them all at once would block the event loop, which also serves streams and links.
  */
 final class IncrementalWork {
-    /** The number of updates of the roster or of members' results per turn; they take about a millisecond. */
+    /** The number of updates of the roster or of members' results per turn. Together they take about a millisecond. */
     static final int CHANGES_PER_TURN = 250;
 
     private record Task<T>(Iterable<T> items, Consumer<T> action) {

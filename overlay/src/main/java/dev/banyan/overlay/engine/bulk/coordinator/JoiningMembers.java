@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the root of the group's tree wait for <em>missing</em> members, which belong to the group but have not attached
- * to the tree yet. A transfer waits for these members for a limited time before it can count as complete.
+ * to the tree yet. A transfer does not count as complete until they attach or a time limit passes.
  */
 final class JoiningMembers {
     /**
@@ -37,7 +37,7 @@ final class JoiningMembers {
 
     private List<NodeId> groupMembers = List.of();
     private long newRootWaitUntilNanos;
-    /** The first member that was found missing, cached so that most checks need no scan. */
+    /** The missing member that the last scan found. No new scan is needed while it is still missing. */
     private @Nullable NodeId missing;
 
     /**
@@ -103,7 +103,7 @@ final class JoiningMembers {
         lastExited = member;
     }
 
-    /** Reverts {@link #exited} for a member that has connected again. A connection reset can be mistaken for an exit. */
+    /** Reverts {@link #exited} for a member that has reconnected, as after a reset that was mistaken for an exit. */
     void connected(NodeId member) {
         if (member.equals(lastExited)) {
             lastExited = null;

@@ -193,8 +193,9 @@ final class KnownTransfers {
     }
 
     /**
-     * The reason to reject another transfer; empty if its quota has room. Urgent transfers (see {@link
-     * TransferHeader#bandwidthWeight}) may always fill a quarter of the quota, so that others cannot lock them out.
+     * The reason to reject another transfer; empty if its quota has room. An urgent transfer (see {@link
+     * TransferHeader#bandwidthWeight}) is accepted even if the quota is full, as long as urgent transfers use less than
+     * a quarter of it. Other transfers therefore cannot lock them out.
      */
     Optional<String> quotaRejection(TransferHeader header) {
         Quota quota = quotaOf(header);
@@ -276,7 +277,7 @@ final class KnownTransfers {
                 .findFirst();
     }
 
-    /** Whether {@link #endedLaterThan} may miss a file that is no longer remembered; false positives are possible. */
+    /** Whether {@link #endedLaterThan} might overlook a transfer that was forgotten; false positives are possible. */
     boolean mayHaveForgottenLaterThan(TransferHeader own) {
         return !own.kind().announcesLength()
                 && own.stamp().isKnown()

@@ -14,8 +14,8 @@ import java.time.Duration;
  */
 final class LeaseAuthority {
     /**
-     * The minimum time without a parent before a node grants leases. Within this time, most such nodes find another
-     * parent, and a node that has become the root receives the progress reports of running downloads.
+     * The minimum time without a parent before a node grants leases. Within this time, most nodes that have lost their
+     * parent find another, and a node that has become the root receives the progress reports of running downloads.
      */
     private static final Duration PARENTLESS_TIME_MIN = Duration.ofSeconds(2);
 
@@ -36,7 +36,7 @@ final class LeaseAuthority {
      */
     private long extendedUntilNanos = Long.MIN_VALUE;
 
-    /** Creates the authority of a node that waits for {@code timeout}, which is not negative, while it has no majority. */
+    /** @param timeout how long a node without a majority waits for a split to end; not negative */
     LeaseAuthority(Neighbourhood neighbourhood, MemberTracker roster, Duration timeout) {
         this.neighbourhood = neighbourhood;
         this.roster = roster;

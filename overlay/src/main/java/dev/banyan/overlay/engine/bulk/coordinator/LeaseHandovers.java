@@ -22,7 +22,7 @@ import java.util.TreeMap;
 final class LeaseHandovers {
     private static final int REQUIRED_SPEEDUP = 4;
 
-    /** No offer is made above this rate, 150 Mbit/s: the limit may be a disk or CPU, which a probe does not test. */
+    /** No offer is made above this rate, 150 Mbit/s: the bottleneck may be a disk or CPU, which no probe tests. */
     private static final long SLOW_RATE = 18_750_000;
 
     /** Replaces {@link #SLOW_RATE} while this node is short of CPU time: 10 Mbit/s, which even a busy machine exceeds. */
@@ -53,7 +53,10 @@ final class LeaseHandovers {
      * recipient.
      */
     private record Sample(long nanos, long sentBytes, long verifiedBytes) {
-        /** Returns the higher rate of the two counters, at least 1. Reusing a previous version needs no sending. */
+        /**
+         * Returns the higher rate of the two counters, at least 1. The sent bytes alone would understate the progress
+         * of a recipient that reuses a previous version.
+         */
         long rateSince(Sample start) {
             double bytes = Math.max(sentBytes - start.sentBytes, verifiedBytes - start.verifiedBytes);
             return 1 + (long) (bytes * SECOND_NANOS / (nanos - start.nanos));
@@ -67,7 +70,7 @@ final class LeaseHandovers {
         final TreeMap<NodeId, Long> offeredNanos = new TreeMap<>();
 
         int probeCount;
-        /** The period's measurement windows with enough CPU time, minus those that were short of it. */
+        /** The number of this period's measurement windows that had enough CPU time, minus the number that did not. */
         int reliability;
         /** The rate of the member that handed the lease over; 0 if the root granted it. */
         long formerRate;
@@ -179,7 +182,7 @@ final class LeaseHandovers {
                 && lease.probeCount < Math.min(PROBES_MAX, remainingBytes / rate / SECONDS_PER_PROBE);
     }
 
-    /** Whether this node has offered this lease to another member. */
+    /** Whether this node has offered this lease to another member. Reset when this node's download completes. */
     boolean hasOffered(String key, long leaseEpoch) {
         Lease lease = leases.get(key);
         return lease != null && lease.leaseEpoch == leaseEpoch && lease.probeCount > 0;
@@ -190,8 +193,8 @@ final class LeaseHandovers {
     }
 
     /**
-     * Returns whether this node should probe, and if so records the offering member's rate. It should not if its uplink
-     * is known to be less than twice as fast as that rate.
+     * Returns whether this node should probe the origin, and if so records the offering member's rate. Returns false if
+     * this node's uplink is known to be less than twice as fast as that rate.
      */
     boolean admitOffer(TransferMessage.LeaseOffered offer, long nowNanos) {
         AccessRate ownRates = accessReports.ownRates(nowNanos);

@@ -12,9 +12,9 @@ import java.util.TreeSet;
  * Acknowledges, for one file transfer, the final results of members that are leaving the group.
  *
  * <p>Such a member sends the source a <em>LEFT entry</em> (a {@link ResultEntry} with the state
- * {@link MemberState.Left}) along with its final result. The member stays until that entry is echoed back to it as the
- * acknowledgement. If the member left at once, the root of the tree could report the departure to the source before the
- * result arrived there.
+ * {@link MemberState.Left}) along with its final result. The member stays in the group until that entry is echoed back
+ * to it as the acknowledgement. If the member left at once, the root of the tree could report the departure to the
+ * source before the result arrived there.
  *
  * <p>The source sends the echo, and each node on the path forwards it to the neighbour from which the entry came. At
  * most one entry is kept per member name, so the number of members with a result bounds the number of entries.
@@ -60,7 +60,7 @@ final class LeaveAcknowledgements {
     }
 
     /**
-     * Removes and returns the acknowledgements that can be sent. Call repeatedly until the result is empty.
+     * Removes and returns a batch of the acknowledgements that can be sent. Call repeatedly until the result is empty.
      *
      * @param acknowledgesAll whether this node acknowledges all entries itself, because it is the source or the source is gone
      * @param entriesMax the maximum number of entries for each neighbour

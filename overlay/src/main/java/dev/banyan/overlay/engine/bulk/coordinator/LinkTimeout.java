@@ -55,7 +55,7 @@ final class LinkTimeout {
         waitedNanos = 0;
     }
 
-    /** Whether the entry is a newer report from a member that this timeout has marked as failed. */
+    /** Whether {@code before} is a failure that this timeout has recorded, and {@code entry} is a newer report. */
     static boolean supersedesTimeoutFailure(ResultEntry entry, ResultEntry before) {
         return entry.version() > before.version() && before.state().equals(FAILED);
     }

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The root never retracts the eviction of a member from the roster, but an evicted member may report again, for
  * example after its process was paused. Each such report determines the member's state, but only for a limited time
- * unless its result is settled. Otherwise a delayed report from a dead member would make the source wait forever. At
- * the source, a time limit also applies to the reports of a member without a roster entry, because that member may have
- * stopped before the root learnt of the transfer.
+ * unless its result is settled. Without that limit, a delayed report from a dead member would make the source wait
+ * forever. At the source, a time limit also applies to the reports of a member without a roster entry, because that
+ * member may have stopped before the root learnt of the transfer.
  */
 final class MemberResults {
     private final NodeId source;
@@ -348,7 +348,10 @@ final class MemberResults {
         return hasUnsentSettled || rosterCoveredUnsent;
     }
 
-    /** Returns the next unsent entries in a message of bounded size, and marks them as sent. More may remain. */
+    /**
+     * Returns the next unsent entries, and marks them as sent. More may remain. {@code entriesMax} limits the sum of
+     * their {@link ResultEntry#sizeUnits}, except that the first member's entries are always included.
+     */
     TransferMessage.Results takeUnsent(TransferId id, int entriesMax) {
         List<ResultEntry> entries = new ArrayList<>();
         int room = entriesMax;

@@ -120,8 +120,8 @@ final class MemberTracker {
     }
 
     /**
-     * Returns the members to include in the transfer's plan; null unless this node is the root and knows all members.
-     * These are the recipients, the source, the {@link CacheHolders} and the {@link ExtraRelays}.
+     * Returns the members to include in the transfer's plan: the recipients, the source, the {@link CacheHolders} and
+     * the {@link ExtraRelays}. Returns null unless this node is the root and has loaded the roster.
      */
     @Nullable
     SortedMap<NodeId, RosterMember> membersToPlan(TransferRecord transfer) {
@@ -136,7 +136,7 @@ final class MemberTracker {
         return recipients;
     }
 
-    /** Adds the members that have joined a download to the transfer's results and its next plan. */
+    /** On the root, adds the members that have joined a download to the transfer's results and its next plan. */
     void joined(TransferRecord transfer, List<NodeId> recipients) {
         NavigableMap<NodeId, RosterMember> roster = members;
         if (roster != null) {
@@ -170,7 +170,7 @@ final class MemberTracker {
         return roster != null && joiningMembers.isMajority(ownEntry.id(), roster.keySet());
     }
 
-    /** The number of members in the roster, including this node; 0 if it is not the root. */
+    /** The number of members in the roster, including this node; 0 if this node is not the root. */
     int size() {
         return members == null ? 0 : members.size();
     }
@@ -240,7 +240,7 @@ final class MemberTracker {
     }
 
     /**
-     * Starts the disconnection timeout for the transfer's unfinished members that are not in this new root's roster.
+     * Starts the disconnection timeout for the transfer's unsettled members that are not in this new root's roster.
      * They were lost with the previous root, so no other node would report them as gone.
      */
     private void startTimeoutsForAbsent(NavigableMap<NodeId, RosterMember> roster, TransferRecord transfer) {
@@ -431,9 +431,9 @@ final class MemberTracker {
     }
 
     /**
-     * Called on the source of a new transfer, which need not be the root. If the transfer is to all members, it does
-     * not end until the nodes that have recently joined the group appear in its results or depart, or a timeout
-     * expires. The root may not know those nodes yet.
+     * Called on the source of a new transfer, which need not be the root. The root might not yet know the nodes that
+     * have recently joined the group. So a transfer to all members does not end until those nodes appear in its results
+     * or depart, or a timeout expires.
      */
     void expectRecentMembers(TransferRecord transfer, long now) {
         if (transfer.header.isForAll()) {

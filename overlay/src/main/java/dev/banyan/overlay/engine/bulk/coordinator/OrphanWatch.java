@@ -22,13 +22,13 @@ import java.util.function.Predicate;
  */
 final class OrphanWatch {
     /**
-     * A <em>stall period</em> is a time without progress. It lasts this many intervals between progress reports, plus
+     * Time without progress is measured in <em>stall periods</em>. Each lasts this many progress intervals, plus
      * {@link ResultReports#reportDelayNanos}.
      */
     private static final int STALL_INTERVALS = 2;
 
     /**
-     * The number of stall periods after which a supply is abandoned although it has a stand-in. A supply is not
+     * The number of stall periods after which a supply is abandoned even if it has a stand-in. A supply is never
      * abandoned if a recipient has a complete copy.
      */
     private static final int STAND_IN_STALLS = 3;

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * refer to peers by their index in that list.
  *
  * @param seated whether the plan includes the member
- * @param recipient whether the member belongs to the transfer's selection; false in any other transfer
+ * @param recipient whether the member is a recipient; always false if the announcement lists the recipients
  * @param candidates for each stripe, the parent that sends that stripe to the member, followed by the peers that replace that
  *     parent if it is lost
  * @param children some of the member's children. Most are omitted, because a child normally dials its parent; {@link
@@ -50,7 +50,7 @@ public record PackedRoute(
         }
     }
 
-    /** Packs a route, and adds its peers to {@code indices}, the peers of the message so far. */
+    /** Packs a route. {@code indices} maps the message's peers to their indices; the route's new peers are added. */
     static PackedRoute of(Route route, Map<Routing.Peer, Integer> indices) {
         Function<List<Routing.Peer>, List<Integer>> pack = peers -> peers.stream()
                 .map(peer -> indices.computeIfAbsent(peer, _ -> indices.size()))

@@ -79,9 +79,9 @@ final class PlanSchedule {
     }
 
     /**
-     * Like {@link #rosterChanged}, but first waits for half the configured interval. The failing dials of one plan time
-     * out at about the same time, so more failure reports usually follow. A plan made after the first report would use
-     * connections that the later reports rule out.
+     * Like {@link #rosterChanged()}, but delays the check by half the configured interval, unless a roster change is
+     * already pending. The failing dials of one plan time out at about the same time, so more failure reports usually
+     * follow. A plan made after the first report would use connections that the later reports rule out.
      */
     void reachabilityChanged(long nowNanos) {
         if (!rosterChanged) {
@@ -94,7 +94,7 @@ final class PlanSchedule {
         ratesChanged = true;
     }
 
-    /** Tells the planner which members can connect. Call only right before {@link #startJob}, when no job uses the planner. */
+    /** Sets which pairs of members can connect. Call only just before {@link #startJob}, when the planner is idle. */
     void setReachability(PairReachability known) {
         planner.setReachability(known);
     }
@@ -143,7 +143,7 @@ final class PlanSchedule {
         return job;
     }
 
-    /** Ends a planning job, and returns whether it was the current one. */
+    /** Ends a planning job. Returns false, and does nothing, if it is not the running job. */
     boolean finishJob(PlanJob job) {
         if (job != runningJob) {
             return false;

@@ -275,7 +275,7 @@ final class ResultReports {
         sum.removeNeighbour(peer);
     }
 
-    /** Stops batching results, because this node is leaving the group. */
+    /** Begins a leave: stops batching results, and has the source acknowledge this node's result once it is final. */
     void leave() {
         leaving = true;
     }

@@ -201,8 +201,8 @@ final class RouteDistribution {
         List<PackedRoute> packed = new ArrayList<>();
         for (int i = 0; i < routes.size(); i++) {
             packed.add(PackedRoute.of(routes.get(i), peerIndices));
-            // This reuses the limit on members' results per message. Each peer and route counts as two results, because
-            // a peer is larger than a result, and the limit is checked only after a whole route has been added.
+            // The limit on results per message also bounds this message. Each peer and each route counts as two
+            // results, because a peer is larger than a result, and the limit is checked only after a whole route.
             if (i == routes.size() - 1 || 2 * (peerIndices.size() + packed.size()) >= settings.resultsPerMessage()) {
                 neighbourhood.send(
                         child, withRoutes(summary, summary.distributing(), List.copyOf(peerIndices.keySet()), packed));

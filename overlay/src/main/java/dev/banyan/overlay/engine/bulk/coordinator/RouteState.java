@@ -36,13 +36,13 @@ final class RouteState {
     private int attemptsLeft;
     private long retryDelayNanos = RETRY.firstNanos();
 
-    /** Schedules a request for this node's route at this time. It is retried until {@link #cancelRequests}. */
+    /** Schedules a request for this node's route, at {@code atNanos} or earlier. It repeats until cancelled. */
     void scheduleRequest(long atNanos) {
         attemptsLeft = Integer.MAX_VALUE;
         nextRequestNanos = Math.min(nextRequestNanos, atNanos);
     }
 
-    /** Schedules a limited number of requests for this node's route, because the route names its pull peers. */
+    /** Unless a request is scheduled, schedules a few requests for this node's route, which names its pull peers. */
     void askForPullPeers(long nowNanos) {
         if (nextRequestNanos == TreeProtocol.NEVER) {
             nextRequestNanos = nowNanos;
@@ -50,7 +50,7 @@ final class RouteState {
         }
     }
 
-    /** Cancels the requests, because this node has a usable route. */
+    /** Cancels the scheduled request and its retries, and resets the retry delay. */
     void cancelRequests() {
         nextRequestNanos = TreeProtocol.NEVER;
         retryDelayNanos = RETRY.firstNanos();
@@ -65,7 +65,7 @@ final class RouteState {
         retryDelayNanos = RETRY.nextNanos(retryDelayNanos);
     }
 
-    /** Resets the state, because a newer plan was sent whole instead of as routes. */
+    /** Resets all state except {@link #ownRouteVersion}, because a newer plan was sent whole instead of as routes. */
     void clear() {
         newestPlan = null;
         unsent = Collections.emptyIterator();

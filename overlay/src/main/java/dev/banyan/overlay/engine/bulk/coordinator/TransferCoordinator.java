@@ -228,7 +228,7 @@ public final class TransferCoordinator {
      */
     public List<CoordinatorEffect> ratesMeasured(long nowNanos, TransferId id, AccessRate rate, boolean busy) {
         TransferRecord transfer = transfers.get(id);
-        // The rates of a node that is short of CPU time reflect its CPU, and would only cause needless plans.
+        // The rates of a node that is short of CPU time reflect its CPU, and would cause needless replanning.
         if (transfer != null && !neighbourhood.isCpuStarved) {
             accessReports.recordWindow(transfer, rate, busy, nowNanos);
         }
@@ -407,7 +407,7 @@ public final class TransferCoordinator {
 
     /**
      * Keeps this node's lease alive. Call when its download has made progress, or is still waiting for the origin's
-     * first byte. On a node without the lease, the call postpones that node's claim for it.
+     * first byte. If this node does not hold the lease, the call postpones its claim for the lease.
      */
     public List<CoordinatorEffect> downloadProgressed(long nowNanos, String key) {
         return downloadProgressed(nowNanos, key, 0);
@@ -421,7 +421,7 @@ public final class TransferCoordinator {
 
     /** Accepts the lease that a {@link CoordinatorEffect.FetchOrigin} has offered, if it is still available. */
     public List<CoordinatorEffect> acceptLeaseOffer(long nowNanos, String key, long grant) {
-        // A download from the origin would bypass the cross-site limit.
+        // Ignore the offer under a cross-site limit, because a download from the origin would bypass that limit.
         if (slots.limitBitsPerSecond() == 0) {
             leases.acceptOfferedLease(key, grant, nowNanos);
         }

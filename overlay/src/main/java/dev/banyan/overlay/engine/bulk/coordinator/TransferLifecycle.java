@@ -253,7 +253,7 @@ final class TransferLifecycle {
 
     /**
      * Starts the transfer here because the root has chosen this node, a non-recipient, as a relay. If the transfer is a shared
-     * download, the node joins like any recipient and caches the content, since its own clients may request it later.
+     * download, the node joins like any recipient and caches the content, since its own clients might request it later.
      */
     void joinAsRelay(TransferRecord transfer) {
         if (transfer.header.isOpen()) {
@@ -264,7 +264,7 @@ final class TransferLifecycle {
         }
     }
 
-    /** Joins a transfer whose recipients are too many to list in its announcement (a selection), because the root has named this node. */
+    /** Joins a transfer to a selection, because the root has told this node that it is one of the recipients. */
     void joinAsSelectedRecipient(TransferRecord transfer) {
         if (transfer.header.isOpen()) {
             joinDownload(transfer);
@@ -276,7 +276,7 @@ final class TransferLifecycle {
         }
     }
 
-    /** Records recipient names of a selection that a child has sent, and forwards the new ones toward the root. */
+    /** Records names of a selection's recipients, as sent by a child, and forwards the new ones toward the root. */
     void addRecipientNames(TransferRecord transfer, List<String> names) {
         int namesMax =
                 Math.min(settings.membersMax(), transfer.header.recipients().size());
@@ -352,7 +352,7 @@ final class TransferLifecycle {
         }
     }
 
-    /** Notifies a new parent of the members in this node's subtree that have joined the shared download. */
+    /** Tells a new parent which members in this node's subtree have joined the shared download. */
     void sendJoined(TransferRecord transfer, NodeId parent) {
         inBatches(
                 transfer.joinedMembers,
@@ -362,9 +362,9 @@ final class TransferLifecycle {
 
     /**
      * Ends the transfers that a new one supersedes, such as earlier transfers of the same name from the same source,
-     * unless the new one spares them. They would interfere with the new transfer or overwrite its file. Their partial
-     * copies are kept if the new transfer can resume them. Every member ends these transfers itself when it receives
-     * the new announcement, so normally no message about their end is sent.
+     * unless the new one spares them. If they continued, they would interfere with the new transfer or overwrite its
+     * file. Their partial copies are kept if the new transfer can resume them. Every member ends these transfers itself
+     * when it receives the new announcement, so normally no message about their end is sent.
      */
     void endSuperseded(TransferHeader header, boolean sparesEarlier) {
         for (TransferRecord transfer : List.copyOf(transfers.readOnlyView())) {

@@ -26,8 +26,8 @@ public sealed interface TransferMessage {
      *     sender
      * @param complete whether the sender has the whole file; two complete neighbours need no bulk link
      * @param limit the newest rate limit that the sender knows
-     * @param content the content of a small file; absent in repeated announcements and in those sent for a new tree
-     *     link
+     * @param content the content of a small file, if the {@link InlineBudget} allows it; absent in repeated
+     *     announcements and in those sent for a new tree link
      * @param trace the sender's {@code traceparent} (W3C Trace Context), if the transfer is traced
      * @param sparesEarlier true if earlier transfers of the same file name continue for the recipients that this
      *     transfer omits, and otherwise absent; see {@link TransferRecord#sparesEarlier}
@@ -199,8 +199,8 @@ public sealed interface TransferMessage {
     }
 
     /**
-     * Notifies the root that these members have evicted the content of a shared download, so that it removes them from
-     * its plans.
+     * Notifies the root that these members have evicted or failed to store the content of a shared download, so that it
+     * removes them from its plans.
      */
     record RecipientsLeft(TransferId id, List<NodeId> members) implements TransferMessage {
         public RecipientsLeft {
@@ -226,9 +226,9 @@ public sealed interface TransferMessage {
      * travels down the reverse path of the member's {@link ClaimFetch} or {@link ContentKept}.
      *
      * @param grant the epoch of the lease
-     * @param mayDownloadParts present only for a bundle (small blobs, its parts, that share a lease) that no member has
-     *     cached. True permits the member to download the parts. False denies the lease; the message then goes to all
-     *     members, so that they request the parts separately
+     * @param mayDownloadParts present only for a bundle that no member has cached. A bundle is a set of small blobs
+     *     (parts) that share a lease. True permits the member to download the parts. False denies the lease; the
+     *     message then goes to all members, so that they request the parts separately
      */
     record FetchGranted(String key, NodeId member, long grant, Optional<Boolean> mayDownloadParts)
             implements TransferMessage {

@@ -54,7 +54,7 @@ public record TransferOutcome(
         lackingBytes = Collections.unmodifiableSortedMap(new TreeMap<>(lackingBytes));
     }
 
-    /** Returns each member's result. Results omit {@link #lackingBytes} and {@link #saved}. */
+    /** Returns each member's result. The results do not contain the data of {@link #lackingBytes} or {@link #saved}. */
     public List<ResultEntry> entries() {
         List<ResultEntry> entries = new ArrayList<>(unverified);
         for (NodeId node : verified) {
@@ -110,7 +110,7 @@ public record TransferOutcome(
         return with(List.copyOf(newAbsent), hooks);
     }
 
-    /** Returns a copy without the hooks that the source was not permitted to start. */
+    /** Returns a copy without the hooks that members skipped because the source is not allowed to trigger them. */
     public TransferOutcome withoutSkippedHooks() {
         SortedMap<String, HookRun> runs = new TreeMap<>(hooks);
         runs.values().removeIf(HookRun::wasSkipped);

@@ -81,7 +81,7 @@ final class TransferRecord {
     /** Decides when the root makes the next plan. Replaced when {@link #planSource} changes. */
     PlanSchedule schedule;
 
-    /** On the root: the member from which chunks flow in a plan: the source, or a member that replaces it. */
+    /** At the root: the member from which chunks flow in a plan. It is the source, or a member that replaces it. */
     private NodeId planSource;
 
     /**
@@ -171,7 +171,10 @@ final class TransferRecord {
 
     private long reannounceDelayNanos;
 
-    /** At the source: when the last result arrived. The period for which the transfer stays on offer counts from this time. */
+    /**
+     * At the source: when the results first became complete or, for a download, last became complete. The period for
+     * which the transfer stays on offer counts from this time.
+     */
     private long completedNanos = TreeProtocol.NEVER;
 
     /** At the source: when the offer ends. Elsewhere: when {@code orphan-keep} expires for an absent source. */

@@ -95,8 +95,9 @@ final class Upstreams {
     }
 
     /**
-     * Permanently stops using a peer as an upstream, because that peer has sent corrupt data. The source is exempt because it
-     * has no backup: the source is dialled again until the chunk arrives intact or this node's transfer fails.
+     * Excludes a peer that has sent corrupt data from the upstreams for the rest of the transfer. The source is exempt
+     * because it has no backup: the source is dialled again until the chunk arrives intact or this node's transfer
+     * fails.
      */
     void banUpstream(TransferRecord transfer, NodeId peer, long nowNanos) {
         if (!peer.equals(transfer.header.source()) && transfer.avoidedUpstreams.add(peer)) {

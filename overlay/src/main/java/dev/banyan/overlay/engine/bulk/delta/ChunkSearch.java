@@ -28,7 +28,7 @@ public final class ChunkSearch {
         void read(long position, byte[] into, int from, int length) throws E;
     }
 
-    /** Verifies the candidates whose checksums match. */
+    /** Verifies candidates: windows whose checksums match those of a wanted chunk. */
     public interface CandidateVerifier<E extends Exception> {
         /**
          * Returns whether the bytes are the content of the chunk with index {@code chunk}; if so, the search for that
@@ -66,7 +66,7 @@ public final class ChunkSearch {
 
     private final int filterShift;
     private final byte[] buffer;
-    /** The offset of the buffer in the previous version. {@link #filled} is the number of valid bytes in the buffer. */
+    /** The offset of the buffer in the previous version. */
     private long bufferOffset;
 
     private int filled;

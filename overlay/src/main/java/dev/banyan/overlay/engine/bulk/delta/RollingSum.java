@@ -16,7 +16,7 @@ final class RollingSum {
     private final int windowBytes;
     /** The standard CRC32C of a window of zeros. For any window, the standard CRC32C XOR this value is the rolling sum. */
     private final int crcOfZeroWindow;
-    /** For each byte value, its contribution to the sum when it has just left the window. */
+    /** For each byte value, the value to XOR into the sum when that byte leaves the window. */
     private final int[] leaveTable = new int[256];
 
     RollingSum(int windowBytes) {

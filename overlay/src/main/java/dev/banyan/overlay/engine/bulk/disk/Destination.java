@@ -239,7 +239,7 @@ public abstract class Destination {
         }
     }
 
-    /** The destination of a dry run, which answers queries like the real transfer's destination, but cannot be written. */
+    /** The destination of a dry run. It has the real transfer's target and previous version, but cannot be written. */
     private static final class DryRunDestination extends Destination {
         private final Destination real;
 

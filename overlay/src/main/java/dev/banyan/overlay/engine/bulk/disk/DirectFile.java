@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes a large file with direct I/O, which costs a fraction of the CPU time of buffered writes, and evicts nothing
  * from the page cache. Small writes, partial blocks and the first {@link #CACHED_BYTES} of the file go through the
- * ordinary channel, as does everything on a file system that refuses direct I/O or has larger blocks (NFS, ZFS).
- * Syncing that channel makes both kinds of write durable. Content that {@linkplain #displacesCache would displace the
- * cache} is also read directly.
+ * ordinary channel, as does everything on a file system that refuses direct I/O or whose blocks exceed {@code
+ * ALIGNMENT} (NFS, ZFS). Syncing that channel makes both kinds of write durable. Content that {@linkplain
+ * #displacesCache would displace the cache} is also read directly.
  *
  * <p>Blocking and thread-safe. Writes run one at a time, because a buffered and a direct write must not touch the same
  * page of the cache at the same time.
@@ -38,7 +38,10 @@ public final class DirectFile implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectFile.class);
 
-    /** A direct read or write waits for the disk, so operations below this size are buffered, and the kernel merges them. */
+    /**
+     * A direct read or write waits for the disk, so operations below this size are buffered, which lets the kernel
+     * merge them.
+     */
     private static final int DIRECT_BYTES_MIN = 128 << 10;
 
     /** The maximum bytes per system call. This size plus the padding for alignment still fits a pooled buffer. */
@@ -66,7 +69,7 @@ public final class DirectFile implements Closeable {
     /** Whether reads are direct too. Buffered reads would fill the cache and prefetch ranges being written. */
     private volatile boolean readsDirect;
 
-    /** The minimum length of a direct read; 0 for a file being written. Shorter reads need the kernel's read-ahead. */
+    /** Shorter reads are buffered, because they need the kernel's read-ahead. 0 for a file that is being written. */
     private volatile int directReadBytesMin;
 
     private boolean directFailed;

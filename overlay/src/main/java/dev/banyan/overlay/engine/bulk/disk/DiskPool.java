@@ -104,7 +104,7 @@ public final class DiskPool implements AutoCloseable {
         return smallContentPool == null ? this : smallContentPool;
     }
 
-    /** The number of threads, which start on demand and end when they are idle. */
+    /** The maximum number of threads. They start on demand and end when they are idle. */
     public int threads() {
         return executor.getMaximumPoolSize();
     }
@@ -141,7 +141,7 @@ public final class DiskPool implements AutoCloseable {
         }
     }
 
-    /** Waits for the remaining tasks after {@link #close}; {@code false} when the time ran out first. */
+    /** Waits for the remaining tasks after {@link #close}, up to {@code atMost} per pool; false on a timeout. */
     public boolean awaitTermination(Duration atMost) throws InterruptedException {
         boolean ended = taskPermits.tryAcquire(tasksMax, atMost.toNanos(), TimeUnit.NANOSECONDS);
         if (ended) {

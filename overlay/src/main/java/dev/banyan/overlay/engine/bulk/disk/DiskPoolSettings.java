@@ -13,7 +13,7 @@ import dev.banyan.tree.config.Section;
 public record DiskPoolSettings(int threads, boolean shared, int queueTasks) {
     private static final int QUEUE_TASKS = 256;
 
-    /** Leaves two threads for hashing while one is blocked in a write and another in a sync. */
+    /** Leaves two threads for hashing while a third is blocked in a write and a fourth in a sync. */
     private static final int AUTOMATIC_THREADS_MIN = 4;
 
     private static final int AUTOMATIC_THREADS_MAX = 16;

@@ -164,7 +164,7 @@ public final class ExistingFile {
     }
 
     /**
-     * Keeps the file, which is identical to the incoming one: applies the metadata and syncs it.
+     * Keeps the file, which is identical to the incoming one: applies the metadata, and syncs the file to disk.
      *
      * @throws StoreException if the file has been modified, renamed or removed since it was opened
      */

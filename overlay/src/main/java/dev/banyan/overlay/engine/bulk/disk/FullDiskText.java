@@ -33,8 +33,8 @@ final class FullDiskText {
             full.write(ByteBuffer.allocate(1));
             return Stream.empty();
         } catch (IOException e) {
-            // A message that names the device means that it could not be opened (on another system, or in a bare
-            // chroot), and must be ignored.
+            // If the message contains the path, the device could not be opened (on another system, or in a bare
+            // chroot). Such a message does not describe a full disk.
             String text = String.valueOf(e.getMessage());
             return text.contains(ALWAYS_FULL.toString()) ? Stream.empty() : Stream.of(text.toLowerCase(Locale.ROOT));
         }

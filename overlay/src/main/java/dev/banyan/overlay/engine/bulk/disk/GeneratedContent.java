@@ -39,7 +39,7 @@ final class GeneratedContent {
         return hasByte == (reported == 0) && file.size() == reported;
     }
 
-    /** Copies the whole content into an open, unnamed file. The path is for messages. */
+    /** Copies the whole content into an open, unnamed file. The path is used only in error messages. */
     static FileChannel copyOf(Path path, FileChannel file) throws IOException {
         FileChannel copy = Scratch.open("banyan-", ".spool");
         try {

@@ -145,8 +145,8 @@ public final class IncomingFile implements ChunkFile {
         }
         this.hasPrevious = replacesTarget;
         if (directoryCopy == null) {
-            // Use the page cache if a client reads the download as it arrives. With direct I/O, every chunk would have
-            // to be read back from the disk.
+            // A download that fits in the page cache avoids direct I/O. A client reads it as it arrives, so every chunk
+            // would otherwise have to be read back from the disk.
             DirectFile direct = isReadWhileArriving
                     ? DirectFile.buffered(channel)
                     : DirectFile.open(temporary, channel, sizeBytes, opener);
@@ -246,10 +246,10 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /**
-     * Like {@link #open}, but records the written chunks on disk, and resumes the partial copy that an earlier run of
-     * this node or an earlier transfer has left ({@link #earlierCopy}). Only the missing bytes need free space. An unusable
-     * partial copy is overwritten, and the reason is logged. A copy that another writer has locked is left alone, and a
-     * new copy is created next to it.
+     * Like {@link #open}, but records the written chunks in a state file, and resumes the partial copy that an earlier
+     * run of this node or an earlier transfer has left ({@link #earlierCopy}). Only the missing bytes need free space.
+     * An unusable partial copy is overwritten, and the reason is logged. A copy that another writer has locked is left
+     * alone, and a new copy is created next to it.
      *
      * @param destination a destination whose target has been checked
      * @throws StoreException if the file cannot be opened or does not fit on the disk; an earlier partial copy is then

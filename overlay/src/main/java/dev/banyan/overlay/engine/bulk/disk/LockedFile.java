@@ -72,7 +72,7 @@ public final class LockedFile implements Closeable {
         }
     }
 
-    /** Resolves the real path of the file's directory, which may be reachable by several paths. */
+    /** Returns the path with its directory resolved, so that all routes to the directory give the same result. */
     private static Path realPath(Path path) throws StoreException {
         try {
             Path directory = path.toAbsolutePath().getParent();

@@ -94,8 +94,8 @@ public final class PartialCopyCleaner {
     }
 
     /**
-     * Deletes the unlocked partial copies of other versions of the content that {@code header} describes. Called before
-     * this node receives a new version of a distributed directory.
+     * Deletes the unlocked partial copies that have the file name of {@code header} but belong to other versions.
+     * Called before this node receives a new version of a distributed directory.
      *
      * @param directory the receive directory, which contains the partial copies
      */

@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * The paths of a partial copy, the temporary files of an unfinished transfer. The paths are derived from a <em>key</em>, a string that
- * identifies the file across transfers (see {@link #keys}), so that the next transfer of the file finds the copy. The paths also
- * depend on a number, because several copies may be in progress at once.
+ * identifies the file across transfers (see {@link #keys}), so that the next transfer of the file finds the copy. The
+ * paths also depend on a number, because several copies of one file may be in progress at once.
  *
  * @param part the temporary file that holds the received chunks
  * @param state the {@link ResumeFile}

@@ -65,7 +65,7 @@ public final class RecursiveDelete {
         });
     }
 
-    /** Gives the owner full access to a directory, which may have arrived read-only. Returns whether its mode changed. */
+    /** Gives the owner full access, because a received directory may be read-only. Returns whether the mode changed. */
     private static boolean makeWritable(Path directory) throws IOException {
         int mode = FileModes.of(directory);
         if (mode == FileModes.NONE || (mode & OWNER_ONLY) == OWNER_ONLY) {

@@ -10,9 +10,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The result of trying to resume a partial copy. The copy is discarded if the temporary file is too long, or if the
- * state file is missing, corrupt, of another version or for another file. The reason is logged unless the temporary
- * file is empty. If accessing the state file causes an I/O error, the transfer still runs, but starts from the
- * beginning and cannot be resumed later.
+ * state file is missing, corrupt, of another format version or for another file. The reason is logged unless the
+ * temporary file is empty. If accessing the state file causes an I/O error, the transfer still runs, but starts from
+ * the beginning and cannot be resumed later.
  *
  * @param stateFile the open state file; null after an I/O error
  * @param partialCopy the partial copy to resume; empty if the transfer starts from the beginning

@@ -58,7 +58,7 @@ final class ResumeFile {
     private final byte[] headerDigest;
     private final FileChannel channel;
     private final BitSet claimed = new BitSet();
-    /** The digest pages that this object has stored, by page number. */
+    /** The numbers of the digest pages that were written since the file was opened. */
     private final BitSet written = new BitSet();
 
     private boolean claimsDisabled;
@@ -184,7 +184,10 @@ final class ResumeFile {
         reset(new byte[0]);
     }
 
-    /** Rewrites the file with these claims. The identity is written last, so an interrupted rewrite leaves the file unusable. */
+    /**
+     * Rewrites the file with these claims. The identity is written last, so that a partly rewritten file is rejected
+     * when it is next read.
+     */
     private void reset(byte[] claims) throws IOException {
         channel.truncate(0);
         write(layout.initialBytes() - 1, new byte[1]);
@@ -264,7 +267,7 @@ final class ResumeFile {
 
     private static byte[] digestOf(TransferHeader header) {
         if (header.kind().cacheKey().isPresent()) {
-            // Equal cache keys mean equal content, so the digest omits the transfer and its source. The pages then
+            // Equal cache keys mean equal content, so the digest omits the transfer's ID and source. The pages then
             // remain valid when another member takes over the download.
             String content = header.partialCopyKey() + "/" + header.chunkBytes();
             return Digests.ofAll(List.of(content.getBytes(StandardCharsets.UTF_8)));

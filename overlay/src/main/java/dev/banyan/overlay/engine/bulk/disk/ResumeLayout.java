@@ -31,10 +31,10 @@ sealed interface ResumeLayout {
     /** Returns the length of a new file, in which no chunk is marked as written. */
     long initialBytes();
 
-    /** Returns the layout of an existing file with this chunk size and length; empty if it cannot be resumed. */
+    /** Returns the layout of an existing resume file with this chunk size and length; empty if it cannot be resumed. */
     Optional<ResumeLayout> ofExistingFile(int chunkBytes, long fileBytes);
 
-    /** Reads the claims, one byte for each chunk, from a file of this length. */
+    /** Reads the claims, one byte for each chunk, from a resume file of this length. */
     byte[] readClaims(Reader file, long fileBytes) throws IOException;
 
     /** The layout for content of known length: all claims, followed by all pages. */

@@ -48,7 +48,9 @@ public final class ScratchFile implements Closeable {
         file.write(position, bytes);
     }
 
-    /** Appends exactly {@code length} bytes, starting at {@code position}, to {@code into}, or throws {@link EOFException}. */
+    /**
+     * Reads {@code length} bytes at {@code position} and appends them to {@code into}, or throws {@link EOFException}.
+     */
     public void read(long position, int length, ByteBuf into) throws IOException {
         file.readFully(position, length, into);
     }

@@ -40,7 +40,7 @@ public interface SourceContent extends ChunkFile, Closeable {
         return bytes;
     }
 
-    /** If {@link #mayChangeUndetected} holds, reads the chunks again, and fails if any chunk has changed since its first read. */
+    /** If {@link #mayChangeUndetected} holds, reads the chunks again, and fails if {@code isUnchanged} rejects one. */
     default void requireUnchanged(
             IntStream chunks, int chunkBytes, ByteBuf buffer, BiPredicate<Integer, ByteBuf> isUnchanged)
             throws StoreException {
@@ -67,9 +67,10 @@ public interface SourceContent extends ChunkFile, Closeable {
     }
 
     /**
-     * Writes cached changes to the disk, so that the next write through a memory mapping updates the change time.
+     * Writes the content's dirty pages to the disk, so that the next write through a memory mapping updates the change
+     * time.
      *
-     * @return whether {@link #hasNewChangeTime} shows every later change
+     * @return whether {@link #hasNewChangeTime} will detect every later change
      */
     default boolean flush() {
         return false;

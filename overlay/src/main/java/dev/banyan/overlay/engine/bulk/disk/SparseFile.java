@@ -30,7 +30,10 @@ public final class SparseFile implements IncomingContent {
      * new writes.
      */
     private final long initialSizeBytes;
-    /** The end of the data that has been written so far. If the file is shorter than this, another process has truncated it. */
+    /**
+     * The end of the initial content or of the data written since, whichever is greater. If the file is shorter than
+     * this, another process has truncated it.
+     */
     private final AtomicLong writtenEnd;
 
     /**

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Determines the names under which received files and directories are stored on disk. The target of a received
- * directory is a symbolic link to one of its stored versions.
+ * Determines the names under which received files and directories are stored on disk. The <em>target</em> of a
+ * received directory is the path at which it appears. That path is a symbolic link to one of its stored versions.
  */
 public final class StoredName {
     /** The subdirectory of a version that holds its files. */
@@ -39,7 +39,7 @@ public final class StoredName {
         return target.resolveSibling("." + target.getFileName() + VERSIONS_SUFFIX);
     }
 
-    /** Whether this is a directory with the name of {@link #versions} or {@link #hiddenVersionsDirectory}. */
+    /** Whether this is a directory whose name {@link #versions} or {@link #hiddenVersionsDirectory} could return. */
     public static boolean isVersionsDirectory(Path path) {
         String name = String.valueOf(path.getFileName());
         return name.length() > VERSIONS_SUFFIX.length() + (name.startsWith(".") ? 1 : 0)
@@ -77,7 +77,8 @@ public final class StoredName {
     /**
      * Returns the version whose files are at {@code linked}, if there is one.
      *
-     * @param linked not normalized, because the receive directory may be reached through a link
+     * @param linked must not be normalized: if the receive directory is reached through a link, removing {@code ..}
+     *     could make the path refer to another file
      */
     private static Optional<Path> versionOf(Path target, Path linked) throws IOException {
         Path files = linked.normalize();

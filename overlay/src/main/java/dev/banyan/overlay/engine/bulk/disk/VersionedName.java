@@ -63,7 +63,7 @@ public final class VersionedName {
                     .map(entry -> new TimestampedPath(entry, entry.toFile().lastModified()))
                     .sorted(Comparator.comparingLong(TimestampedPath::millis)
                             // Reproducible builds give all versions the same modification time, so ties are broken by
-                            // name.
+                            // name, comparing lengths first so that 1.10 counts as newer than 1.9.
                             .thenComparingInt(dated -> dated.path().toString().length())
                             .thenComparing(TimestampedPath::path)
                             .reversed())

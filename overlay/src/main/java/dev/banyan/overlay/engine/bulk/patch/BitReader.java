@@ -69,7 +69,7 @@ final class BitReader {
         }
     }
 
-    /** Returns at least {@link #TAKE_BITS_MAX} bits without consuming them. The next bit is the lowest. */
+    /** Returns at least {@link #TAKE_BITS_MAX} bits without consuming them. The first unread bit is the lowest. */
     long peek() throws IOException {
         fill();
         return Words.get(buffer, bit >>> 3) >>> (bit & 7);

@@ -108,7 +108,7 @@ final class CopyFinder {
         return (double) copiedBytes[0] / Math.max(1, sampledBytes);
     }
 
-    /** Whether the previous displacement matches again after a changed field, and so makes a new displacement needless. */
+    /** Whether the old displacement matches the rest of the range after a changed field, so no new one is needed. */
     private boolean continuesAfterField(byte[] window, int at, int length) throws IOException {
         return commonLength(
                         windowStartInSource + at + CHANGED_FIELD_BYTES, window, at + CHANGED_FIELD_BYTES, at + length)

@@ -90,8 +90,8 @@ final class GzipScanner {
     }
 
     /**
-     * Returns the index of the signature {@code 'P', 'K', kind, kind + 1}, or {@code end} if there is none. The array
-     * must extend three bytes beyond {@code end}.
+     * Returns the index of the first signature {@code 'P', 'K', kind, kind + 1}, or {@code end} if there is none. The
+     * array must extend three bytes beyond {@code end}.
      */
     private static int findZipRecord(byte[] bytes, int from, int end, int kind) {
         int at = Words.indexOf(bytes, from, end, 'P');
@@ -108,10 +108,10 @@ final class GzipScanner {
             return -1;
         }
         if ((shortAt(header + 6) & ZIP_DATA_DESCRIPTOR_FLAG) == 0) {
-            // The upper half of the compressed size is nonzero from 64 KiB on.
+            // The upper 16 bits of the compressed size are nonzero if it is at least ZIP_ENTRY_BYTES_MIN (64 KiB).
             return shortAt(header + 20) > 0 ? data : -1;
         }
-        // The size is unknown, so the entry is small if a data descriptor (PK 7 8) follows soon.
+        // The header omits the size. The entry is small if a data descriptor (PK 7 8) follows within the minimum size.
         for (int done = 0; done + lookahead.length <= ZIP_ENTRY_BYTES_MIN; done += lookahead.length - 3) {
             workLeft -= lookahead.length / 16;
             input.read(data + done, lookahead, 0, lookahead.length);

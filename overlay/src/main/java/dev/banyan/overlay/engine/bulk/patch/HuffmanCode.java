@@ -3,8 +3,8 @@ package dev.banyan.overlay.engine.bulk.patch;
 import java.util.Arrays;
 
 /**
- * A canonical Huffman code of RFC 1951, section 3.2.2. Some bit sequences may belong to no symbol, but none belongs to
- * two symbols.
+ * A canonical Huffman code of RFC 1951, section 3.2.2. The code may be incomplete (a bit sequence belongs to no
+ * symbol), but not oversubscribed.
  */
 final class HuffmanCode {
     /**
@@ -72,9 +72,9 @@ final class HuffmanCode {
 
     /**
      * Returns the lookup table that maps the next {@code tableBits} bits of the compressed data to {@code symbol << 8 |
-     * length}. An entry is positive for a literal byte, except for {@link PatchFormat#ESCAPE}, which the caller must
-     * escape. The entries of that byte and of all other symbols have their sign bit set. An entry is zero for a code
-     * that is unassigned or longer than {@code tableBits}.
+     * length}. An entry is positive for a literal byte that the caller can copy as it is. The sign bit is set for the
+     * byte {@link PatchFormat#ESCAPE}, which the caller must escape, and for symbols that are not literals. An entry is
+     * zero for a code that is unassigned or longer than {@code tableBits}.
      */
     int[] decodingTable() {
         if (!decodingBuilt) {

@@ -27,8 +27,8 @@ final class PageCache implements PatchInput {
     private long runEnd;
 
     /**
-     * The bytes that have been used since the last miss. The run length doubles only if at least an eighth of the last
-     * run was used; otherwise each read of a few bytes could cost a whole run.
+     * The number of bytes copied or matched since the last miss. The run length doubles only if at least an eighth of
+     * the last run was used; otherwise each read of a few bytes could cost a whole run.
      */
     private long usedBytes;
 

@@ -139,7 +139,7 @@ public final class PatchDecoder {
         }
     }
 
-    /** Executes one copy instruction into the window, and returns its length. A stated length of 0 fills the room. */
+    /** Executes one copy instruction into the window and returns its length. A stated 0 means {@code room} bytes. */
     private int copy(Source source, int at, int room) throws IOException {
         long statedLength = patch.readNumber(PatchFormat.COPIES);
         int length = (int)
@@ -156,7 +156,7 @@ public final class PatchDecoder {
         return length;
     }
 
-    /** Converts the spans of the base's deflate blocks that the patch lists to tokens, for later copies. */
+    /** Tokenises the spans of the base's deflate blocks that the patch declares, so that later copies can read them. */
     private void tokeniseSpans() throws IOException {
         while (true) {
             long count =

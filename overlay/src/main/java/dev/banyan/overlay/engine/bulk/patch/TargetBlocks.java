@@ -65,7 +65,7 @@ final class TargetBlocks implements Closeable {
                 fields.getLong(), fields.getLong(), fields.getInt(), fields.getLong(), fields.getLong());
     }
 
-    /** Makes one pass over the target. Returns false if too many bytes lie outside all members and runs. */
+    /** Makes one pass. Returns false if, after a skipped run, too many bytes lie outside all members and runs. */
     private boolean tryScan(PageCache target, UnchangedMembers unchanged, boolean skipRuns) throws IOException {
         GzipScanner scanner = new GzipScanner(target, tokens);
         UnchangedMembers.Run run = new UnchangedMembers.Run(0, 0, 0);

@@ -11,8 +11,8 @@ final class TargetWriter {
     private static final int BUFFER_BYTES = 1 << 17;
 
     /**
-     * The bytes of tokens that are encoded in one step. With many short calls, the JIT compiles the hot loop early, and
-     * without on-stack replacement.
+     * The bytes of tokens that are encoded in one step. Small, because with many short calls, the JIT compiles the hot
+     * loop early, and without on-stack replacement.
      */
     private static final int STEP_BYTES = 512;
 

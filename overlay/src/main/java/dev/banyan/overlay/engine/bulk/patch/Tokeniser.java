@@ -29,7 +29,7 @@ final class Tokeniser {
 
     private final BlockHeader header = new BlockHeader();
 
-    /** The space beyond {@link #BUFFER_BYTES} holds the tokens of one step: at most two bytes per bit. */
+    /** The space beyond {@link #BUFFER_BYTES} holds one step's tokens: at most two bytes per compressed bit. */
     private final byte[] buffer = new byte[BUFFER_BYTES + 2 * STEP_BITS + 32];
 
     private final BitReader in;
@@ -133,8 +133,8 @@ final class Tokeniser {
     }
 
     /**
-     * Decodes symbols up to the bit {@code limitBit}, and returns whether the block ended. The method is not split up,
-     * so that the loop's state stays in registers.
+     * Decodes symbols up to bit {@code limitBit} of the input buffer, and returns whether the block ended. The method
+     * is not split up, so that the loop's state stays in registers.
      */
     private boolean decode(int[] symbols, int[] distances, int limitBit) throws DeflateException {
         byte[] source = in.buffer;

@@ -10,13 +10,14 @@ final class UnchangedBlocks {
     private static final int HASH_SLOTS_MAX = 1 << 18;
     private static final int HASHED_BLOCK_BITS_MIN = 1024;
 
+    /** With {@link #hashes}, a hash table of the base's blocks. A block replaces any earlier one in its slot. */
     private final long[] startBits;
     private final int[] hashes;
     private final BitReader base;
     private final BitReader target;
     private final long baseBits;
 
-    /** The bit position of the last matched block in the base, minus its position in the target. */
+    /** If {@link #lastBlockMatched}, that block's bit position in the base minus its position in the target. */
     private long baseOffsetBits;
 
     private boolean lastBlockMatched;

@@ -31,7 +31,7 @@ final class Words {
         int at = from;
         for (; at <= to - 8; at += 8) {
             long word = get(bytes, at) ^ pattern;
-            // The standard SWAR test for a zero byte: the lowest set bit lies in the first zero byte of word.
+            // The standard SWAR test for a zero byte: the result's lowest set bit marks the word's first zero byte.
             long zeros = (word - ONES) & ~word & (ONES << 7);
             if (zeros != 0) {
                 return at + (Long.numberOfTrailingZeros(zeros) >>> 3);

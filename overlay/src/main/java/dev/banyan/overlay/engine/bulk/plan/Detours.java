@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * plan, it is added as an extra relay.
  *
  * <p>Neighbours in the group's tree can always connect, so a detour exists as long as that tree is intact. For a member
- * that was at either end of a failed dial, a new detour leads to the nearest reachable member of its path, because each
- * untried connection could cost another timeout. One instance repairs one plan.
+ * that was at either end of a failed dial, a new detour leads to the nearest reachable member of its path. That is
+ * normally a neighbour in the tree, whereas an untried connection could cost another timeout. One instance repairs one
+ * plan.
  */
 final class Detours {
     /**

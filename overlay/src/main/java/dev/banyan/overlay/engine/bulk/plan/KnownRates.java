@@ -22,7 +22,7 @@ final class KnownRates {
                 .toArray());
     }
 
-    /** Returns a quantile (at least 0, less than 1) of the known rates in bits per second; 0 if there are none. */
+    /** Returns a quantile of the known rates in bits per second, or 0 if none is known. The fraction is in [0, 1). */
     long quantile(double fraction) {
         return ascending.length == 0 ? 0 : ascending[(int) (fraction * ascending.length)];
     }

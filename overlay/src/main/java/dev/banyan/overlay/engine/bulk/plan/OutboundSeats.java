@@ -108,8 +108,8 @@ final class OutboundSeats {
     }
 
     /**
-     * Assigns an equal number of recipients to each relay: first its previous recipients, then its children in the
-     * group's tree, then any others.
+     * Assigns an equal number of recipients to each relay: first those that it had in the last plan, then its children
+     * in the group's tree, then any others.
      */
     private SortedMap<NodeId, NodeId> assignSoleRelays(List<RosterMember> recipients, Set<NodeId> relays) {
         SortedMap<NodeId, NodeId> assigned = new TreeMap<>();

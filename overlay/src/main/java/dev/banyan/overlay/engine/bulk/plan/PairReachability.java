@@ -55,7 +55,8 @@ public final class PairReachability {
                     FAILURES_TO_GENERALISE);
             cannotDial.addAll(occurringAtLeast(failures.stream().map(FailedDial::from), FAILURES_PER_MEMBER_MAX));
             // Presume that a member with repeated failures and no links but its tree links can neither dial nor be
-            // dialled. Trying each failed dial in reverse would cost that member a timeout in several transfers.
+            // dialled. Otherwise each failed dial would be tried in the opposite direction, which would cost that
+            // member a timeout in each of several transfers.
             Set<NodeId> firewalled = occurringAtLeast(
                     failures.stream().flatMap(dial -> Stream.of(dial.from(), dial.to())), FAILURES_TO_GENERALISE);
             firewalled.retainAll(isolated);
@@ -198,9 +199,9 @@ public final class PairReachability {
     }
 
     /**
-     * Returns the <em>spokes</em>: sites that cannot reach all other sites, such as branch offices that reach only the
-     * head office. A failed dial between two sites makes both of them spokes, unless a link of the group's tree
-     * connects these two sites.
+     * Returns the <em>spokes</em>: sites that can reach only some of the other sites, such as branch offices that reach
+     * only the head office. A failed dial between two sites makes both of them spokes, unless a link of the group's
+     * tree connects these two sites.
      */
     Set<Site> spokes() {
         Set<Site> spokes = new TreeSet<>();

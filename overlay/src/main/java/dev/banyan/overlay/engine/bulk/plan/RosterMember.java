@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An entry of the roster, which is the root's list of the members in the group's tree and the input of planning.
+ * An entry of the roster, the root's list of the members in the group's tree. Transfers are planned from the roster.
  *
  * @param access the known rates of the member's uplink and downlink
  * @param holdsContent whether the member already has the transfer's content

@@ -30,8 +30,8 @@ final class RosterOrder {
                 startingPoints.add(member);
             }
         }
-        // Members report their parents at different times, so the roster can contain a cycle. No subtree includes the
-        // members of a cycle, so append all members as further starting points.
+        // Members report their parents at different times, so the roster can contain a cycle. The members of a cycle
+        // are not below any starting point so far, so append all members as further ones.
         startingPoints.addAll(roster.values());
         Map<NodeId, RosterMember> visited = new LinkedHashMap<>();
         ArrayDeque<RosterMember> stack = new ArrayDeque<>(startingPoints);

@@ -52,7 +52,7 @@ public record Route(
         children = List.copyOf(children);
     }
 
-    /** Extracts a member's route. Members of the plan that are {@code gone} are skipped as candidates. */
+    /** Extracts a member's route. Members for which {@code gone} is true do not become candidates. */
     public static Route of(StripePlan plan, RosterMember member, boolean recipient, Predicate<NodeId> gone) {
         NodeId node = member.id();
         Routing fullRouting = Routing.of(plan, node, member.site());
@@ -75,8 +75,8 @@ public record Route(
             }
             candidates.add(List.copyOf(peers));
         }
-        // This method uses loops instead of streams for speed. A JVM's first plan runs it for every member, before the
-        // JIT has compiled the stream classes.
+        // This method uses loops instead of streams for speed: for a JVM's first plan, it runs once per member before
+        // the JIT has compiled the stream classes.
         List<Peer> children = new ArrayList<>();
         for (int index : seat.map(plan.substitutes()::childrenOf).orElse(List.of())) {
             StripePlan.Seat child = plan.seats().get(index);

@@ -142,7 +142,7 @@ final class SitePlanner {
 
         /**
          * Appends each member's parent in the stripe to the member's list in {@code parents}. {@code upstream} is the
-         * member that sends the stripe to this unit; it is null for a top-level unit.
+         * member that sends the stripe to this unit; it is null if no member outside the unit does so.
          */
         void collectParents(int stripe, @Nullable NodeId upstream, Map<NodeId, List<@Nullable NodeId>> parents) {
             for (NodeId member : memberTrees.keys()) {

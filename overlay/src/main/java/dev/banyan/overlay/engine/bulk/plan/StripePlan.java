@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * thread-safe, because it has lazily built caches.
  */
 public final class StripePlan {
-    /** The parent index of the source, and of a member for which the plan has no parent. */
+    /** Replaces the parent's seat index for the source, and for a member to which the plan assigns no parent. */
     public static final int NO_PARENT = -1;
 
     private final Version version;
     private final List<Seat> seats;
     /**
-     * The seat index of each member. The map is built eagerly, usually off the event loop, because a linear search of 10,000
-     * members takes milliseconds.
+     * The seat index of each member. It avoids a linear search, which takes milliseconds for 10,000 members, and is
+     * built eagerly because the constructor usually runs off the event loop.
      */
     private final Map<NodeId, Integer> indices;
     /** Built lazily, because most plans are executed without losing a member. */
@@ -143,7 +143,7 @@ public final class StripePlan {
         return parents;
     }
 
-    /** Returns the seat's parent in each stripe, or its {@linkplain Substitutes backup} if the parent is in {@code lost}. */
+    /** Returns the seat's parent in each stripe; a {@linkplain Substitutes backup} replaces one in {@code lost}. */
     public List<Optional<NodeId>> parentsOf(int seat, Set<NodeId> lost) {
         return IntStream.range(0, stripeCount())
                 .mapToObj(stripe -> parentOrBackup(seat, stripe, lost::contains))

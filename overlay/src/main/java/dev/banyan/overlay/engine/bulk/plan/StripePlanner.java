@@ -99,7 +99,7 @@ public final class StripePlanner {
     /** The planner for several sites, or too many members for a forest; null until it is first needed. */
     private @Nullable SitePlanner sitePlanner;
 
-    /** The last plan before {@link Detours} repaired it. {@link #published} is the repaired plan. */
+    /** The latest plan, without the repairs of {@link Detours}. {@link #published} is that plan with them. */
     private @Nullable StripePlan planWithoutDetours;
 
     private @Nullable StripePlan published;
@@ -188,8 +188,8 @@ public final class StripePlanner {
 
     /**
      * Whether connectivity problems require a new plan. Either a member involved in a failed dial is missing from the
-     * plan, or the plan has an edge that cannot connect and a member that is behind NAT or involved in a failed dial.
-     * Members cannot repair this locally, because {@link Substitutes} ignores failed dials and NAT.
+     * plan, or the plan has both a member that is behind NAT or involved in a failed dial, and an edge that cannot
+     * connect. Members cannot repair this locally, because {@link Substitutes} ignores failed dials and NAT.
      */
     private boolean needsDetours(SortedMap<NodeId, RosterMember> roster) {
         StripePlan plan = published;
@@ -218,8 +218,8 @@ public final class StripePlanner {
 
     /**
      * Whether the plan no longer matches the members' sites. That is the case if a planned member has changed its site.
-     * In a group with sites, it is also the case if a member outside the plan already has the file in its cache, or if
-     * the plan has no dialable member left in that member's site.
+     * In a group with sites, it is also the case if a member outside the plan either has the file in its cache already,
+     * or is in a site in which the plan has no dialable member left.
      */
     private static boolean hasSiteMismatch(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
         Set<Site> reached = new TreeSet<>();
@@ -401,8 +401,8 @@ public final class StripePlanner {
     }
 
     /**
-     * Assigns each member the stable number that identifies it in the {@link Forest}. A freed number is not reused
-     * until the following plan, so a new member never inherits old edges.
+     * Assigns each member the stable number that identifies it in the {@link Forest}. A number that this call frees is
+     * reused only in a later plan, so a new member never inherits old edges.
      */
     private void assignForestIndices(SortedMap<NodeId, RosterMember> roster) {
         TreeSet<Integer> taken = new TreeSet<>(forestIndices.values());
@@ -463,7 +463,7 @@ public final class StripePlanner {
         return seats;
     }
 
-    /** Returns the interior member with the fewest children, and increments its count. */
+    /** Returns the seat of the interior member with the fewest children, and increments its count. */
     private static int addChildToLeastLoaded(SortedMap<Integer, Integer> childCounts) {
         int least = Collections.min(childCounts.entrySet(), Map.Entry.comparingByValue())
                 .getKey();

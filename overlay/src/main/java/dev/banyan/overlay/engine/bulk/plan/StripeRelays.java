@@ -53,8 +53,8 @@ final class StripeRelays {
 
     /**
      * Adopts the source's children in an earlier plan as the relays, because they already have the chunks that the
-     * source has sent, whereas any other relay might need those chunks again. Children that accept no connections are
-     * not adopted. Does nothing if that plan has a different number of stripes.
+     * source has sent, whereas it might have to send them again to any other relay. Children that accept no connections
+     * are not adopted. Does nothing if that plan has a different number of stripes.
      */
     void continueFrom(StripePlan plan) {
         if (plan.stripeCount() != stripes) {

@@ -40,7 +40,7 @@ final class StripeTrees<T> {
         /** A slow vertex, which relays only if there is no {@link #RELAY} or {@link #HOLDER}. */
         WEAK,
         LEAF,
-        /** A leaf that only dials out. */
+        /** A leaf that other members cannot dial, so it must dial its parents. */
         OUTBOUND
     }
 
@@ -185,9 +185,9 @@ final class StripeTrees<T> {
 
     /**
      * Chooses the entry of each stripe. If the vertices include the source, it is the entry. Otherwise a {@link
-     * Role#HOLDER} is the entry. Without either, the previous entry is kept if it is still present and still relays. A
-     * new entry would have to fetch chunks from outside the unit again, although the previous entry has already
-     * received them.
+     * Role#HOLDER} is the entry. Without either, the previous entry is kept if it is still present and still relays,
+     * because a new entry would have to fetch chunks from outside the unit again, although the previous entry has
+     * already received them.
      */
     private void chooseEntries() {
         List<Vertex> relays =
@@ -212,8 +212,8 @@ final class StripeTrees<T> {
     }
 
     /**
-     * Builds a stripe's tree. Only the entry and the relays whose home is this stripe take children. If no relay has
-     * this home, one other relay may take a single child.
+     * Builds a stripe's tree. Only the entry and the relays whose home is this stripe take children. If there is no
+     * such relay, one relay with another home takes at most one child.
      *
      * @param stripeExports the exports of this stripe
      * @param attached an output list, to which the attached vertices are added

@@ -20,10 +20,10 @@ import java.util.stream.IntStream;
  * <em>leaf</em> has none.
  *
  * <p>The children of a lost member, its <em>orphans</em>, form a chain below their grandparent. The grandparent thus
- * still sends the stripe once, and each orphan sends it once more. The chain is ordered by site, starting with the lost
- * member's site, and then by seat. Leaves come last in their site, because they may be unwilling to forward chunks. If
- * some orphans in a site are relays, the leaves in that site receive the stripe directly from these relays instead of
- * extending the chain; see {@link #siblingBackup}.
+ * still sends only one copy of the stripe, and each orphan sends one extra copy, to the next orphan. The chain is
+ * ordered by site, starting with the lost member's site, and then by seat. Leaves come last in their site, because they
+ * may be unwilling to forward chunks. If some orphans in a site are relays, the leaves in that site receive the stripe
+ * directly from these relays instead of extending the chain; see {@link #siblingBackup}.
  *
  * <p>All members of a stripe are totally ordered, and a member's backup always precedes that member. Members therefore
  * cannot form a cycle, even if they know of different losses.
@@ -166,8 +166,8 @@ final class Substitutes {
      * Returns the upstream of a newcomer. Only members that accept connections are considered, and only in the nearest
      * site that has such members. The candidates are that site's relays other than the source, and a hash of the
      * newcomer's name selects one of them. If the plan has only one stripe, its tree is a single path, and the
-     * candidates are the site's leaves instead. Without candidates, any recipient of that site is used, and finally the
-     * source.
+     * candidates are the site's leaves instead. Without candidates, any recipient in that site is used, or the source
+     * if the site has no usable recipient.
      *
      * @param lost members to skip in favour of the next candidate. A loss changes the result only for the newcomers
      *     that used the lost member

@@ -26,7 +26,7 @@ final class WeakMembers {
     private static final double WEAK_FRACTION = 0.5;
 
     private static final double TYPICAL_DOWNLINK_QUANTILE = 0.5;
-    /** Above the median, because most members have not had to send at full capacity and report too low a rate. */
+    /** Higher than the median, because most members have not saturated their uplinks, and so report too low a rate. */
     private static final double TYPICAL_UPLINK_QUANTILE = 0.75;
     /**
      * Hysteresis: a weak member must exceed the threshold by this factor to recover, so that borderline rates do not
@@ -56,8 +56,8 @@ final class WeakMembers {
     }
 
     /**
-     * Returns the weak members, comparing members only within their site. Behind a slow link between sites, all members
-     * appear slow, but one of them must relay.
+     * Returns the weak members, comparing members only within their site. Otherwise all members behind a slow link
+     * between sites would be weak, although one of them must relay.
      */
     private NavigableSet<NodeId> find(SortedMap<NodeId, RosterMember> roster) {
         if (roster.values().stream()

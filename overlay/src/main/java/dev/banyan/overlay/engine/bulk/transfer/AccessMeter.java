@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /**
  * Measures this node's receive and send rates for one transfer, and detects a saturated uplink. The uplink counts as
- * saturated if every downstream peer had chunks waiting throughout a measurement window. With a single such peer, the
- * bottleneck may be that peer's downlink instead.
+ * saturated if every downstream peer had chunks waiting throughout a measurement window. If there is only one
+ * downstream peer, the bottleneck might be that peer's downlink instead.
  */
 final class AccessMeter {
     private final TransferState state;

@@ -23,7 +23,7 @@ public record AccessRate(long down, long up, boolean upFull, Optional<NodeId> on
     /** Neither rate is known. */
     public static final AccessRate UNKNOWN = new AccessRate(0, 0, false);
 
-    /** Throws {@link IllegalArgumentException} for a negative rate, because rates come from the wire. */
+    /** Throws {@link IllegalArgumentException} for a negative rate, which a faulty peer could send. */
     public AccessRate {
         if (down < 0 || up < 0) {
             throw new IllegalArgumentException("invalid rates of " + down + " bits per second down and " + up + " up");

@@ -45,7 +45,7 @@ public sealed interface BulkFrame {
 
     /**
      * Acknowledges an {@link Upstream} frame whose set of stripes is empty. From now on, the sender sends only chunks
-     * that are requested.
+     * that are requested or pulled.
      *
      * @param sentBytes the total chunk payload for which the sender has used credit on this link
      */

@@ -20,10 +20,10 @@ final class BulkPeer {
     final Downstream downstream = new Downstream();
     final LinkLoad load = new LinkLoad();
 
-    /** This node's outstanding pulls from the peer. */
+    /** This node's pull requests that the peer has yet to answer. */
     final PullWindow pulls = new PullWindow();
 
-    /** The deadlines of the peer's unanswered pulls, by chunk index, oldest first. */
+    /** The deadlines of the peer's pull requests that this node has yet to answer, by chunk index, oldest first. */
     final Map<Integer, Long> pullQueue = new LinkedHashMap<>();
 
     /** Whether the ends exchange {@link BulkFrame.Status} frames: the peer supports them, and the transfer is planned. */
@@ -51,6 +51,7 @@ final class BulkPeer {
      */
     final BitSet peerHas = new BitSet();
 
+    /** The digest pages that the peer has or has been sent. */
     final BitSet peerPages = new BitSet();
     /** The chunks that this node has yet to report to the peer in a {@link BulkFrame.Have}. */
     final BitSet unreported = new BitSet();
@@ -120,8 +121,8 @@ final class BulkPeer {
     StripeSet requestedStripes = StripeSet.NONE;
 
     /**
-     * The stripes that the peer was last instructed to stop pushing. {@link #stoppedNanos} is the time of that
-     * instruction.
+     * The stripes that the peer was last instructed to stop pushing, or all stripes if it was still draining from an
+     * earlier stop. {@link #stoppedNanos} is the time of that instruction.
      */
     StripeSet stoppedStripes = StripeSet.NONE;
 

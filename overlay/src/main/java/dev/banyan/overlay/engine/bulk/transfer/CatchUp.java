@@ -4,13 +4,14 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the source of a transfer without a plan from sending chunks twice after a repair of the group's tree.
+ * In a transfer that has no plan, keeps the source from sending chunks twice after a repair of the group's tree.
  *
  * <p>When a repair connects this node to the source, other members often have chunks that this node lacks. One example
- * is this node's previous upstream, whose process may only be paused. This node therefore leaves the new link unused for a
+ * is this node's previous upstream, whose process might merely be paused. This node therefore leaves the new link
+ * unused for a
  * <em>grace period</em>, in which it waits for links to such members. For a limited time after that, it prefers a
- * neighbour that offers missing chunks over the source. The node is <em>catching up</em> from the start of the grace
- * period until that time is over.
+ * neighbour to the source if that neighbour offers missing chunks. The node is <em>catching up</em> from the start of
+ * the grace period until that time is over.
  */
 final class CatchUp {
     /** An unplanned transfer has only this stripe. */
@@ -92,9 +93,9 @@ final class CatchUp {
     }
 
     /**
-     * Whether the previous upstream has gone silent and is not the source. A crash would have closed its link, so that upstream
-     * may only be paused, and may hold chunks that the source has already sent. If this node has never had an upstream,
-     * returns whether the idle timeout has passed without a chunk.
+     * Whether the previous upstream has gone silent and is not the source. A crash would have closed its link, so it
+     * might merely be paused, and might hold chunks that the source has already sent. If this node has never had an
+     * upstream, returns whether the idle timeout has passed without a chunk.
      */
     private boolean isUpstreamSilent() {
         long idleAtNanos = lastProgressNanos() + state.settings.upstreamIdle().toNanos();
@@ -150,8 +151,8 @@ final class CatchUp {
     }
 
     /**
-     * Returns when the current upstream counts as stalled. A busy neighbour may be silent for the length of a grace
-     * period.
+     * Returns the time from which the current upstream counts as stalled. A busy neighbour may be silent for the length
+     * of a grace period.
      */
     private long stallDeadlineNanos() {
         return state.lastActiveNanos[STRIPE] + graceNanos;

@@ -90,7 +90,7 @@ final class ChunkTable {
         });
     }
 
-    /** Records that a chunk has arrived on the link, and awaits verification. */
+    /** Records that a chunk has arrived on the link and has yet to be verified. */
     void received(int index, int link) {
         markReceived(index);
         linkOfUnverifiedChunk.put(index, link);

@@ -8,8 +8,8 @@ import dev.banyan.tree.protocol.LinkRole;
  * peer that sent it.
  *
  * <p>When both ends of a link have the whole file, this node closes the link if the peer has the role {@code PARENT}. The peer has
- * that role on every link that this node opened, and may have it if it is this node's parent in the group's tree. Other links are
- * left for the peer to close: the peer opened them, and would reconnect if this node closed them.
+ * that role on every link that this node opened, and can also have that role as this node's parent in the group's tree.
+ * Other links are left for the peer to close: the peer opened them, and would reconnect if this node closed them.
  */
 final class CompletedLinkCloser {
     private final TransferState state;

@@ -24,7 +24,7 @@ final class Credit {
 
     private static final int REMOTE_CREDIT_CHUNKS_MIN = 2;
 
-    /** Only a source on a fast LAN, or with a file of more than a terabyte, chooses chunks of this size. */
+    /** Only a source on a fast LAN, or with a file of more than a terabyte, chooses chunks of at least this size. */
     private static final int LAN_CHUNK_BYTES_MIN = 2 << 20;
 
     private static final int STRIPE_LEAD_CHUNKS_MAX = 4;

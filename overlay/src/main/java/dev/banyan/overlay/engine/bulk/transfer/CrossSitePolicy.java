@@ -94,7 +94,8 @@ final class CrossSitePolicy {
 
     /**
      * Returns a peer in this site from which to take the stripe instead of from its remote planned parent; null if no
-     * such peer is worth using. The result may be the current upstream.
+     * such peer is worth using. The result may be the current upstream. If that upstream is in this site and is idle
+     * although it offers missing chunks, this call sets {@link #distrustedUntil}.
      *
      * @param currentIsIdle whether the current upstream has sent nothing for too long; see {@link
      *     UpstreamChoice#isIdle}

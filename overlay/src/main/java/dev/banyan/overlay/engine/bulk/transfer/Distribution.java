@@ -28,9 +28,10 @@ public enum Distribution {
     }
 
     /**
-     * Whether the transfer is open, which means that any member can join it by requesting the content. A member then does not know
-     * which of its tree neighbours are recipients, so it opens links only to the peers that the group's root assigns to it. An open
-     * transfer need not stay available after its source has gone, because the next request starts a new transfer.
+     * Whether the transfer is open, which means that any member can join it by requesting the content. In an open
+     * transfer, a member does not know which of its tree neighbours are recipients, so it opens links only to the peers
+     * that the group's root assigns to it. An open transfer need not stay available after its source has gone, because
+     * the next request starts a new transfer.
      */
     public boolean isOpen() {
         return isOpen;

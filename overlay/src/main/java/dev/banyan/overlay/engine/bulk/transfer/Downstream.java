@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * partial copy grants credit only up to the first chunk that it may already have (see {@link HoldBack}).
  */
 final class Downstream {
-    /** The chunks of all stripes that this node has and the peer lacks. */
+    /** The chunks, of any stripe, that this node has, and that the peer lacks and is not being sent. */
     private final BitSet toSend = new BitSet();
     /** The subset of {@link #toSend} that belongs to the pushed stripes. */
     private final BitSet toPush = new BitSet();
@@ -204,15 +204,15 @@ final class Downstream {
     }
 
     /**
-     * Records that the link has finished sending the chunk, and returns whether the link had been handed that chunk.
+     * Records that the link has finished sending the chunk, and returns whether the chunk was in {@link #unsent}.
      */
     boolean finishSending(int index) {
         return unsent.remove(index) != null;
     }
 
     /**
-     * Reverts {@link #markSending} for a chunk that could not be sent, and returns whether the link had been handed that
-     * chunk.
+     * Reverts {@link #markSending} for a chunk that could not be sent, and returns whether the chunk was in
+     * {@link #unsent}.
      */
     boolean revertSending(int index) {
         Integer creditBytes = unsent.remove(index);

@@ -10,7 +10,7 @@ final class EarlyPages {
 
     /** The maximum number of requested pages that have not arrived. They take 170 KB, which any link can buffer. */
     private static final int OUTSTANDING_PAGES_MAX = 64;
-    /** Pages are requested in steps: after this number of pages has arrived, the same number is requested again. */
+    /** Pages are requested in steps: each time this many pages have arrived, this many further pages are requested. */
     private static final int STEP_PAGES = 32;
 
     private final TransferState state;
@@ -20,7 +20,7 @@ final class EarlyPages {
         this.state = state;
     }
 
-    /** Sets the number of pages that this node needs to search its previous version. */
+    /** Sets the number of pages that this node needs in order to search its previous version of the file. */
     void setLocallyWantedCount(int count) {
         locallyWantedCount = count;
     }

@@ -76,8 +76,8 @@ final class EndGame {
 
     /**
      * Whether the end game has begun. At least as many chunks must have arrived as are lacking, so that the rate is
-     * known. A pure relay has no end game, because it lacks only the chunks that its peers currently need, which can be
-     * few long before the end of the transfer.
+     * known. A pure relay has no end game, because it lacks only the chunks that its peers currently need. Their number
+     * can be small at any point of the transfer.
      */
     private boolean hasBegun() {
         int count = state.chunks.lackingCount();

@@ -5,8 +5,8 @@ import dev.banyan.tree.protocol.TreeProtocol;
 /**
  * Makes the source advance through all stripes at about the same pace.
  *
- * <p>A host's connections do not share its uplink evenly, so a stripe can fall behind. After the other stripes had
- * finished, that stripe would have the source's whole uplink. The stripe's relay would then receive faster than
+ * <p>A host's connections do not share its uplink evenly, so a stripe can fall behind. If the other stripes
+ * finished first, that stripe would get the source's whole uplink. The stripe's relay would then receive faster than
  * it can forward, and all members would wait for that relay. No stripe is therefore sent far ahead of the slowest one,
  * unless the slowest has stalled or is so far behind that it must have started late.
  */

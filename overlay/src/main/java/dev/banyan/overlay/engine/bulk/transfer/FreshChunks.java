@@ -12,7 +12,7 @@ import java.util.BitSet;
  * chunk is left.
  */
 final class FreshChunks {
-    /** A chunk is about to be pushed if it is among this many next chunks of its stripe. */
+    /** A chunk is about to be pushed if fewer than this many chunks of its stripe must be pushed before it. */
     private static final int PUSHED_SOON_CHUNKS = 16;
 
     private final TransferState state;
@@ -67,6 +67,7 @@ final class FreshChunks {
         }
     }
 
+    /** Whether the peer is in this site, is not the source, and either serves pulls or still follows the plan. */
     private boolean isRelay(BulkPeer link) {
         return !link.remote && !link.toSource && (link.status.serves() || !link.isPulling());
     }

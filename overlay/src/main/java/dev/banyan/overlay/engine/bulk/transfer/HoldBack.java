@@ -40,13 +40,13 @@ final class HoldBack {
         }
     }
 
-    /** Whether any unverified chunk may be on disk. */
+    /** Whether any unverified chunk is still held back. Also drops the verified chunks from the held-back set. */
     boolean isActive() {
         mayBeOnDisk.andNot(state.chunks.verified());
         return !mayBeOnDisk.isEmpty();
     }
 
-    /** Whether the chunk may be on disk, and therefore must not be requested yet. */
+    /** Whether the chunk must not be requested yet, because it might be on disk. */
     boolean isHeldBack(int index) {
         return mayBeOnDisk.get(index);
     }

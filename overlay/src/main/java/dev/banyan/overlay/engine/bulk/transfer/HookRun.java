@@ -17,7 +17,7 @@ public record HookRun(boolean over, int exitCode, List<String> output) {
     /** The hook is running or queued. */
     public static final HookRun IN_PROGRESS = new HookRun(false, -1, List.of());
 
-    /** The exit code of a skipped hook. It is negative, so that older nodes report a failure without an exit code. */
+    /** The exit code of a skipped hook. It is negative, so older nodes treat it as a failure with no exit code. */
     private static final int SKIPPED = -2;
 
     public HookRun {

@@ -23,7 +23,7 @@ final class LinkLimits {
 
     private LinkLimits() {}
 
-    /** Whether there is room for another link. The first link to a planned parent is always admitted. */
+    /** Whether this link's class has room for it. The first link to a planned parent is always admitted. */
     static boolean admits(TransferState state, BulkPeer link) {
         PeerClass linkClass = classOf(link);
         long count = state.links.values().stream()

@@ -44,9 +44,9 @@ final class LinkLoad {
     private long chunkNanos;
 
     /**
-     * The length of the current burst: the number of chunks sent since the link last paused. The socket's send buffer
-     * accepts the first chunks of a burst at once, but they still count, because they occupy the uplink for as long as
-     * the others do.
+     * The length of the current burst: the number of chunks sent since the link last paused, up to {@link
+     * #BURST_CHUNKS_MAX}. The socket's send buffer accepts the first chunks of a burst at once, but they still count,
+     * because they occupy the uplink for as long as the others do.
      */
     private int burstChunks;
 

@@ -72,7 +72,7 @@ final class LocalCopy {
         state.pages.or(pages.toBitSet());
     }
 
-    /** Ends recovery, and sends the have-map on the links that opened during it. */
+    /** Ends recovery, and sends the have-map on the links that opened during recovery. */
     private void endRecovery() {
         state.recovering = false;
         state.links.values().forEach(state::sendHaveMap);

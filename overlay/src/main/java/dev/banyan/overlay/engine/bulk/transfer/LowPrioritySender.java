@@ -14,7 +14,7 @@ import java.util.List;
  * twice.
  */
 final class LowPrioritySender {
-    /** The longest time for which a pull waits for its turn. */
+    /** How long a pull can wait in the queue before it is declined. */
     static final long PULL_TIMEOUT_NANOS = 500_000_000;
 
     /** The {@link #weight} of a link that carries pushed stripes or dealt chunks. */
@@ -140,7 +140,7 @@ final class LowPrioritySender {
         return isPreferred && !busy.pullQueue.isEmpty() ? preferredWeight : 0;
     }
 
-    /** Whether the source deals to the peer, which has no backlog and may not pull. */
+    /** Whether the source deals to the peer, the peer has no backlog, and the source does not serve its pulls. */
     private boolean awaitsFresh(BulkPeer link) {
         return state.fresh.dealsTo(link) && !link.status.backlogged() && !state.fresh.allowsPulls(link);
     }

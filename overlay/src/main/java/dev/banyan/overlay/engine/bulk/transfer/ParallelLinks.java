@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Spreads a stripe over several links if packet loss keeps a single connection from using the available bandwidth.
  *
  * <p>The parent, which sends the stripe, detects the loss. The child opens the additional links and splits each of its
- * stripes into {@link #LINKS_PER_PEER} smaller ones. That needs no new plan, because {@link BulkFrame.Upstream} states the
- * stripe count.
+ * stripes into {@link #LINKS_PER_PEER} smaller ones. That needs no new plan, because the child states its own stripe
+ * count in each {@link BulkFrame.Upstream}.
  */
 public final class ParallelLinks {
     /** The number of links to one peer, including the first. */
@@ -37,7 +37,7 @@ public final class ParallelLinks {
         this.state = state;
     }
 
-    /** Marks a link as limited by packet loss, so that the child is told; for at most {@link #PEERS_MAX} peers. */
+    /** Marks a link as limited by packet loss, to tell the child, unless {@link #PEERS_MAX} other peers are marked. */
     void recordLossLimit(BulkPeer link) {
         if (lossyChildren.size() < PEERS_MAX) {
             lossyChildren.add(link.peer);
@@ -59,8 +59,8 @@ public final class ParallelLinks {
 
     /**
      * Requests parallel links to the parents that have newly reported packet loss, within the limits {@link #PEERS_MAX}
-     * and {@link #STRIPES_MAX}. A parent that cannot be dialled is skipped. Returns true if this call has selected the
-     * first parent for parallel links, because {@link #parents} then starts to split the stripes.
+     * and {@link #STRIPES_MAX}. A parent that cannot be dialled is skipped. Returns true if no parent was selected
+     * before this call and one is now, because {@link #parents} then starts to split the stripes.
      */
     boolean update() {
         boolean wasEmpty = lossyParents.isEmpty();

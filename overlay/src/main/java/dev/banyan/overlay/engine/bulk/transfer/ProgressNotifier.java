@@ -16,7 +16,7 @@ final class ProgressNotifier {
     /** Maximum number of ranges reported to one peer at a time. The rest wait for the next interval. */
     private static final int RANGES_MAX = 64;
 
-    /** Pulled chunks are scattered, so up to this many are listed in one frame. */
+    /** Pulled chunks are scattered, so up to this many are listed individually in one frame, instead of as ranges. */
     private static final int HAVE_LIST_CHUNKS_MAX = 1024;
 
     /**

@@ -53,10 +53,10 @@ final class PullWindow {
     }
 
     /**
-     * Records a chunk that the peer sent without a pull. While no pull is outstanding and none has been delivered yet,
-     * the window is set to the number of such chunks that arrive within a period of {@link LowPrioritySender#PULL_TIMEOUT_NANOS}.
-     * Pulls then begin at the rate that the link has already reached, and need not ramp up on a path with a long round
-     * trip.
+     * Records a chunk that the peer sent without a pull. While no pull is outstanding and no pulled chunk has arrived
+     * yet, the window is set to the number of such chunks that arrive within a period of {@link
+     * LowPrioritySender#PULL_TIMEOUT_NANOS}. Pulls then begin at the rate that the link has already reached, and need
+     * not ramp up on a path with a long round trip.
      */
     private void recordPush(long nowNanos) {
         if (latencyNanos == 0 && outstanding.isEmpty()) {

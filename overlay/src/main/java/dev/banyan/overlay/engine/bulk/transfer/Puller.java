@@ -22,7 +22,10 @@ final class Puller {
      */
     private static final int CANDIDATE_CHUNKS = 64;
 
-    /** Clients read a download while it arrives, so this many chunks, starting at the first one not received, have priority. */
+    /**
+     * Clients read a download from an origin while it arrives. In such a transfer, this many chunks have priority,
+     * starting at the first one not received.
+     */
     private static final int READ_AHEAD_CHUNKS = 4;
 
     /**
@@ -48,7 +51,7 @@ final class Puller {
     /** The <em>wanted</em> chunks: the missing chunks of the pulled stripes that are not expected from any peer. */
     private BitSet wanted = new BitSet();
 
-    /** The chunks that have been pulled a second time. */
+    /** The chunks that have been pulled a second time. A chunk is removed when a pull for it is declined. */
     private final BitSet pulledTwice = new BitSet();
 
     private long periodEndsNanos = Long.MIN_VALUE;
@@ -73,7 +76,7 @@ final class Puller {
         }
     }
 
-    /** Recomputes the wanted chunks after a change of the links or of the file's length. */
+    /** Recomputes the wanted chunks, as after a change of the pulled stripes, the links or the file's length. */
     void recomputeWanted() {
         wanted = stripes().isEmpty() ? new BitSet() : state.ofStripes(state.chunks.missing(), stripes());
         for (BulkPeer link : state.links.values()) {
@@ -190,7 +193,7 @@ final class Puller {
                     keys[i] += link.peerHas.get(candidates[i]) ? weight << 48 : 0;
                 }
             }
-            // Clients read from the start. With rarest-first alone, they would wait until the end for a common chunk.
+            // Clients read in order. With rarest-first alone, a common chunk would stall them until the transfer ends.
             int urgentEnd = state.header.isOpen() ? state.chunks.received().nextClearBit(0) + READ_AHEAD_CHUNKS : 0;
             for (int i = 0; i < found && candidates[i] < urgentEnd; i++) {
                 keys[i] = candidates[i];

@@ -89,8 +89,8 @@ final class PureRelay {
     }
 
     /**
-     * Emits a request to open links when this node begins to lack chunks for its downstream peers. This node may have
-     * closed its links to upstreams, or may never have needed any.
+     * Emits a request to open links when this node begins to lack chunks for its downstream peers, because it may have
+     * no link to an upstream: it may have closed those links, or never have needed any.
      */
     private void requestLinksIfNeeded() {
         boolean lackedChunks = lacksChunks;

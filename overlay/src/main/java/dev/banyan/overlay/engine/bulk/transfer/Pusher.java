@@ -79,7 +79,7 @@ final class Pusher {
             if (index < 0) {
                 return;
             }
-            // Send the pages even without credit: the peer needs them to find out which chunks it already has on disk.
+            // Send digest pages even without credit: the peer needs them to find the chunks that it has on disk.
             int page = state.header.pageOf(index);
             state.sendPages(link, page, Math.min(page + state.pagesAhead(), state.header.pageCount()));
             int bytes = state.header.chunkLength(index);

@@ -8,7 +8,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
  * time, a peer therefore appears silent although its chunks have arrived.
  */
 final class ReadBacklog {
-    /** A batch that takes at least this long is slow. Silence is then excused for equally long. */
+    /** A batch that takes at least this long is slow. Silence is also excused for this long after such a batch. */
     private static final long SLOW_BATCH_NANOS = 50_000_000;
 
     private long batchBeganNanos = TreeProtocol.NEVER;

@@ -100,13 +100,13 @@ public record RecipientSet(List<String> names) {
         return includesEveryone() || Collections.binarySearch(names, name) >= 0;
     }
 
-    /** Whether this set stands for all members, or the other lists names and all of them are in this set. */
+    /** Whether this set covers the other. If the other stands for all members, this set must do so too. */
     public boolean includesAll(RecipientSet other) {
         return includesEveryone()
                 || (!other.includesEveryone() && other.names.stream().allMatch(this::includes));
     }
 
-    /** Whether either set stands for all members, or both have a name in common. */
+    /** Whether either set stands for all members, or the two sets have a name in common. */
     public boolean overlaps(RecipientSet other) {
         return includesEveryone() || other.includesEveryone() || names.stream().anyMatch(other::includes);
     }

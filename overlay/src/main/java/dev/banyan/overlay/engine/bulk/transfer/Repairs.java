@@ -67,7 +67,7 @@ final class Repairs {
     }
 
     /**
-     * Records the arrival of a chunk. If the chunk was requested on that link, resets the request timeout.
+     * Records the arrival of a chunk. If the chunk was requested on that link, resets {@link #timeoutDoublings}.
      */
     void arrived(int index, int link) {
         ChunkTable.Request request = state.chunks.requests().get(index);
@@ -162,9 +162,9 @@ final class Repairs {
     }
 
     /**
-     * Requests a late chunk from a neighbour other than its upstream. A neighbour that has an outstanding request from
-     * this node is skipped, because it may be slow itself and serves other members too. The source is not asked while
-     * such a busy neighbour has the chunk.
+     * Requests a late chunk from a neighbour other than the chunk's upstream. A neighbour that has an outstanding
+     * request from this node is skipped, because it may be slow itself and serves other members too. The source is not
+     * asked while such a busy neighbour has the chunk.
      */
     private void requestFromSecondPeer(int index, NavigableMap<Integer, List<Integer>> indexesByLink) {
         boolean awaitsBusyPeer = false;

@@ -9,7 +9,7 @@ import java.util.List;
  *     contents of the files; empty if no member knows the ID
  * @param holders members that can supply the version; at most {@value #NAMES_MAX}
  * @param forNewMembers whether the version is also offered to members that have no version of this directory yet
- * @param senders nodes that have sent the directory but store no version of it, and are excluded from
+ * @param senders nodes that have sent the directory but store no version of it. They are not offered it, despite
  *     {@code forNewMembers}; at most {@value #NAMES_MAX}
  */
 public record RollbackTarget(String content, List<String> holders, boolean forNewMembers, List<String> senders) {
@@ -24,7 +24,10 @@ public record RollbackTarget(String content, List<String> holders, boolean forNe
         senders = senders.stream().limit(NAMES_MAX).toList();
     }
 
-    /** Whether a member that lacks the version must download it; {@code hasDirectory} if it has another version. */
+    /**
+     * Whether a member that lacks the version must download it. {@code hasDirectory} is true if the member has another
+     * version of the directory.
+     */
     public boolean isOfferedTo(String member, boolean hasDirectory) {
         return hasDirectory || (forNewMembers && !senders.contains(member));
     }

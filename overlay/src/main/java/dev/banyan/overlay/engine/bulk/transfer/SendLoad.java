@@ -10,8 +10,8 @@ final class SendLoad {
     static final long PERIOD_NANOS = 250_000_000;
 
     /**
-     * A link has a backlog if the chunks that wait to be pushed on it take this many periods to send, and there are at
-     * least {@link #BACKLOG_CHUNKS_MIN} of them. The source uses another test; see {@link #hasBacklog}.
+     * A link has a backlog if the chunks that wait to be pushed on it take at least this many periods to send, and
+     * there are at least {@link #BACKLOG_CHUNKS_MIN} of them. The source uses another test; see {@link #hasBacklog}.
      */
     private static final int BACKLOG_PERIODS = 4;
 
@@ -27,8 +27,8 @@ final class SendLoad {
     private static final int SOURCE_LAG_PERIODS = 4;
 
     /**
-     * Replaces {@link #LAG_PERIODS} if a CPU or a disk limits the link. Such delays are mostly transient, and pulls
-     * would only add to the load.
+     * Replaces {@link #LAG_PERIODS} if a CPU or a disk limits the link. Such delays are mostly transient, and the
+     * pulls that a lagging link provokes would only add to the load.
      */
     private static final int BUSY_LAG_PERIODS = 20;
 

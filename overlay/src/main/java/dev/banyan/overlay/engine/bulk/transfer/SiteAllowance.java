@@ -26,12 +26,11 @@ final class SiteAllowance {
     private static final long REQUEST_LEAD_NANOS = 250_000_000;
 
     /**
-     * No slot is requested while this many instalments are unspent. In that case the transfer is not using the rate that the
-     * limit permits, so other transfers and members can use the rest of the site's bandwidth.
+     * No slot is requested while the balance holds at least this many instalments. In that case the transfer is not
+     * using the rate that the limit permits, so other transfers and members can use the rest of the site's bandwidth.
      */
     private static final int UNSPENT_INSTALMENTS_MAX = 2;
 
-    /** The maximum number of instalments in one slot. */
     private static final int INSTALMENTS_MAX = 16;
 
     private record Instalment(long dueNanos, long bytes) {}
@@ -40,7 +39,7 @@ final class SiteAllowance {
     private final boolean inbound;
     private final Deque<Instalment> instalments = new ArrayDeque<>();
 
-    /** The links to other sites, the least recently served first. */
+    /** The links to other sites, in the order in which they were added or last served. */
     private final Set<BulkPeer> serviceOrder = new LinkedHashSet<>();
 
     private long limitBitsPerSecond;
@@ -85,7 +84,7 @@ final class SiteAllowance {
         return (long) (nanos * (double) limitBitsPerSecond / SiteSlot.NANOS_PER_BYTE_AT_1_BPS);
     }
 
-    /** Adds the instalments that have become due to the balance, and returns it. */
+    /** Returns the balance, after crediting it with the instalments that are now due. */
     long balanceBytes() {
         while (!instalments.isEmpty() && instalments.element().dueNanos() <= state.nowNanos) {
             balanceBytes += instalments.remove().bytes();

@@ -24,7 +24,7 @@ final class SourcePullPolicy {
     /**
      * Replaces {@link #BACKLOG_PERIODS} as the backlog threshold while this node receives chunks at no less than half its
      * long-term average rate, and the source reports no slow relay. This threshold is higher because a steady backlog
-     * may only reflect this node's distance from the source.
+     * might merely reflect this node's distance from the source.
      */
     private static final int STEADY_PERIODS = 10;
 
@@ -48,7 +48,7 @@ final class SourcePullPolicy {
         this.state = state;
     }
 
-    /** Restarts the measurement of the arrival rate, because this node has no chunks to pull. */
+    /** Restarts the measurement of the arrival rate. Called when this node has no chunks to pull. */
     void restartMeasurement() {
         periodCount = 0;
     }
@@ -94,7 +94,7 @@ final class SourcePullPolicy {
 
     /**
      * Returns those of the {@code wanted} chunks that may be pulled from the source. Chunks that an idle peer has are
-     * excluded: if they arrive slowly, this node is the bottleneck.
+     * normally excluded: if they arrive slowly, this node is the bottleneck, and the source cannot help.
      */
     BitSet selectPullable(BulkPeer source, BitSet wanted) {
         if (!pullsFromSource) {

@@ -8,7 +8,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 final class Stragglers {
     /**
      * A member is a straggler if its chunk count is below the median by more than {@code MARGIN_CHUNKS + PERIODS *
-     * chunksPerPeriod}, where {@link #chunksPerPeriod} is the average growth of the median between two calls of {@link
+     * medianGrowth}, where {@link #chunksPerPeriod} is the median's average growth between two calls of {@link
      * #endPeriod}. No member is a straggler until that growth has been measured for this many periods.
      */
     private static final int PERIODS = 6;

@@ -452,8 +452,8 @@ public final class TransferCore {
     // ---- the file
 
     /**
-     * Reports the contents of the partial file from before a restart. This is the first input about the file for a core
-     * created by {@link #recovering}.
+     * Reports what is already stored, as in a partial copy from before a restart. This is the first input about the
+     * file for a core created by {@link #recovering}.
      *
      * @param storedChunks the chunks that have just been verified against their digests
      * @param pages the available digest pages, which include those of all stored chunks
@@ -465,7 +465,7 @@ public final class TransferCore {
     }
 
     /**
-     * Reports chunks that may be on disk, in a partial copy or in an existing file at the destination path. The shell
+     * Reports chunks that local data might supply, such as a partial copy or an existing file at the target. The shell
      * compares them with their digests as the digest pages arrive. Until then, the core keeps neighbours from sending
      * these chunks, unless the comparison makes no progress for {@code compare-patience}.
      *
@@ -494,7 +494,7 @@ public final class TransferCore {
         return update();
     }
 
-    /** Reports that the file cannot be written. A recipient fails, and becomes a pure relay. */
+    /** Reports that the file cannot be written. A recipient gets a failed result, but continues as a pure relay. */
     public List<TransferEffect> storeFailed(long nowNanos, String reason) {
         state.nowNanos = nowNanos;
         copy.abandon(reason);

@@ -67,8 +67,8 @@ public sealed interface TransferEffect {
     record LinkDone(int link) implements TransferEffect {}
 
     /**
-     * Requests links to peers that can supply chunks, because this pure relay lacks chunks for its downstream peers. It
-     * may have closed its earlier links after {@link LinkDone}, or may never have opened any.
+     * Requests links to peers that can supply chunks, because this pure relay lacks chunks for its downstream peers.
+     * The relay might have closed its earlier links after {@link LinkDone}, or never have opened any.
      */
     record LinksWanted() implements TransferEffect {}
 

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param fileBytes size of the content, or its upper bound; 0..2^53
  * @param metadata mode and modification time of a single file
  * @param chunkBytes size of a chunk; a power of two in 16 KiB..4 MiB
- * @param stripes 1..{@value StripeSet#COUNT_MAX}
+ * @param stripes number of stripes; 1..{@value StripeSet#COUNT_MAX}
  * @param recipients the members that the source addresses
  */
 public record TransferHeader(
@@ -223,7 +223,8 @@ public record TransferHeader(
     /**
      * Returns the key under which a recipient stores a partly received copy, so that it can resume later. The key stays
      * the same when the file is sent again, also after a restart of its source, and even if the content or the chunk
-     * size has changed. It changes with the file size (except for piped input) and with the version of a directory.
+     * size has changed. It changes with the file size (except for piped input), with the version of a directory, and
+     * with the cache key of a download.
      */
     public String partialCopyKey() {
         return kind.resumeKey(id.source() + "/" + fileName, fileBytes);
@@ -310,8 +311,9 @@ public record TransferHeader(
     }
 
     /**
-     * Returns the transfer's share of a rate limit, relative to others: 16 for small content, 4 for a download that
-     * clients have requested, and 1 for all others, including every preload. A transfer with a weight above 1 is <em>urgent</em>.
+     * Returns the transfer's share of a rate limit, relative to others: 16 for small content, 4 for a larger download
+     * that clients have requested, and 1 for all others, including every preload. A transfer with a weight above 1 is
+     * <em>urgent</em>.
      */
     public int bandwidthWeight() {
         if (kind.distribution() == Distribution.PRELOAD) {
@@ -333,8 +335,8 @@ public record TransferHeader(
     }
 
     /**
-     * Whether the member can take part only by relaying chunks for others: it is not a recipient, and cannot become
-     * one.
+     * Whether the member can take part only by relaying chunks for others: it is neither the source nor a recipient,
+     * and cannot become a recipient.
      */
     public boolean allowsOnlyRelaying(NodeId member) {
         return !isOpen() && !involves(member);
@@ -346,8 +348,8 @@ public record TransferHeader(
     }
 
     /**
-     * Returns the number of members that may dial the source to request individual chunks from it; 0 unless the
-     * transfer {@link #isPlanned}. Each link has a fixed cost, so the number is lower for small content.
+     * Returns the size of a sample of recipients that dial the source to pull chunks from it (see {@code PullPeers}); 0
+     * unless the transfer {@link #isPlanned}. Each link has a fixed cost, so the number is lower for small content.
      */
     public int sourcePeerCount() {
         return isPlanned() ? Math.clamp(fileBytes / BYTES_PER_SOURCE_PEER, SOURCE_PEERS_MIN, SOURCE_PEERS_MAX) : 0;

@@ -257,7 +257,7 @@ public sealed interface TransferKind {
         /**
          * The header that announces this dry run of a transfer.
          *
-         * @throws IllegalArgumentException if the file name is too long for the prefix
+         * @throws IllegalArgumentException if the prefix makes the file name too long
          */
         public TransferHeader headerFor(TransferHeader real) {
             return real.withNameAndKind(NAME_PREFIX + real.fileName(), this);

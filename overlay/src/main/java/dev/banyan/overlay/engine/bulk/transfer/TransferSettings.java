@@ -24,8 +24,8 @@ import java.time.Duration;
  *     disable
  * @param planPatience the time for which a node waits for the plan, and then for the link to a planned parent, before
  *     it chooses another upstream; positive
- * @param comparePatience the time without progress after which a node accepts all chunks; not negative. Until then, it
- *     keeps peers from sending the chunks that it may have on disk and is comparing with the digests
+ * @param comparePatience a node keeps peers from sending the chunks that it may have on disk while it compares them
+ *     with the digests. If that makes no progress for this long, it accepts all chunks; not negative
  * @param sourceCopiesMax the source's upload volume, as a multiple of the file size, beyond which it declines pulls; at
  *     least 1, or 0 for no limit
  */

@@ -210,8 +210,8 @@ final class TransferState {
     }
 
     /**
-     * Restarts the silence timeout of each stripe whose upstream is this link. Called when the peer has sent
-     * data, or has had too little credit to do so.
+     * Restarts the silence timeout of each stripe whose upstream is this link. Called when the peer has sent a digest
+     * page, or has had too little credit to send a chunk.
      */
     void restartSilenceTimeout(BulkPeer link) {
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
@@ -398,7 +398,10 @@ final class TransferState {
                 && (isSource ? fresh.allowsPulls(link) : canRelay && !pureRelay);
     }
 
-    /** Whether the peer is a source that deals to this node, and so needs credit even if it is not an upstream. */
+    /**
+     * Whether the peer is a source that can {@linkplain FreshChunks deal} chunks to this node, and so needs credit even
+     * if it is not an upstream.
+     */
     boolean isDealingSource(BulkPeer link) {
         return link.toSource
                 && link.isPulling()

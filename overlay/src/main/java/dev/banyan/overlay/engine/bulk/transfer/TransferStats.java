@@ -4,7 +4,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
  * The counters of one transfer on one node.
  *
  * @param sentBytes payload of chunks handed to links
- * @param receivedBytes payload of all chunks received
+ * @param receivedBytes payload of all chunks received on open links
  * @param duplicateBytes payload of chunks that this node already had or was verifying
  * @param strayBytes payload that was no longer wanted: it arrived on a closed link, after the end of the transfer, or
  *     after this node became unable to store the file

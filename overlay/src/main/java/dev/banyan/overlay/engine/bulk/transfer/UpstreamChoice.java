@@ -162,7 +162,7 @@ final class UpstreamChoice {
     /**
      * Starts the timeout during which a stripe without an upstream waits, at first for the plan. Each plan restarts the
      * timeout, and the stripe then waits for the link to its planned parent. A transfer that uses no plan does not
-     * wait. Up to and including the first plan, this also starts the grace period.
+     * wait. Each call up to and including that for the first plan also restarts the grace period.
      */
     private void startPlanTimeout() {
         if (!hasPlanTimeoutStarted || !hadPlan) {
@@ -292,7 +292,7 @@ final class UpstreamChoice {
         state.send(link, new BulkFrame.Upstream(stripes));
     }
 
-    /** Returns the next timeout that could change an upstream, or {@link TreeProtocol#NEVER}. */
+    /** Returns when the next timeout that could change an upstream expires, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         long next = state.crossSite.nextWakeNanos();
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
@@ -411,8 +411,8 @@ final class UpstreamChoice {
 
     /**
      * Returns how long a stripe's upstream must be silent before the source may supply the chunks that the upstream
-     * lacks. Once this node has a chunk, this timeout is longer than {@link #parentTimeoutNanos}. Otherwise all
-     * descendants of a failed member would time out together and switch to the source at once.
+     * lacks. Once this node has a chunk, this timeout is longer than {@link #parentTimeoutNanos}. If the two were
+     * equal, all descendants of a failed member would time out together and switch to the source at once.
      */
     private long sourceTimeoutNanos() {
         return scaledTimeoutNanos(SOURCE_TIMEOUT_FACTOR);
@@ -656,7 +656,7 @@ final class UpstreamChoice {
         return null;
     }
 
-    /** Whether the peer does not relay, and is therefore avoided during the stripe's grace period. */
+    /** Whether the peer is avoided because it does not relay. Such a peer is avoided only during the grace period. */
     boolean isAvoidedLeaf(int stripe, BulkPeer link) {
         return link.isLeaf() && isInGracePeriod(stripe);
     }
@@ -672,7 +672,7 @@ final class UpstreamChoice {
                 && ((offersNothing(stripe, link) && !link.pureRelay) || !state.crossSite.allows(stripe, link));
     }
 
-    /** Returns the usable links in order of preference, and otherwise in the order in which they opened. */
+    /** Returns the usable links, best first. Links of equal preference are in the order in which they opened. */
     private List<BulkPeer> linksByPreference() {
         List<BulkPeer> order = new ArrayList<>();
         for (int preference = 0; preference <= LOWEST_PREFERENCE; preference++) {

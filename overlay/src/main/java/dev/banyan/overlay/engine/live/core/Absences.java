@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks absences: periods in which a member is cut off from the tree, and may publish or miss messages. Each node
  * forwards the absences that it knows of towards the root. The root interrupts subscriptions if an absent member does
- * not return, or returns after a stream was <em>forgotten</em> (removed from an archive). To interrupt a subscription
- * is to notify it that it may have missed messages.
+ * not return, or returns after a stream was <em>forgotten</em> (is no longer offered by an archive). To interrupt a
+ * subscription is to notify it that it may have missed messages.
  *
  * <p>A <em>loss</em> is the root's interruption of all subscriptions in its tree. A <em>coverage message</em> ({@link
  * RecoveryMessage.Coverage}) travels down the tree, and states whether the root is missing any member.
@@ -31,7 +31,7 @@ final class Absences {
      */
     private static final long LINK_FAILURE_DETECTION_NANOS = 10_000_000_000L;
 
-    /** The time after a partition for which logs keep more old bytes, so that returning members can catch up. */
+    /** For this long after a partition ends, logs keep more old bytes, so that returning members can catch up. */
     private static final long CATCH_UP_NANOS = 30_000_000_000L;
 
     /** The maximum time that a leaving root waits for its children to confirm that they know it is leaving. */
@@ -49,7 +49,7 @@ final class Absences {
      */
     private record Absence(long sinceNanos, long forgottenNanos, long recordedNanos) {}
 
-    /** A root's interruption of all subscriptions, at a time in {@link LiveState#elapsedNanos}. */
+    /** The {@code number}th loss that a root has declared, at a time in {@link LiveState#elapsedNanos}. */
     private record Loss(NodeId root, long number, long nanos) {}
 
     private final LiveState state;
@@ -298,9 +298,9 @@ final class Absences {
 
     /** Called before a child's report is applied. */
     void beforeReport(PeerLink child, LiveFrame.Report report) {
-        // Send the coverage message to a child that has just attached. Its report is the first on the link, or starts
-        // with the child's own membership record. The latter happens when a child returns to this link because its
-        // link to a newer parent has closed.
+        // Send the coverage message to a child that has just attached. Such a child's report is the first on the link,
+        // or starts with the child's own membership record. The latter happens when a child returns to this link
+        // because its link to a newer parent has closed.
         if (!child.hasReported
                 || (!report.memberRecords().isEmpty()
                         && report.memberRecords().getFirst().node().equals(child.peer))) {
@@ -359,7 +359,7 @@ final class Absences {
      * subtree are interrupted. This cannot be left to the root, which interrupts no subscription if it still has the
      * stream in its own archive.
      *
-     * <p>The notice is ignored here once the current parent has confirmed this node's request for the topic.
+     * <p>The notice interrupts nothing once the current parent has confirmed this node's request for the topic.
      */
     void droppedReceived(PeerLink from, RecoveryMessage.Dropped message) {
         if (from == state.parent
@@ -384,7 +384,7 @@ final class Absences {
 
     void lostReceived(PeerLink from, RecoveryMessage.Lost message) {
         Loss loss = new Loss(message.root(), message.losses(), state.elapsedNanos() - message.ageNanos());
-        // Ignore a loss that is older than the latest known loss, which has already interrupted the same subscriptions.
+        // Ignore a loss that is older than the latest known one: the later loss interrupted the same subscriptions.
         if (isLatest(loss) && applyLossIfNew(loss)) {
             state.links.values().stream()
                     .filter(link -> link != from && (link.hasReported || link == state.parent))
@@ -562,8 +562,8 @@ final class Absences {
         } else if (!member.equals(state.self)
                 && state.archive.newestWithdrawnArchivedNanos
                         >= Math.max(absence.sinceNanos() - LINK_FAILURE_DETECTION_NANOS, rootSinceNanos)) {
-            // The root has forgotten a stream that the member may have missed. The check starts some seconds before
-            // the absence, because a link stops delivering some time before the failure is noticed.
+            // The root has forgotten a stream that the member may have missed. The period checked begins before the
+            // absence, because a link stops delivering some time before the failure is noticed.
             interrupt(new RecoveryMessage.Interrupted(
                     Optional.of(member), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
         }

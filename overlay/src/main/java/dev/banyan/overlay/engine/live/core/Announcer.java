@@ -104,7 +104,8 @@ final class Announcer {
     }
 
     /**
-     * Schedules position updates after the log has changed. The first rule that matches a neighbour applies:
+     * Schedules position updates after the log has changed, for the neighbours that have not been sent its current end.
+     * The first rule that matches a neighbour applies:
      *
      * <ol>
      *   <li>If the log now ends before the end that was last sent to the neighbour, the neighbour is updated
@@ -140,7 +141,7 @@ final class Announcer {
         }
     }
 
-    /** Records that the publisher awaits the acknowledgement of offset {@code until}, and schedules {@code Awaited} frames. */
+    /** Records that the publisher awaits acknowledgements up to {@code until}, and schedules {@code Awaited} frames. */
     void acknowledgementAwaited(StreamState stream, long until) {
         if (until <= stream.awaitedOffset) {
             return;

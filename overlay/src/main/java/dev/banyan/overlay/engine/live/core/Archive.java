@@ -23,7 +23,7 @@ final class Archive {
 
     private static final long BUFFER_BYTES_MAX = 65_536;
 
-    /** Streams expire in batches, so that an idle node rarely wakes. */
+    /** Offers expire in batches, so that an idle node rarely wakes. */
     private static final long SWEEP_INTERVAL_NANOS = 1_000_000_000;
 
     private static final int CLOSED_BLOCKS_MAX = 4096;

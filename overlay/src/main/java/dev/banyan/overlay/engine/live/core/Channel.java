@@ -38,9 +38,9 @@ final class Channel {
 
     /** Whether the peer's refusal of the stream is in effect, so that the peer keeps no state for the stream. */
     boolean refusedByPeer;
-    /** Whether a refused announcement has been repeated immediately, which is allowed only once. */
+    /** Set by a refusal. While it is set, another refusal does not make this node announce the stream again at once. */
     boolean reannounced;
-    /** The time of the peer's latest {@code Ignored}. */
+    /** The time of the peer's latest refusal of the stream, an {@code Ignored} frame. */
     long refusedNanos;
 
     // The peer's log, as far as this node knows: its first and last message boundaries, and its end offset.
@@ -67,10 +67,10 @@ final class Channel {
     int demotedMembers;
     /** The value of {@link #lowestOffset} when {@link SlowReaderDetector} began to measure the subtree's progress. */
     long watchedLowestOffset;
-    /** Whether the child is excluded: it is too slow, or it wants the topic but has refused this closed stream. */
+    /** Whether the child's subtree is demoted: it is too slow, or wants the topic but refused this closed stream. */
     boolean excluded;
 
-    /** On a link to a child, whether the stream has not ended; otherwise, whether it is published in this subtree. */
+    /** Towards a child, whether the stream has not ended; otherwise, whether it is published in this node's subtree. */
     boolean isStreamActive() {
         return link.isChild() ? !stream.isEnded() : stream.isPublishedBelow();
     }

@@ -13,7 +13,7 @@ final class Cursor {
     long offset;
     /** The exclusive offset up to which the reader's flow-control credit allows it to read. */
     long creditEnd;
-    /** Whether the start offset is set. A closed cursor reads nothing. */
+    /** Whether {@link #openAt} has set the offset, and the cursor was not closed since. If false, it reads nothing. */
     boolean open;
     /** Whether the reader was too slow, so that the log may release bytes that the reader has not read. */
     boolean demoted;
@@ -50,9 +50,10 @@ final class Cursor {
     }
 
     /**
-     * Records that a {@link #demoted} reader is reading {@code bytes} more bytes. The demotion ends if the reader
-     * reaches the end of the log. The demotion also ends if the reader has read steadily for one grace period ({@code
-     * banyan.live.slow-grace}), at a rate of at least {@code banyan.live.slow-progress} bytes per period.
+     * Records that a {@link #demoted} reader is about to read {@code bytes} bytes from {@link #offset}. The demotion
+     * ends if the reader reaches the end of the log. The demotion also ends if the reader has read steadily for one
+     * grace period ({@code banyan.live.slow-grace}), at a rate of at least {@code banyan.live.slow-progress} bytes per
+     * period.
      */
     void recordProgress(long bytes, long nowNanos, LiveSettings settings) {
         long graceNanos = settings.slowGrace().toNanos();

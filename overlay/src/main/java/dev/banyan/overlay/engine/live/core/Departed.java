@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.Optional;
 
 /**
- * A member that is no longer waited for before a message is acknowledged, and so may miss such messages.
+ * A member for which acknowledgements no longer wait, and which may therefore lack acknowledged messages.
  *
  * @param stream the affected stream; empty if the departure is not limited to one stream
  */

@@ -4,7 +4,7 @@ package dev.banyan.overlay.engine.live.core;
 public enum DropReason {
     /** The node already has the bytes. */
     DUPLICATE,
-    /** The node no longer receives the stream, or the bytes would leave a gap or exceed {@link StreamState#creditEnd}. */
+    /** The node no longer receives the stream, or the bytes start beyond the log's end or exceed the credit. */
     NOT_WANTED,
     /** The bytes arrived on a link that {@link LiveCore} has already removed. */
     LINK_CLOSED,

@@ -18,7 +18,7 @@ final class EarlyDrops {
      */
     private static final long NEWER_MARGIN_NANOS = 1_000_000_000;
 
-    /** The key into which the oldest records are merged when there are more than {@code banyan.live.topic-limit}. */
+    /** The key of a record for all topics, which absorbs the oldest records beyond {@code banyan.live.topic-limit}. */
     private static final Optional<String> ANY_TOPIC = Optional.empty();
 
     private final LiveState state;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.engine.live.core;
 
-/** The reason why a subscription misses a range of messages. */
+/** The reason why a range of messages is not delivered to a subscription. */
 public enum GapReason {
     /** This node or its subscriber was too slow, so the messages were released before the subscriber received them. */
     SLOW,

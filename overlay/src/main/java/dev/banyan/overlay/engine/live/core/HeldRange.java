@@ -3,7 +3,7 @@ package dev.banyan.overlay.engine.live.core;
 import java.util.List;
 
 /**
- * The range of a stream's bytes in the sender's log.
+ * The range of a stream's bytes in the log of the sender, the node that reports this range to a neighbour.
  *
  * @param alias the sender's alias for the stream
  * @param low the first message boundary from which the sender can serve the stream

@@ -8,14 +8,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Tracks which topics are wanted through which link, so that streams cross only links that lead to a subscriber. A
- * request for a new topic is refused at {@code banyan.live.topic-limit}, and admitted when there is room again. A
- * refused request for a pattern is not retried.
+ * Tracks which topics are wanted through which link, so that streams cross only links that lead to a subscriber. While
+ * this node is at {@code banyan.live.topic-limit}, it refuses requests for new topics, and admits them once there is
+ * room. A refused request for a pattern is not retried.
  */
 final class Interests {
     private static final int INTERESTS_PER_FRAME = 64;
 
-    /** The maximum number of refused topics per link: the largest topic limit that a neighbour can configure. */
+    /** The most refused topics remembered per link. Equals the largest topic limit that a neighbour can configure. */
     private static final int REFUSED_TOPICS_MAX = 100_000;
 
     /** The topics that this node keeps receiving for subscribers that are cut off ({@link TopicState#keptForOrphans}). */
@@ -223,7 +223,8 @@ final class Interests {
     }
 
     /**
-     * Marks all topics as {@link TopicState#knowsAllStreams}: a root needs no confirmation, as every stream is announced to it.
+     * Marks all topics as {@link TopicState#knowsAllStreams}: a root needs no parent to confirm its requests, as every
+     * stream is announced to it.
      */
     void becameRoot() {
         for (TopicState topic : state.topics.values()) {

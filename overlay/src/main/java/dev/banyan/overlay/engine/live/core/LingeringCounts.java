@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * because the cancelled subscription will never receive that message.
  */
 final class LingeringCounts {
-    /** Limits the wait for a stalled watermark. By default, the publisher has given up after this time. */
+    /** Limits the wait for a stalled watermark. With the default timeout, the publisher has given up by then. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     /** A topic's lingering count. {@code offsets} holds the end of each stream's log at the cancellation. */

@@ -191,7 +191,7 @@ public final class LiveCore {
         return finishInput();
     }
 
-    /** Starts leaving the group, which closes the local publishers. */
+    /** Closes the local publishers, and starts leaving the group. */
     public List<LiveEffect> leave(long nowNanos) {
         beginInput(nowNanos);
         for (StreamState stream : List.copyOf(state.streams.values())) {
@@ -205,7 +205,7 @@ public final class LiveCore {
     }
 
     /**
-     * Records the tree protocol's notice that a child is leaving permanently. The notice may overtake the child's
+     * Records the tree protocol's notice that a child is leaving permanently. The notice can arrive before the child's
      * {@link LiveFrame.Leaving} frame.
      */
     public List<LiveEffect> childLeaving(long nowNanos, NodeId child) {
@@ -324,7 +324,7 @@ public final class LiveCore {
         return finishInput();
     }
 
-    /** Raises a subscription's credit, in bytes since its start. Credit never decreases. */
+    /** Raises a subscription's credit to {@code bytes}, a total since the subscription began. Never lowers it. */
     public List<LiveEffect> creditGranted(long nowNanos, long subscription, long bytes) {
         beginInput(nowNanos);
         subscribers.raiseCreditTo(subscription, bytes);
@@ -342,7 +342,8 @@ public final class LiveCore {
     }
 
     /**
-     * Reports that the monotonic clock stood still, as during a suspend. Interrupts the subscriptions in this subtree.
+     * Handles a jump of the wall clock ahead of the monotonic clock, as after a system suspend. Interrupts the
+     * subscriptions in this node's subtree.
      */
     public List<LiveEffect> clockJumped(long nowNanos) {
         beginInput(nowNanos);
@@ -439,7 +440,8 @@ public final class LiveCore {
      * <ul>
      *   <li>The messages of local publishers have reached every member whose acknowledgement the root waits for.
      *   <li>No neighbour is downloading such messages from this node's archive. A former root that has archived such
-     *       messages also waits for a while after it has attached to a parent, in case a member requests them.
+     *       messages also waits for a while after it has attached to a parent, in case a member requests those
+     *       messages.
      *   <li>If this node is the root, it no longer waits for its children to confirm that it is leaving.
      * </ul>
      */
@@ -562,7 +564,7 @@ public final class LiveCore {
         }
     }
 
-    /** Discards a log that nobody wants, unless a parent has been granted advance credit, which is irrevocable. */
+    /** Discards a log that nobody wants, unless a parent can still send bytes for it under irrevocable credit. */
     private void dropIfUnwanted(StreamState stream) {
         if (stream.hasLog && !stream.local && stream.grantAheadChannel == null && !stream.topic.isWanted()) {
             stream.hasLog = false;

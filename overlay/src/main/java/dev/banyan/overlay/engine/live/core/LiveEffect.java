@@ -43,8 +43,8 @@ public sealed interface LiveEffect {
      * @param departed the members that may lack the message, in the order of their departure
      * @param sameRoot false if the root of the tree may have changed since the message was published, in which case
      *     {@code departed} may omit members that disappeared together with the former root
-     * @param partitioned whether members that were evicted earlier may still return; they are neither counted nor
-     *     listed
+     * @param partitioned whether members that were evicted earlier might still return; they are in neither
+     *     {@code members} nor {@code departed}
      */
     record ReceiptReady(
             StreamId stream, long number, int members, List<Departed> departed, boolean sameRoot, boolean partitioned)
@@ -68,7 +68,7 @@ public sealed interface LiveEffect {
      *
      * @param at the message boundary at which the delivered bytes begin
      * @param fromNumber the number of the first message wanted, or {@link StreamStarted#AFTER_LAST_DELIVERED}. The reader skips
-     *     earlier messages. If delivery begins after this message, the messages in between are missing.
+     *     earlier messages. If {@code at} lies beyond the first message wanted, the messages in between are missing.
      */
     record StreamStarted(long subscription, StreamId stream, StreamPosition at, long fromNumber) implements LiveEffect {
         /**
@@ -103,9 +103,9 @@ public sealed interface LiveEffect {
     record SubscriberDemoted(long subscription, StreamId stream, long stalledNanos) implements LiveEffect {}
 
     /**
-     * Reports that the stream is stalled by a subscription with the policy {@link SlowPolicy#BLOCK}. This effect is
-     * emitted once per stall by the subscription's node, and by each ancestor of that node where the subscription
-     * stalls the stream.
+     * Reports that the stream is stalled by a subscription with the policy {@link SlowPolicy#BLOCK}. The
+     * subscription's node emits this effect once per stall, and so does each ancestor of that node at which the
+     * subscription stalls the stream.
      *
      * @param receiver the child whose subtree contains the subscription, or this node if the subscription is local
      * @param stalledNanos a lower bound of the stall's duration so far

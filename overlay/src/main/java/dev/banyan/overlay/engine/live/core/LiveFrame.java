@@ -5,8 +5,8 @@ import java.util.List;
 
 /**
  * A control frame on the link between a parent and a child. Frames are reliable and ordered while the link is open. A
- * new link starts with the full state, followed only by changes. Each end numbers the streams that it announces
- * consecutively from 1; these numbers are their aliases.
+ * new link starts with the full state, followed only by changes. Each end assigns consecutive numbers, starting at 1,
+ * to the streams that it announces; these numbers are their aliases.
  */
 public sealed interface LiveFrame {
     /**
@@ -159,7 +159,7 @@ public sealed interface LiveFrame {
         }
     }
 
-    /** Ends the stream for all members at {@code last}, the last message that any member has. */
+    /** Ends the stream for all members at {@code last}, the newest message that at least one member has. */
     record Ended(StreamId stream, StreamPosition last, EndCause cause) implements LiveFrame {}
 
     /**

@@ -11,7 +11,7 @@ public record LiveInspection(LiveCore core) {
         return core.state.memory.usedBytes();
     }
 
-    /** Returns the size of the memory pool that streams share, which excludes each stream's guaranteed minimum. */
+    /** Returns the size of the memory pool that streams share beyond their guaranteed minimum windows. */
     public long sharedBytes() {
         return core.state.memory.sharedBytes();
     }
@@ -31,7 +31,7 @@ public record LiveInspection(LiveCore core) {
         return member.equals(core.state.self) || core.roster.contains(member);
     }
 
-    /** Returns the child that reports the member in its subtree; empty if there is none. */
+    /** Returns the connected child whose reported subtree contains the member; empty if there is none. */
     public Optional<NodeId> childTowards(NodeId member) {
         return Optional.ofNullable(core.roster.via(member))
                 .filter(child -> core.state.links.values().stream().anyMatch(link -> link.peer.equals(child)));

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * Reports this node's subtree to the parent, and applies the children's reports. A report contains all changes and is
  * applied atomically, so a subtree's lowest offset always matches the set of members for which it was computed.
  *
- * <p>This class also tracks the <em>omitted</em> members: those that acknowledgements list by name as demoted, and do
- * not count as subscribers.
+ * <p>This class also tracks the <em>omitted</em> members: an acknowledgement lists them by name as demoted, and does
+ * not count them as subscribers.
  */
 final class LiveReports {
     private static final int ESTIMATED_ENTRY_BYTES = 40;
@@ -29,7 +29,7 @@ final class LiveReports {
 
     private static final int STEADY_TRAFFIC_WINDOW_DIVISOR = 8;
 
-    /** The minimum interval between reports, or the root's low watermark updates, while no change is urgent. */
+    /** The minimum interval between reports, and between the root's low watermark updates, if no change is urgent. */
     static final long NON_URGENT_INTERVAL_NANOS = 50_000_000;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -58,7 +58,7 @@ final class LiveReports {
     private long steadyTrafficDueNanos;
 
     private long trafficBytesAtLastReport;
-    /** The time of the next report while no change is urgent, used instead of {@link #dueNanos}. */
+    /** The earliest time of the next report while no change is urgent, used instead of {@link #dueNanos}. */
     private long nonUrgentDueNanos;
 
     /** Whether a pending change of a stream is urgent; see {@link StreamState#isReportUrgent}. */

@@ -12,7 +12,7 @@ import java.time.Duration;
  *     most 1 GiB
  * @param minimumWindowBytes the bytes that every stream may keep even if memory is short; 4 KiB..1 MiB
  * @param replayBytes the additional bytes of a stream that are kept for late members and subscribers; 0..1 GiB
- * @param memoryBytes the maximum bytes of all streams; at least twice the sum of their minimum windows
+ * @param memoryBytes the maximum bytes of all streams; at least {@code 2 * streamLimit * minimumWindowBytes}
  * @param streamLimit the maximum number of streams; 1..100000
  * @param topicLimit the maximum number of topics; 1..100000
  * @param subscriptionLimit the maximum number of local subscriptions; 1..100000
@@ -131,7 +131,7 @@ public record LiveSettings(
     }
 
     /**
-     * Returns the minimum of {@code banyan.live.memory}, in bytes: twice the sum of the minimum windows of all streams.
+     * Returns the minimum of {@code banyan.live.memory}, in bytes: twice the stream limit times the minimum window.
      */
     public static long minimumMemoryBytes(Section live) {
         return 2L * streamLimit(live) * minimumWindow(live);

@@ -74,7 +74,7 @@ final class LiveState {
     boolean wasComplete;
 
     /**
-     * Whether this node is not the root, and has no parent or no {@link RecoveryMessage.Coverage} from a new parent.
+     * Whether this node, while not the root, has no parent or awaits a new parent's {@link RecoveryMessage.Coverage}.
      */
     boolean detached;
 
@@ -99,7 +99,7 @@ final class LiveState {
 
     /** Whether a parent has ever confirmed a topic. If not, this node as root cannot tell which streams predate it. */
     boolean wasConfirmed;
-    /** The root's term (its period as root) from which the current low watermarks come; null before the first. */
+    /** The term (one node's period as root) in which the current low watermarks were computed; initially null. */
     @Nullable
     RootTerm term;
     /** The root according to the tree protocol; null before this node has been in a tree. */
@@ -143,7 +143,7 @@ final class LiveState {
         send(link, new LiveFrame.Recovery(message));
     }
 
-    /** Returns the links to the parent and to the children that want one of these topics or patterns. */
+    /** Returns the parent's link, and the link of each child that wants one of these topics or patterns. */
     List<PeerLink> linksFor(Collection<TopicState> wanted, @Nullable PeerLink except) {
         return links.values().stream()
                 .filter(link -> link != except
@@ -291,8 +291,8 @@ final class LiveState {
     }
 
     /**
-     * Whether members have been cut off for longer than a change of parent takes, so that acknowledgements no longer wait for
-     * them.
+     * Whether the tree is incomplete, and either has been so for {@code banyan.live.orphan-grace} or was never
+     * complete. Acknowledgements then no longer wait for the members that are cut off.
      */
     boolean isPartitioned() {
         return treeIncomplete

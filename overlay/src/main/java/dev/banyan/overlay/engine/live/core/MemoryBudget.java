@@ -11,7 +11,7 @@ final class MemoryBudget {
     private long usedBytes;
     private int openLogCount;
 
-    /** The memory of the logs in the {@link Archive} that cannot be evicted when open streams need room. */
+    /** The memory of those logs in the {@link Archive} that are kept even when open streams need room. */
     long pinnedBytes;
     /** Whether a stream wants more memory than is available. */
     boolean isShort;

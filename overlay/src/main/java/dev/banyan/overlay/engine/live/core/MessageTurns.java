@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number of partially delivered messages of a subscription, so that all of them fit into the subscriber's
  * reassembly buffer. A cursor (reader of one stream) may deliver part of a message only while it holds a turn, a permit
- * like a semaphore's. Only {@link #admitNext} and {@link #admitLowest} can give out turns beyond the limit. Turns are
- * not used while the stream count is within the limit and no turn is held.
+ * like a semaphore's. Only {@link #admitNext} and {@link #admitLowest} can give out turns beyond the limit. No turn is
+ * needed while the subscription has at most {@link #limit} streams and no cursor holds a turn.
  */
 final class MessageTurns {
-    /** The assumed size of the reassembly buffer, which is {@code TopicSettings.unfinishedLimitBytes}. */
+    /** The assumed size of the reassembly buffer; {@code TopicSettings.unfinishedLimitBytes} is the actual size. */
     private static final long REASSEMBLY_BUFFER_BYTES = 64L << 20;
 
     private static final int MESSAGES_PER_WINDOW = 4;
@@ -86,9 +86,9 @@ final class MessageTurns {
 
     /**
      * Gives a turn to the waiting cursor with the lowest stream ID, even if no turn is free. This resolves a deadlock
-     * between two subscriptions: each holds its turns for messages that cannot be completed, because flow control has
-     * stopped their streams until the other subscription reads them. Choosing by stream ID makes all subscriptions
-     * continue the streams in the same order.
+     * between two subscriptions: each has given all its turns to messages that cannot be completed, because flow
+     * control has stalled their streams until the other subscription, which has no turn free for them, reads them.
+     * Choosing by stream ID makes all subscriptions continue the streams in the same order.
      */
     Cursor admitLowest() {
         Cursor lowest = Collections.min(waiting, Comparator.comparing(cursor -> cursor.stream.id));

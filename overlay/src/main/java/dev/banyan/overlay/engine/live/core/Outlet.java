@@ -22,7 +22,7 @@ abstract class Outlet {
     /** Whether this outlet, while it has any room, may be given a whole quantum that exceeds {@link #roomBytes}. */
     abstract boolean mayExceedRoom();
 
-    /** Queues the cursor if it has bytes available. */
+    /** If the cursor has bytes available, queues it and schedules this outlet for {@link #transferQueued}. */
     final void offer(LiveState state, Cursor cursor) {
         if (!cursor.queued && cursor.availableBytes() > 0) {
             cursor.queued = true;

@@ -46,7 +46,7 @@ final class PeerLink extends Outlet {
     /** Whether the peer has sent a {@link RecoveryMessage}, which shows that its version supports these messages. */
     boolean supportsRecovery;
 
-    /** The peer's last {@code Acknowledged} for an unknown stream, kept until the peer offers that stream. */
+    /** The peer's last {@code Acknowledged} for a stream unknown here, kept until the peer offers that stream. */
     RecoveryMessage.@Nullable Acknowledged acknowledged;
 
     /**
@@ -57,13 +57,13 @@ final class PeerLink extends Outlet {
     /** Whether the child has confirmed that it knows that this node, the root, is leaving. */
     boolean confirmedRootLeaving;
 
-    /** The publication times that the peer last sent for an unknown stream, kept until it announces that stream. */
+    /** The peer's last {@code History} for a stream unknown here, kept until the peer announces that stream. */
     RecoveryMessage.@Nullable History history;
 
     /** The topics that the peer has requested and for which this node has no room yet. */
     final LinkedHashMap<String, SubscriberCount> refusedTopics = new LinkedHashMap<>();
 
-    /** The refused subscriptions that were reported up this link; {@link Refusals} bounds their number. */
+    /** The refused subscriptions that the child end of this link has reported; {@link Refusals} bounds their number. */
     final LinkedHashSet<Refusals.Refusal> reportedRefusals = new LinkedHashSet<>();
 
     /** The child's streams for which this node had no room; at most {@code banyan.live.stream-limit}. */

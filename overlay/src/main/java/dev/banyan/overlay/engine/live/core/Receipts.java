@@ -26,8 +26,8 @@ final class Receipts {
         FirstTerm firstTerm;
 
         /**
-         * Whether a subscriber may have been lost since the receipt was requested: the count fell or was unknown, or a
-         * member was already disconnected.
+         * Whether a subscriber may have been lost since the receipt was requested: the subscriber count fell or was
+         * unknown, or a member was already disconnected at the time of the request.
          */
         boolean mayLackSubscriber;
 
@@ -39,7 +39,7 @@ final class Receipts {
 
         /**
          * Returns the departed members. Omits the {@code GONE} ones if the root is the same and no subscriber can have
-         * been lost, as they were then not subscribers.
+         * been lost, because in that case they were not subscribers.
          */
         List<Departed> departedSubscribers() {
             return departed.stream()
@@ -188,7 +188,7 @@ final class Receipts {
         }
     }
 
-    /** Completes the receipts below the final low watermark of a stream being archived. Any other receipt fails. */
+    /** Completes the receipts that the final low watermark of a stream being archived covers. Any others fail. */
     void forget(StreamState stream) {
         Deque<PendingReceipt> queue = waiting.remove(stream.id);
         RecoveryMessage.Acknowledged finalWatermark = stream.finalWatermark;

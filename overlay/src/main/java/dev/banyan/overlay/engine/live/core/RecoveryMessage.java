@@ -20,8 +20,8 @@ public sealed interface RecoveryMessage {
      * neighbour. The message also precedes the {@link LiveFrame.TopicSynced} or {@link LiveFrame.PatternSynced} that
      * confirms a child's request for the stream's topic.
      *
-     * @param dated whether the marks originate from the publisher; if false, they only state when a relaying node saw
-     *     the messages
+     * @param dated whether the marks originate from the publisher; if false, they state when a relaying node saw the
+     *     messages, which may be long after their publication
      */
     record History(StreamId stream, boolean dated, List<Mark> marks) implements RecoveryMessage {
         public History {
@@ -67,9 +67,9 @@ public sealed interface RecoveryMessage {
     /**
      * States whether the tree contains all members of the group. Sent from the root down the tree.
      *
-     * @param partial whether a member is cut off from the tree and may return
-     * @param ended whether the root is leaving or its process has ended, so that it publishes nothing more; the root's
-     *     children confirm this by sending the message back
+     * @param partial whether any member is cut off from the tree and might return
+     * @param ended whether the root is leaving or its process has ended, so that it publishes nothing more; the
+     *     children of a leaving root confirm this by sending the message back
      * @param losses the number of times that this root has interrupted all subscriptions
      * @param lossAgeNanos the time since the last such interruption
      * @param retainNanos the root's {@code banyan.live.retain}

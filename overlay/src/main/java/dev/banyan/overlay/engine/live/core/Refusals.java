@@ -11,9 +11,9 @@ import java.util.stream.Stream;
  * Tracks the refusals in this node's subtree. A refusal states that a member may be subscribed to a topic that one of
  * its ancestors has refused because that ancestor has reached {@code banyan.live.topic-limit}.
  *
- * <p>The root never learns of such a subscription, so each node reports the refusals instead, and the topic's
- * acknowledgements list the member as demoted. If there are more than {@link #REFUSALS_MAX} refusals, each member is reported
- * once, as refused for every topic, up to the same limit.
+ * <p>The root never learns of such a subscription, so each node reports the refusals to its parent instead. The topic's
+ * acknowledgements then list the member as demoted. If there are more than {@link #REFUSALS_MAX} refusals, each member
+ * is reported only once, as refused for every topic; members beyond that limit are not reported.
  */
 final class Refusals {
     private static final int REFUSALS_MAX = 1024;
@@ -116,8 +116,8 @@ final class Refusals {
     }
 
     /**
-     * Returns the refusals in a child's subtree. A child reports how many members subscribe, not which, so a topic that
-     * this node refuses applies to all members of that subtree.
+     * Returns the refusals in a child's subtree. A child reports how many members subscribe, not which, so each topic
+     * that this node refuses yields a refusal for every member of that subtree.
      */
     private Stream<Refusal> refusalsBelow(PeerLink child, boolean collapseTopics) {
         List<NodeId> members = child.refusedTopics.isEmpty() ? List.of() : roster.subtreeOf(child.peer);

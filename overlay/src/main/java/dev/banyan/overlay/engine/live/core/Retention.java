@@ -41,7 +41,7 @@ final class Retention {
                 1, Math.min(state.settings.windowBytes(), state.memory.bytesPerStreamMax()) / BOUNDARIES_PER_WINDOW);
     }
 
-    /** Releases the bytes that are no longer needed, then extends the credit. */
+    /** Releases the bytes that are no longer needed, then extends the credit. Also updates demotions and stalls. */
     void update(StreamState stream) {
         if (!stream.hasLog) {
             return;
@@ -108,7 +108,7 @@ final class Retention {
         }
     }
 
-    /** Moves the local subscribers that are beyond the end of an emptied log back to the log's start, with a gap. */
+    /** Moves local subscribers that are past the end of an emptied log back to its start, and reports a gap to each. */
     void rewindSubscribers(StreamState stream) {
         for (Cursor subscriber : stream.localCursors) {
             if (subscriber.open && subscriber.offset > stream.logEnd) {

@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Performs the root's tasks: it advances low watermarks, evicts unreachable members, ends the streams whose publishers
- * are gone, and orders ended streams to be archived. On other nodes, it forwards the root's decisions to the children.
+ * are gone, and tells all nodes to archive ended streams. On other nodes, it forwards the root's decisions to the
+ * children.
  */
 final class RootTasks {
     private final LiveState state;
@@ -98,7 +99,7 @@ final class RootTasks {
         List<Departed> repeated = new ArrayList<>();
         for (Departed member : members) {
             // Deduplicate demotions, but not evictions. Every new parent resends the whole list, so a member can tell a
-            // new eviction from a resent one only because the list names it more often than before.
+            // new eviction from a resent one only because the list names the evicted member more often than before.
             boolean known = member.cause() == Departed.Cause.DEMOTED && recentDepartures.remove(member);
             (known && member.stream().isPresent() ? repeated : newDepartures).add(member);
             recentDepartures.addLast(member);

@@ -21,7 +21,7 @@ final class SlowReaderDetector {
         this.reports = reports;
     }
 
-    /** Starts observing a stalled stream, by recording the offsets against which each reader's progress is measured. */
+    /** Starts or restarts a stalled stream's timeout, and records the offsets from which progress is measured. */
     void begin(StreamState stream) {
         stream.stalledSinceNanos = state.nowNanos;
         stream.slowCheckNanos = state.nowNanos + graceNanos(0);
@@ -120,7 +120,10 @@ final class SlowReaderDetector {
         }
     }
 
-    /** Demotes the subscriber and returns true, unless it only awaits its turn or has the policy {@code BLOCK}. */
+    /**
+     * Demotes the subscriber and returns true, unless {@link SubscriptionState#excuseWaitForTurn} excuses it or its
+     * policy is {@code BLOCK}.
+     */
     private boolean handleSlowSubscriber(Cursor cursor, long stalledNanos) {
         SubscriptionState subscription = (SubscriptionState) cursor.outlet;
         if (subscription.excuseWaitForTurn(state, cursor)) {

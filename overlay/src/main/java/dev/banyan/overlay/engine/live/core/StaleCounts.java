@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StaleCounts {
     /**
-     * After this time a stale claim is overdue: watermarks advance, and acknowledgements list the member as demoted.
+     * A claim stale for this long is overdue: watermarks advance, and acknowledgements list the member as demoted.
      */
     private static final long HOLD_NANOS_MAX = 30_000_000_000L;
 
@@ -71,7 +71,7 @@ final class StaleCounts {
         changedNames.add(member.name());
     }
 
-    /** Whether the stream's watermark must wait for a child to withdraw a claim. */
+    /** Whether a stale claim that is not yet overdue holds back the stream's low watermark. */
     boolean holdsBack(StreamState stream) {
         for (Claim claim : staleDeadlines.keySet()) {
             if (affectsSubscriberCount(claim, stream)) {

@@ -4,10 +4,10 @@ package dev.banyan.overlay.engine.live.core;
  * The position at which a subscription starts in the existing streams of its topic. Streams that are opened later are
  * read from their beginning.
  *
- * <p>A specific message number applies to each existing stream that has reached message {@code number - 1}. A shorter
- * stream is read from its beginning, because the number is assumed to be meant for another stream. The number applies
- * to a shorter stream in two cases only: this node cannot tell how long the stream was when the subscription started,
- * or the stream has ended and has no message published since that start.
+ * <p>A specific message number applies to each existing stream that had reached message {@code number - 1} when the
+ * subscription started. A shorter stream is read from its beginning, because the number is assumed to be meant for
+ * another stream. The number applies to a shorter stream in two cases only: this node cannot tell how long the stream
+ * was when the subscription started, or the stream has ended and has no message published since that start.
  *
  * @param number the number of the first message wanted, or the special value of {@link #EARLIEST} or {@link #LATEST}
  */
@@ -32,7 +32,6 @@ public record StartAt(long number) {
         return number != EARLIEST_NUMBER && number != LATEST_NUMBER;
     }
 
-    /** Whether this is {@link #LATEST}. */
     public boolean isLatest() {
         return number == LATEST_NUMBER;
     }

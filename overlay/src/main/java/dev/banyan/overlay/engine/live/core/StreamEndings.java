@@ -325,7 +325,7 @@ final class StreamEndings {
         Channel channel = from.channels.get(id);
         if (channel != null && !channel.stream.archived) {
             // The neighbour has archived the stream and grants no more credit for it. Stop sending, because an
-            // unfinished transfer would keep this node from archiving the stream.
+            // open send cursor with unsent bytes would keep this node from archiving the stream.
             channel.sendCursor.close();
             state.touch(channel.stream);
         }

@@ -276,7 +276,7 @@ final class StreamState {
         child.publisherBelow = below;
     }
 
-    /** Allows one more immediate announcement to each neighbour, which may have wrongly refused the stream as lost. */
+    /** Allows one more immediate announcement to each neighbour, in case it has wrongly refused the stream as lost. */
     void allowReannouncement() {
         channels.forEach(channel -> channel.reannounced = false);
     }
@@ -331,7 +331,7 @@ final class StreamState {
     }
 
     /**
-     * Returns the log's bytes beyond the offset {@code neededOffset}, or those added in this interval, whichever is more.
+     * Returns the number of log bytes beyond {@code neededOffset}, or added in the current interval, whichever is more.
      * Starts a new interval when one is due, and updates {@link #peakWindowUsage}.
      */
     long windowUsage(long neededOffset, long nowNanos, long intervalNanos) {
@@ -432,8 +432,8 @@ final class StreamState {
     }
 
     /**
-     * Releases bytes from the start of the log, preferably up to a message boundary. A large message is cut only if
-     * {@code required} requires it and the end of the message is known.
+     * Releases bytes from the start of the log, preferably up to a message boundary. Part of a large message is
+     * released only if that is necessary to reach {@code required} and the end of the message is known.
      *
      * @param preferred the offset below which whole messages may be released
      * @param required the offset below which bytes must be released; at most {@link #neededOffset}, and 0 if there is no such

@@ -107,7 +107,7 @@ final class Subscribers {
         }
     }
 
-    /** Starts the topic's subscriptions on a stream that has a new log, or that has resumed after its end. */
+    /** Makes the topic's subscriptions start reading a stream that has a new log, or has resumed after its end. */
     void streamBegan(StreamState stream) {
         if (stream.hasLog) {
             stream.topic.subscriptions.values().forEach(subscription -> startReading(subscription, stream));
@@ -196,7 +196,7 @@ final class Subscribers {
         }
     }
 
-    /** Starts a subscription on an archived stream whose search has ended. Without a log, this only reports a gap. */
+    /** Starts reading an archived stream whose search has ended. If it has no log, at most a gap is reported. */
     void startReadingArchived(SubscriptionState subscription, StreamState stream) {
         boolean wantsGap = subscription.isOwedMessagesOf(stream) || subscription.start.isNumber();
         if (subscription.needsToStart(stream) && (stream.hasLog || wantsGap)) {

@@ -133,7 +133,8 @@ final class SubscriptionState extends Outlet {
 
     /**
      * Whether the stream predates the subscription's readiness and its publication times are unknown. The announced number of
-     * the last message cannot be used instead, because a node of an older version announces no number if it has no log.
+     * the last message cannot replace these times, because a node of an older version announces no number if it has no
+     * log.
      */
     private boolean isOfUnknownAge(StreamState stream) {
         return !stream.timeline.dated && (!ready || lastNumbersWhenReady.containsKey(stream.id));
@@ -277,7 +278,7 @@ final class SubscriptionState extends Outlet {
 
     // ---- notifications
 
-    /** Interrupts the subscription if it is ready. Interruptions are coalesced while it has no credit. */
+    /** Reports an interruption if the subscription is ready. Such reports are coalesced while it has no credit. */
     void interrupt(LiveState state) {
         if (ready && lastInterruptionNanos != state.nowNanos) {
             lastInterruptionNanos = state.nowNanos;
@@ -320,7 +321,7 @@ final class SubscriptionState extends Outlet {
         }
     }
 
-    /** Reports the unread rest of an ended stream as a gap, and ends the stream. */
+    /** Reports the unread rest of an ended stream as a gap, and stops reading the stream. */
     void abandon(LiveState state, Cursor cursor, GapReason reason) {
         StreamState stream = cursor.stream;
         if (cursor.offset < stream.finalOffset) {

@@ -67,7 +67,7 @@ final class Timeline {
         return 0;
     }
 
-    /** Adds another node's points. Their ages are reduced by the possible drift, to keep the times upper bounds. */
+    /** Adds another node's points. Their ages are reduced by the possible drift, so the times remain upper bounds. */
     void merge(RecoveryMessage.History history, long nowNanos) {
         dated |= history.dated();
         List<Point> all = new ArrayList<>(points);

@@ -7,7 +7,7 @@ package dev.banyan.overlay.engine.live.core;
  * @param subscribers the number of subscribing members in the node's subtree, including the node itself
  * @param messages the number of messages published so far in the known streams; decreases when an ended stream moves to
  *     the {@link Archive}
- * @param behindBytes the published bytes that are not yet known to have reached all subscribers that have not departed
+ * @param behindBytes the published bytes above the low watermarks, which some subscriber might still lack
  */
 public record TopicStatistics(String topic, int publishers, int subscribers, long messages, long behindBytes) {
     static TopicStatistics of(TopicState topic) {

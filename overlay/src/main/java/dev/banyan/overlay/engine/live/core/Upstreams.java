@@ -83,8 +83,8 @@ final class Upstreams {
     }
 
     /**
-     * Returns when the idle upstream may be replaced by a neighbour with more data; {@link Long#MAX_VALUE} if there is no
-     * such neighbour.
+     * Returns when the idle upstream may be replaced by a neighbour with more data; {@link Long#MAX_VALUE} if there is
+     * no such neighbour, no upstream, or the upstream still has more data than this node.
      */
     long nextWakeNanos(StreamState stream) {
         Channel current = stream.upstream;

@@ -13,20 +13,21 @@ import java.util.concurrent.TimeUnit;
  * Detects that owners of state entries have departed. It is active only on the root, whose roster lists all members. An owner must be
  * missing from the roster for a timeout, because a member that changes its parent is briefly in no roster.
  *
- * <p>Every false positive costs two updates on every member, usually when the group is already overloaded. The root therefore waits longer while
- * missing members are still returning, and while half of a large group is missing, since the root itself has then probably been cut off.
+ * <p>Every false positive costs two updates on every member, usually when the group is already overloaded. The root
+ * therefore waits longer while missing members are still returning. It also waits longer while at least half of a large
+ * group is missing, because the root itself has then probably been cut off.
  */
 final class DepartureDetector {
     private static final long TIMEOUT_MIN_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long LONG_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
-    /** Lengthens the timeout above 2,000 members: reports take longer to climb a larger tree, and a false positive costs more. */
+    /** Takes effect above 2,000 members. In a larger tree, reports take longer and a false positive costs more. */
     private static final long TIMEOUT_NANOS_PER_MEMBER = TimeUnit.MICROSECONDS.toNanos(1_500);
     /** The longest that an owner can be missing before it counts as departed, and the time for which a root counts as new. */
     private static final long TIMEOUT_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** With fewer members, false positives are cheap. */
     private static final int LARGE_GROUP_MEMBERS = 32;
 
-    /** The roster's incarnations by member name. A new one may attach before the previous one is evicted. */
+    /** The roster's incarnations by member name. A new incarnation may attach before the old one is evicted. */
     private final TreeMap<String, TreeSet<Long>> members = new TreeMap<>();
     /** The time since which each missing owner has been absent from the roster; earliest first. */
     private LinkedHashMap<String, Long> missingSinceNanos = new LinkedHashMap<>();

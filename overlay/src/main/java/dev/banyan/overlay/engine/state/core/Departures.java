@@ -6,14 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@link Presence}s, the announcements that the owner of state entries has departed or returned. The root issues them, and
- * every member applies them. A member that is wrongly announced as departed rewrites its entries.
+ * Handles {@link Presence}s, the announcements that the owner of state entries has departed or returned. The root
+ * issues them, except that any member may call {@link #announceVoid}. Every member applies them. A member that is
+ * wrongly announced as departed rewrites its entries.
  */
 final class Departures {
     /** If less than this remains of a grace period on the root, other members may have forgotten the entries already. */
     private static final long GRACE_MARGIN_MILLIS = 5_000;
 
-    /** How long an owner waits for the root to retract a wrong announcement of its departure. */
+    /** How long an owner waits for the root to retract its wrongly announced departure; see {@link #refuteIfDue}. */
     private static final long REFUTE_AFTER_NANOS = 10_000_000_000L;
 
     private final String self;
@@ -78,7 +79,7 @@ final class Departures {
         }
     }
 
-    /** Announces that the owner of {@code last} has departed, and at once voids its entries up to that life. */
+    /** Announces the departure of the given entry's owner, and at once voids its entries up to that entry's life. */
     void announceVoid(long nowNanos, Entry last) {
         announce(nowNanos, last.owner(), true, 0, last.life(), true);
     }
@@ -113,7 +114,10 @@ final class Departures {
         remaining.forEach(entry -> startDepartureTimerIfOwnerMissing(nowNanos, entry));
     }
 
-    /** Rewrites own entries if the root has not retracted this node's departure (unsigned, so maybe forged) in time. */
+    /**
+     * Rewrites this node's entries if the root has not retracted the announcement of this node's departure in time.
+     * Announcements are not signed, so this one may be forged.
+     */
     void refuteIfDue(long nowNanos) {
         if (nowNanos >= refuteAtNanos) {
             refuteAtNanos = TreeProtocol.NEVER;

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries that this member has discarded, hidden from applications and neighbours. A departed owner's grace period ends
- * at different times on the two sides of a partition, so a neighbour can later offer an older version of such an entry.
- * The member then restores the discarded version, so that its reads stay monotonic.
+ * Keeps the entries that this member has discarded, but hides them from applications and neighbours. A departed owner's
+ * grace period ends at different times on the two sides of a partition, so a neighbour can later offer an older version
+ * of such an entry. The member then restores the discarded version, so that its reads stay monotonic.
  */
 final class DiscardedEntries {
     private static final long RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -46,7 +46,7 @@ final class DiscardedEntries {
         discarded.values().forEach(held -> visitor.accept(held.entry()));
     }
 
-    /** Drops the entries discarded over an hour ago, and then the oldest until at most {@code bytesMax} remain. */
+    /** Drops the entries discarded over an hour ago, and then the oldest until the rest fit in {@code bytesMax}. */
     void trim(long nowNanos, long bytesMax) {
         for (Iterator<Discarded> oldestFirst = discarded.values().iterator(); oldestFirst.hasNext(); ) {
             Discarded oldest = oldestFirst.next();

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The entries of all owners that this member holds, in a hash table with linear probing. For anti-entropy, the owners are partitioned
  * into buckets, each with a digest. The highest bits of a hash are the bucket, so the entries of a bucket are adjacent.
  *
- * <p>The table has no object per entry, because a simulation holds a table for each of thousands of members.
+ * <p>Unlike a {@code HashMap}, the table allocates no node per entry. This saves memory in a simulation, which holds a
+ * table for each of thousands of members.
  */
 final class Entries {
     static final int BUCKETS = 256;

@@ -7,7 +7,8 @@ import java.util.Optional;
  * One version of a member's value in a state table. Versions are ordered by {@code life}, then by {@code number}.
  *
  * @param table 1 to {@value #TABLE_CHARS_MAX} characters
- * @param life starts as the owner's incarnation, and is raised to override older entries or an announced departure
+ * @param life starts as the owner's incarnation. The owner raises it to override its former entries, or a notice that
+ *     it has departed
  * @param number counts the owner's writes
  * @param writtenMillis the time of the write by the owner's clock, since the Unix epoch
  * @param value empty for a tombstone

@@ -5,8 +5,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A memory limit for state entries: either those of the member table, or all others. Once there is room for an entry that was refused,
- * the budget triggers a retry: a round of anti-entropy ({@link Reconciler}), which fetches the entry from a neighbour again.
+ * A memory limit for state entries. One budget covers the member table, and another all other entries. Once there is
+ * room for an entry that was refused, the budget triggers a retry: a round of anti-entropy ({@link Reconciler}), which
+ * fetches the entry from a neighbour again.
  */
 final class EntryBudget {
     /** The minimum time between retries. Without it, a value of fluctuating size would cause constant retries. */

@@ -72,7 +72,7 @@ final class EntryVerifier {
         verifyNext(nowNanos);
     }
 
-    /** Marks the neighbour as closed. Its queue is normally still verified, as it includes its departure. */
+    /** Marks the link as closed. Its queued entries are normally still verified, as one may announce a departure. */
     void linkClosed(Neighbour neighbour) {
         neighbour.closed = true;
         if (waitingNeighbours.size() > WAITING_NEIGHBOURS_MAX) {
@@ -128,7 +128,7 @@ final class EntryVerifier {
         verifyNext(nowNanos);
     }
 
-    /** Deduplicates the entry's certificate chain among its owner's entries; empty if the owner has too many. */
+    /** Makes the entry share an equal certificate chain of its owner, if any; empty if it adds one chain too many. */
     private Optional<Entry> withSharedChain(Entry entry) {
         Seal seal = entry.seal().orElseThrow();
         Entry memberTableEntry = replica.entries.get(entry.owner(), StateCore.MEMBER_TABLE);

@@ -20,7 +20,7 @@ final class Floors {
     private static final int TOTAL_MAX = 50_000;
     private static final Optional<Value> PLACEHOLDER_VALUE = Optional.of(new Value(new byte[0]));
 
-    /** By lower-cased owner, oldest first. One certificate covers a name in any case, so all share one limit. */
+    /** By lower-cased owner, oldest first. A certificate covers all capitalizations, so they share one limit. */
     private final LinkedHashMap<String, LinkedHashMap<Key, Entry>> floorsByOwner = new LinkedHashMap<>();
 
     private int count;

@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 final class Neighbour {
     final int link;
     final boolean isParent;
-    /** The keys to send, oldest first. A key that changes often is queued once, so it delays no other key. */
+    /** The keys to send, oldest first. A key is queued at most once, so its frequent changes delay no other key. */
     LinkedHashSet<Key> keysToSend = new LinkedHashSet<>();
 
     long earliestSendNanos;

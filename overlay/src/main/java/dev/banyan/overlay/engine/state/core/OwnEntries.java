@@ -33,7 +33,7 @@ final class OwnEntries {
         this.signatures = signatures;
     }
 
-    /** Writes or removes a value, or returns why not. The memory limit does not apply to the member table. */
+    /** Writes or removes a value. Returns an error if it exceeds the memory limit; the member table is exempt. */
     Optional<String> put(long nowNanos, String table, long writtenMillis, Optional<Value> value) {
         Entry previous = replica.entries.get(self, table);
         if (value.isEmpty() && (previous == null || previous.value().isEmpty())) {
@@ -66,20 +66,20 @@ final class OwnEntries {
         }
     }
 
-    /** Rewrites all entries in a life above that of {@code presence}, so that it no longer applies to them. */
+    /** Rewrites all entries with a higher life than that of {@code presence}, which then no longer applies to them. */
     void rewriteAbove(long nowNanos, Presence presence) {
         life = Math.max(life, presence.life() + 1);
         rewriteAll(nowNanos);
     }
 
-    /** Whether {@code presence}, which is about this node, voids one of its entries or would void the next. */
+    /** Whether {@code presence}, which is about this node, voids one of this node's entries or would void a new one. */
     boolean areVoidedBy(Presence presence) {
         return presence.isVoid()
                 && (presence.life() >= life
                         || replica.entries.ofOwner(self).stream().anyMatch(presence::voids));
     }
 
-    /** Overrides an entry written by another incarnation of this node with the current value, or else a tombstone. */
+    /** Overwrites another incarnation's entry with this incarnation's value, or with a tombstone if it has none. */
     void supersede(long nowNanos, Entry former) {
         Entry own = replica.entries.get(self, former.table());
         if (own != null && !former.isNewerThan(own)) {
@@ -101,7 +101,10 @@ final class OwnEntries {
         unsignedTables.remove(own.table());
     }
 
-    /** Signs the entry, with other unsigned ones, if it needs this node's seal. Deferring skips replaced values. */
+    /**
+     * If the entry is this node's and has no seal yet, signs it in one batch with other unsigned entries. Signing is
+     * deferred until this call, so that a value that is overwritten in the meantime is never signed.
+     */
     Entry signIfNeeded(long nowNanos, Entry entry) {
         if (signatures == null || entry.seal().isPresent() || !entry.owner().equals(self)) {
             return entry;

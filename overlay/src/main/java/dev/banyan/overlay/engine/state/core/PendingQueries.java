@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks and retries this node's queries, because a member that changes its parent may miss a query or lose its
- * response. Each attempt is a wave. The next wave starts soon after the previous one has ended or, if that one does not
- * end, halfway to the query's deadline. A wave costs every member two messages, so none starts while responses keep
- * arriving, and the pause after a wave is at least as long as the wave took.
+ * response. Each attempt is a wave. The next wave starts a pause after the previous one has ended, or halfway from the
+ * previous wave's start to the query's deadline if that is earlier. A wave costs every member two messages, so no wave
+ * starts while responses keep arriving, and the pause is at least as long as the previous wave took.
  */
 final class PendingQueries {
     /** The pause after the first wave has ended. It doubles with each wave, because dead members never respond. */

@@ -7,7 +7,7 @@ package dev.banyan.overlay.engine.state.core;
  * @param root a tie-breaker for equal stamps: a hash of the announcing root or, if the group uses certificates, a value
  *     set by {@link #canonical}
  * @param gone whether the owner has departed
- * @param graceMillis how much longer its entries are retained
+ * @param graceMillis how much longer the entries of a departed owner are retained
  * @param life the owner's highest life to which this applies
  * @param isVoid whether the entries up to that life are invalid; a departed owner's entries become invalid after the grace period
  */
@@ -30,7 +30,7 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
         return replaced.isVoid && !(isVoid && life >= replaced.life);
     }
 
-    /** Returns a copy whose tie-breaker encodes its life and state, so that equal versions cannot disagree. */
+    /** Returns a copy whose tie-breaker encodes its life and state, so that presences that tie cannot disagree. */
     Presence canonical(long newStamp) {
         long content = life << 2 | (gone ? 2 : isVoid ? 1 : 0);
         return new Presence(owner, newStamp, content, gone, graceMillis, life, isVoid);

@@ -10,11 +10,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the latest {@link Presence} of each owner, and times the grace periods of departed owners, after which they are "forgotten".
- * Presences are kept by bucket, so that anti-entropy on one bucket does not visit the others.
+ * Stores the latest {@link Presence} of each owner, and times the grace periods of departed owners. An owner whose
+ * grace period has ended is "forgotten". Presences are kept by bucket, so that anti-entropy on one bucket does not
+ * visit the others.
  *
- * <p>No object is allocated per presence: after a partition, each of thousands of simulated members holds thousands of
- * them.
+ * <p>Presences are stored in arrays, without a map entry for each. This saves memory in the simulator, where each of
+ * thousands of members holds thousands of presences after a partition.
  */
 final class Presences {
     /** The presences of forgotten owners are kept, so that a member that was partitioned cannot restore their entries. */
@@ -26,7 +27,7 @@ final class Presences {
     /** A presence is forwarded unchanged if no more than this much of its grace time has elapsed here. */
     private static final long GRACE_TOLERANCE_MILLIS = 250;
 
-    /** A grace period, or the time for which forgotten owners are remembered. It may still list presences that have been replaced. */
+    /** A grace period, or the retention time of forgotten owners. It may still list presences that were replaced. */
     private static final class Period {
         final long endNanos;
         final boolean forgotten;

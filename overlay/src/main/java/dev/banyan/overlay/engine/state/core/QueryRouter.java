@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  * query, however often the query is retried. Each attempt is called a wave.
  */
 public final class QueryRouter {
-    /** The maximum number of open waves. Further waves get an empty response from this member. */
+    /** The maximum number of open waves. Further waves are not passed on, and end here without any response. */
     private static final int OPEN_WAVES_MAX = 1000;
     /** The number of recent queries for which this member keeps its response. */
     private static final int SEEN_MAX = 1000;
-    /** The number of ended queries that are remembered, to recognise a copy that a lossy link has delayed. */
+    /** The number of ended queries whose IDs are kept, so that a wave delayed by a lossy link is not run again. */
     private static final int ENDED_MAX = 4096;
-    /** This member's response is kept for this long after its query has ended. */
+    /** This member's response is kept for this long after its query's timeout. */
     private static final long RESPONSE_RETENTION_NANOS = 10_000_000_000L;
     /** Responses are forwarded in batches, at most this often. */
     private static final long FORWARD_INTERVAL_NANOS = 20_000_000L;
     /**
-     * Subtracted from the timeout at each hop, only to bound the path of a query in a cycle. Responses are forwarded as they arrive, so a relay
-     * need not time out before the querying member does.
+     * Subtracted from the timeout at each hop, so that a query cannot travel around a cycle forever. No larger margin
+     * is needed: a relay forwards responses as they arrive, so it need not time out before the querying member does.
      */
     private static final long HOP_MILLIS = 1;
 
@@ -72,7 +72,7 @@ public final class QueryRouter {
     private final StateActions actions;
     private final PendingQueries ownQueries;
     private final LinkedHashMap<WaveId, OpenWave> openWaves = new LinkedHashMap<>();
-    /** By query ID. Also detects a wave that arrives twice, because a tree can have a transient cycle. */
+    /** By query ID. Also detects a wave that arrives twice, as it can while the tree has a transient cycle. */
     private final LinkedHashMap<Long, SeenQuery> seenQueries = new LinkedHashMap<>();
 
     private final LinkedHashSet<Long> ended = new LinkedHashSet<>();
@@ -181,8 +181,8 @@ public final class QueryRouter {
     void responsesReceived(long nowNanos, int link, StateMessage.Answers message) {
         OpenWave openWave = openWaves.get(new WaveId(message.id(), message.wave()));
         if (openWave != null && openWave.awaitedLinks.contains(link)) {
-            // This node's own response never arrives over a link, and is accepted unsigned, so drop forgeries of it
-            // here.
+            // The asker accepts its own response without a signature. That response never arrives over a link, so drop
+            // any that does as a forgery.
             message.answers().stream()
                     .filter(answer ->
                             openWave.upstream != null || !answer.member().equals(self))

@@ -13,8 +13,8 @@ import java.util.TreeMap;
  */
 final class Reconciler {
     /**
-     * A comparison waits this many update intervals, so that the presences that trigger it can spread first, and one
-     * comparison serves them all.
+     * {@link #scheduleComparison} delays a comparison by this many update intervals. The changes that require it, such
+     * as new presences, can then spread first, and one comparison serves them all.
      */
     private static final int DELAY_INTERVALS = 10;
 
@@ -121,7 +121,7 @@ final class Reconciler {
             }
         }
         sender.keysToSend.addAll(ours.keySet());
-        // The keys arrived in one message, so they fit into one.
+        // The wanted keys all came from one message, so the reply need not be split.
         if (!wanted.isEmpty()) {
             actions.send(sender.link, new StateMessage.Wanted(wanted));
         }

@@ -72,7 +72,10 @@ final class Replica {
         }
     }
 
-    /** Stores an entry if its budget has room. Otherwise drops the older version {@code known}: no value is better than a stale one. */
+    /**
+     * Stores an entry if its budget has room. Otherwise drops the older version {@code known}, because a missing value
+     * is better than a stale one.
+     */
     void storeIfRoom(long nowNanos, Entry entry, @Nullable Entry known, @Nullable Neighbour from) {
         EntryBudget budget = entry.isOfMemberTable() ? memberBudget : valueBudget;
         if (budget.hasRoomFor(entry, known)) {

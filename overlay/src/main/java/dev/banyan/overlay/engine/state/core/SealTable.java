@@ -38,7 +38,7 @@ final class SealTable {
         return entry.withSeal(last.equals(seal) ? REPEATED : seal.withCertificates(OMITTED));
     }
 
-    /** Reverses {@link #abbreviate}. A field that cannot be restored stays empty, and fails verification. */
+    /** Reverses {@link #abbreviate}. A field that cannot be restored stays empty, so the seal fails verification. */
     Entry restore(Entry entry) {
         Seal seal = entry.seal().orElse(null);
         if (seal == null) {

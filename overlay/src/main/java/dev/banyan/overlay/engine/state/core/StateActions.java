@@ -13,7 +13,7 @@ public interface StateActions {
     /** Sends over a tree link: reliable and in order while the link is open. */
     void send(int link, StateMessage message);
 
-    /** An entry has changed, or its owner has departed or returned. */
+    /** An entry has changed, or its owner has departed ({@code alive} is false) or returned. */
     void valueChanged(Entry entry, boolean alive);
 
     /** An entry was dropped: it is void, its signer is distrusted, or there is no memory for its newer version. */
@@ -22,16 +22,16 @@ public interface StateActions {
     /** An entry of another member was not stored, because of the memory limit. */
     void valueRefused(Entry entry);
 
-    /** Called once per query for this node. The host responds later, with {@link QueryRouter#submitOwnResponse}. */
+    /** Called once per query put to this node. The host responds later with {@link QueryRouter#submitOwnResponse}. */
     void queryReceived(StateMessage.Asked question);
 
     /**
-     * Responses have arrived for a query of this node that {@linkplain StateMessage.Asked#wantsSignatures wants
-     * signatures}. The host must pass the authentic ones to {@link QueryRouter#verified}, in the order of these calls.
-     * {@code waveOver} marks a wave's last responses.
+     * Responses have arrived for a query that this node issued and that {@linkplain StateMessage.Asked#wantsSignatures
+     * wants signatures}. The host must pass the authentic ones to {@link QueryRouter#verified}, in the order of these
+     * calls. {@code waveOver} marks a wave's last responses.
      */
     default void verifyResponses(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
 
-    /** Delivers responses to a query of this node, at most one per member. {@code last} marks the end of the query. */
+    /** Reports responses to this node's own query, at most one per member. {@code last} marks the end of the query. */
     void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last);
 }

@@ -77,7 +77,7 @@ public final class StateCore {
         sender.flushWithoutPause(now);
     }
 
-    /** Visits the member table's entries of live members. Takes time in proportion to all entries. */
+    /** Visits the entry of each live member in the member table. Scans the entries of all tables. */
     public void forEachMember(Consumer<Entry> visitor) {
         replica.entries.forEachByBucket(entry -> {
             if (entry.isOfMemberTable() && isLiveValue(entry)) {
@@ -86,7 +86,9 @@ public final class StateCore {
         });
     }
 
-    /** Whether the member table says that this incarnation has left or failed. False if it has no entry. */
+    /**
+     * Whether the member table says that this incarnation or a later one has left or failed; false without an entry.
+     */
     public boolean hasDeparted(NodeId member) {
         Entry entry = replica.entries.get(member.name(), MEMBER_TABLE);
         return entry != null && entry.life() >= member.incarnation() && !isLiveValue(entry);
@@ -127,7 +129,7 @@ public final class StateCore {
         sender.flush(now);
     }
 
-    /** The other owners whose signatures this node relies on. Takes time in proportion to all entries. */
+    /** The other owners whose signatures this node relies on. Scans the entries of all tables. */
     public Set<Author> authors() {
         return replica.authors();
     }
@@ -159,7 +161,10 @@ public final class StateCore {
         queries.linkClosed(now, link);
     }
 
-    /** Reports that this node has become, or ceased to be, the root. {@code members} is a new root's roster. */
+    /**
+     * Reports that this node has become, or ceased to be, the root. If it has become the root, {@code members} is its
+     * roster.
+     */
     public void rootChanged(long now, boolean isRoot, List<NodeId> members) {
         if (isRoot) {
             departures.becameRoot(now, members);

@@ -44,7 +44,7 @@ public sealed interface StateMessage {
         }
     }
 
-    /** A batch of updates. If {@code more} is set, others follow, and the receiver replies with {@link Taken}. */
+    /** A batch of updates. If {@code more} is set, more batches follow, and the receiver replies with {@link Taken}. */
     record Changes(List<Presence> presences, List<Entry> entries, boolean more) implements StateMessage {
         public Changes {
             presences = List.copyOf(presences);
@@ -60,7 +60,7 @@ public sealed interface StateMessage {
      *
      * @param id the query's random ID, which all its waves share
      * @param topic 1 to {@value Entry#TABLE_CHARS_MAX} characters
-     * @param atMostMillis the remaining timeout
+     * @param atMostMillis the time that remains until the query times out
      * @param to the names of the recipients; empty for all members
      */
     record Asked(long id, int wave, String topic, Value question, long atMostMillis, List<String> to)
@@ -111,7 +111,7 @@ public sealed interface StateMessage {
      * One member's response.
      *
      * @param value empty if the member has no responder for the topic, or its responder failed
-     * @param failure why its responder failed
+     * @param failure why the member's responder failed; empty if it did not fail
      */
     record Answer(String member, Optional<Value> value, Optional<String> failure) {
         /** A response without a failure. */

@@ -10,7 +10,10 @@ public interface StateSignatures {
     /** Signs 1 to {@value Seal#ENTRIES_MAX} entries of this node. */
     Seal sign(List<Entry> own);
 
-    /** Starts verifying, and reports invalid entries. Calls {@link StateCore#verified} only after returning. */
+    /**
+     * Starts verifying. Only after this call has returned does it report invalid entries and call {@link
+     * StateCore#verified}.
+     */
     void verify(List<Entry> signed);
 
     /** Called when the core has rejected an entry without a signature. */

@@ -20,7 +20,7 @@ final class Tombstones {
         oldestFirst.add(new Tombstone(entry, nowNanos + KEPT_NANOS));
     }
 
-    /** Returns null if none has expired. */
+    /** Removes and returns the oldest tombstone if it has expired; otherwise returns null. */
     @Nullable
     Entry pollExpired(long nowNanos) {
         return nextWakeNanos() <= nowNanos ? oldestFirst.remove().entry() : null;

@@ -3,9 +3,12 @@ package dev.banyan.overlay.engine.state.core;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 
-/** The entries received from one neighbour whose signatures await verification, oldest first. Only the latest one per key is kept. */
+/**
+ * The entries received from one neighbour whose signatures await verification, oldest first. Only the last received per
+ * key is kept.
+ */
 final class UnverifiedEntries {
-    /** Entries beyond this total size are dropped. Anti-entropy ({@link Reconciler}) recovers them later. */
+    /** New entries that would exceed this total are dropped. Anti-entropy ({@link Reconciler}) recovers them later. */
     private static final long BYTES_MAX = 4L << 20;
 
     private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>();

@@ -42,7 +42,10 @@ final class UpdateReceiver {
         }
     }
 
-    /** Acknowledges the batches once none awaits verification. Schedules anti-entropy if that queue overflowed. */
+    /**
+     * Acknowledges the neighbour's batches; call when none of its entries awaits verification. Schedules anti-entropy
+     * if the verification queue has overflowed and dropped entries.
+     */
     void acknowledgeBatches(long nowNanos, Neighbour neighbour) {
         if (neighbour.closed) {
             return;
@@ -79,7 +82,7 @@ final class UpdateReceiver {
         } else if (entry.owner().equals(self)) {
             ownEntries.supersede(nowNanos, entry);
         } else if (replica.isVoid(entry)) {
-            // The sender missed the departure. The presence makes it forget the entry, or rewrite it if it owns it.
+            // The sender missed the departure. Given the presence, it forgets the entry or, as its owner, rewrites it.
             from.keysToSend.add(Key.presence(entry.owner()));
         } else if (known == null) {
             mergeUnknown(nowNanos, entry, from);

@@ -14,7 +14,7 @@ final class UpdateSender {
 
     /** The pause while this node is short of CPU time. In a mass join, each join would otherwise cost every member a message. */
     private static final long STARVED_INTERVAL_NANOS = 1_000_000_000L;
-    /** The flow-control window of a link, in messages. It leaves room for the link's other traffic. */
+    /** The maximum number of unacknowledged batches on a link. The limit leaves room for the link's other traffic. */
     private static final int UNACKNOWLEDGED_MAX = 4;
 
     private final Replica replica;
@@ -61,6 +61,7 @@ final class UpdateSender {
         return !neighbour.keysToSend.isEmpty() && neighbour.unacknowledgedBatches < UNACKNOWLEDGED_MAX;
     }
 
+    /** Sends only the batches that flow control and each neighbour's pause allow now. */
     void flush(long nowNanos) {
         for (Neighbour neighbour : neighbours) {
             while (canSendBatchTo(neighbour) && neighbour.earliestSendNanos <= nowNanos) {

@@ -16,7 +16,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Reads a {@link Bundle} by concatenating its parts' cache entries. Recipients verify each part, and request a damaged one separately.
- * Reads therefore only ensure that the bytes have not changed since the transfer first read them. Blocking; thread-safe.
+ * Reads therefore do not verify the parts, and only ensure that the bytes have not changed since the transfer first
+ * read them. Blocking; thread-safe.
  */
 public final class BundleContent implements SourceContent {
     private static final int BLOCK_BYTES = TransferHeader.CHUNK_BYTES_MIN;

@@ -96,7 +96,7 @@ public final class CacheMigration {
     }
 
     /**
-     * Verifies an entry without chunk digests whose key is a digest.
+     * Verifies an entry that has no chunk digests against the digest in its key.
      *
      * @throws StoreException if the content does not match that digest
      */
@@ -108,7 +108,7 @@ public final class CacheMigration {
      * Verifies an entry without chunk digests, if its key is a URL. The entry may be damaged, or combine two versions, so it is accepted
      * only if the ETag in its key is the hash of its content.
      *
-     * @throws StoreException if it must be downloaded again
+     * @throws StoreException if the entry is not accepted, and must be downloaded again
      */
     static void requireMatchingEtag(Path content, String key) throws IOException {
         Matcher etag = HASH_ETAG.matcher(key);

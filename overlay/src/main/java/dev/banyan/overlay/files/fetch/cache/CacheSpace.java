@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * incoming content from the node's {@link DiskBudget}. Thread-safe.
  */
 public final class CacheSpace implements StorageArea {
-    /** Disk space for an entry's metadata files, in addition to its length divided by {@link #METADATA_DIVISOR}. */
+    /** An entry's metadata files are allowed this much, plus the content's length / {@link #METADATA_DIVISOR}. */
     private static final long METADATA_BYTES = 64 * 1024;
 
     private static final int METADATA_DIVISOR = 256;
@@ -41,10 +41,10 @@ public final class CacheSpace implements StorageArea {
     /** Disk space for this many segments stays free, because the client may be writing its output file to the same disk. */
     private static final int SPARE_SEGMENTS = 8;
 
-    /** Small content is admitted without listing the directory, whose cost grows with the number of entries. */
+    /** Content up to this size can be admitted without a directory listing, whose cost grows with the entry count. */
     private static final long SMALL_BYTES = Bundle.BYTES_MAX;
 
-    /** How long the free space from a listing is trusted. Commands and other nodes may change the directory. */
+    /** How long {@link #spareBytes} is trusted after a listing. Commands and other nodes can change the directory. */
     private static final Duration LISTING_TTL = Duration.ofSeconds(5);
 
     private static final int PUSHED_KEYS_MAX = 4096;
@@ -66,7 +66,7 @@ public final class CacheSpace implements StorageArea {
     /** The keys of recently cached blobs of pushed images, by digest, so that image downloads can hard-link them. */
     private final Map<String, String> pushedKeys = new ConcurrentHashMap<>();
 
-    /** The free room at the last directory listing, minus the reservations made since. Guarded by {@code this}. */
+    /** The room under the size limit at the last listing, minus later reservations. Guarded by {@code this}. */
     private long spareBytes;
 
     private long listedNanos;
@@ -132,7 +132,7 @@ public final class CacheSpace implements StorageArea {
         return refusal;
     }
 
-    /** Makes room within the size limit for content that will be hard-linked, and returns whether it fits. Reserves nothing. */
+    /** Makes room within the size limit for content to be imported, and returns whether it fits. Reserves nothing. */
     synchronized boolean makeRoom(String key, long bytes) {
         String entryName = ContentCache.entryNameOf(store.path(key));
         return fitsLimit(bytes)
@@ -201,7 +201,7 @@ public final class CacheSpace implements StorageArea {
         try {
             SpaceClaim claim = budget.claim(path, description);
             if (CacheKeys.isSegment(key)) {
-                // Only tests that the spare space exists; the next resize returns it.
+                // This only tests that the spare space exists; the resize below releases it again.
                 claim.resize(neededBytes + SPARE_SEGMENTS * bytes);
             }
             claim.resize(neededBytes);
@@ -212,7 +212,7 @@ public final class CacheSpace implements StorageArea {
         }
     }
 
-    /** The files that hold content. Removes the metadata that failed downloads have left. */
+    /** Lists the files that hold content, and deletes the metadata that failed downloads have left. */
     private List<StoredFile> contentFiles(Map<String, Long> reserved) {
         Map<Boolean, List<StoredFile>> byMetadata =
                 store.storedFiles().stream().collect(Collectors.partitioningBy(StoredFile::isMetadata));

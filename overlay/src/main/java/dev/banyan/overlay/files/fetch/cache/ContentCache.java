@@ -95,7 +95,7 @@ public final class ContentCache {
     private final Object replaceLock = new Object();
 
     /**
-     * Opens a cache outside a node.
+     * Opens a cache without a disk budget, for use outside a running node.
      *
      * @param bytesMax size limit of all content
      */
@@ -103,7 +103,7 @@ public final class ContentCache {
         this(directory, bytesMax, DiskBudget.withoutLimits());
     }
 
-    /** Opens a node's cache, and adds it to the budget. */
+    /** Opens a node's cache, and registers it as an area of the node's disk budget. */
     public ContentCache(Path directory, long bytesMax, DiskBudget budget) {
         this(directory, bytesMax, budget, FileChannel::open);
     }
@@ -191,7 +191,7 @@ public final class ContentCache {
      * Opens a complete entry. An entry that an earlier release stored without digests is first read whole, to compute them.
      *
      * @param onEvicted runs after the entry was evicted as damaged, now or during a later read
-     * @throws StoreException if it is missing or damaged
+     * @throws StoreException if the entry is missing or damaged
      */
     public CachedFile open(String key, Runnable onEvicted) throws StoreException {
         Path path = path(key);
@@ -290,7 +290,7 @@ public final class ContentCache {
         }
     }
 
-    /** Stores short content, replacing the entry. */
+    /** Stores short content, replacing any existing entry. Meanwhile, no entry can be opened. */
     public void put(String key, byte[] content) throws IOException {
         createDirectory();
         Path path = path(key);
@@ -360,7 +360,7 @@ public final class ContentCache {
         AtomicFile.writeUnsynced(path, createTemporaryFor(path), out -> out.write(content));
     }
 
-    /** Returns the files outside the cache, such as the layers of pushed images, that should have the content of a key. */
+    /** Returns unverified files outside the cache, such as layers of pushed images, that may hold a key's content. */
     public List<Path> findOutsideCache(String key, long bytes) {
         return key.startsWith(Digests.KEY_PREFIX) && !has(key)
                 ? budget.index().withDigest(key.substring(Digests.KEY_PREFIX.length()), bytes)
@@ -455,7 +455,7 @@ public final class ContentCache {
         return has(key) && remove(path(key));
     }
 
-    /** Removes a file, and the entry's metadata unless its complete content remains. */
+    /** Removes a file. Also removes its entry's metadata, unless the entry's complete content still exists. */
     boolean remove(Path file) {
         try {
             Files.deleteIfExists(file);

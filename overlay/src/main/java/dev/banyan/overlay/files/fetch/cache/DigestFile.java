@@ -61,7 +61,9 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
                 of(content), ContentCache.createTemporaryFor(content), encoded(contentBytes, chunkBytes, digests));
     }
 
-    /** Replaces the digests of a complete entry durably, so that a power loss cannot drop an entry that was already on disk. */
+    /**
+     * Replaces a complete entry's digests durably. Otherwise a power loss could damage them and get the entry evicted.
+     */
     static void replace(Path content, VerifiedFile source, AtomicFile.Opener opener) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         encoded(source.sizeBytes(), source.chunkBytes(), source.digests()).writeTo(bytes);

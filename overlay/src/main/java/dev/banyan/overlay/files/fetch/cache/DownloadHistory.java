@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The image manifests and large files that this node's clients have requested. It is used to find earlier versions of a layer or a file,
  * against which patches can be made. The history is a hint, and is stored without a sync in {@code .history}: the line {@code format 1},
- * then one line for each request, newest first. Blocking; thread-safe.
+ * then one line for each distinct request, newest first. Repeating a request does not move its line. Blocking;
+ * thread-safe.
  */
 public final class DownloadHistory {
     private static final Logger LOG = LoggerFactory.getLogger(DownloadHistory.class);
@@ -43,7 +44,7 @@ public final class DownloadHistory {
     private static final int LAYERS_MAX = 128;
     private static final int MANIFEST_BYTES_MAX = 256 * 1024;
 
-    /** @param family shared by all versions: the repository, or the URL without versions; hashed to hide secrets */
+    /** @param family the image repository, or the file's URL without version numbers; hashed to hide secrets */
     private record Request(String family, String key) {}
 
     /** A layer of an image, or a file. */
@@ -71,7 +72,9 @@ public final class DownloadHistory {
         }
     }
 
-    /** Such files are not recorded, because the files of a content-addressed store have similar names but are unrelated. */
+    /**
+     * Files named by a digest are not recorded, because their names look alike although their contents are unrelated.
+     */
     private static boolean isNamedByDigest(String path) {
         return path.matches(".*/(sha\\d+[-:])?[0-9a-f]{32,}[^/]*");
     }
@@ -160,8 +163,9 @@ public final class DownloadHistory {
     }
 
     /**
-     * Finds the part of the request {@code other} that {@code wanted} has replaced in {@code parts}. Only parts of
-     * similar size qualify. Matches by position if as many parts were added as dropped, or else by the closest size.
+     * Finds the part of {@code other} that {@code wanted}, one of {@code parts}, has replaced. The candidates are the
+     * parts of {@code other} that {@code parts} has dropped and whose size is similar. If as many parts were added as
+     * dropped, the candidate at the same position among them is preferred; otherwise the closest in size is chosen.
      */
     private Optional<Part> predecessorIn(Part wanted, List<Part> parts, Request other) {
         List<Part> candidates = other.family().startsWith(IMAGE_FAMILY_PREFIX)

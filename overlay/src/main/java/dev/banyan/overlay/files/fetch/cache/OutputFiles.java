@@ -35,7 +35,7 @@ public final class OutputFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutputFiles.class);
     private static final int FILES_MAX = 64;
 
-    /** By default, this many segments have 64 GiB of content and 8 MiB of digests. The oldest is dropped first. */
+    /** At the default sizes, this is 64 GiB of content and 8 MiB of digests. The oldest segment is dropped first. */
     private static final int SEGMENTS_MAX = 1024;
 
     /** An open file keeps its disk space after it is deleted, so it is closed when no member has requested a segment for this time. */
@@ -52,7 +52,7 @@ public final class OutputFiles implements AutoCloseable {
         this.onDropped = onDropped;
     }
 
-    /** Opens a file that a client is writing. Returns empty if the node cannot read it, or has too many open. */
+    /** Opens a file that a client is writing. Returns empty if it is unreadable, too many are open, or on Windows. */
     public Optional<Output> open(Path path) {
         try {
             // On Windows, the next download could not replace a file that the node still has open.

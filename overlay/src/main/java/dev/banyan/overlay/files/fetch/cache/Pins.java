@@ -26,7 +26,10 @@ public final class Pins {
     /** The most distinct entries in all pins of a node together. */
     public static final int ENTRIES_MAX = 100_000;
 
-    /** With {@link #REFERENCES_MAX}, bounds memory use: {@link #ENTRIES_MAX} counts a shared entry only once. */
+    /**
+     * This and {@link #REFERENCES_MAX} bound memory use. {@link #ENTRIES_MAX} alone does not, because it counts an
+     * entry only once, however many pins share it.
+     */
     private static final int PINS_MAX = 10_000;
 
     private static final int REFERENCES_MAX = 2 * ENTRIES_MAX;
@@ -134,10 +137,10 @@ public final class Pins {
     }
 
     /**
-     * Pins a set durably. It replaces the set of the same name, or extends it if both have the same version.
+     * Pins a set durably. It replaces the set of the same name, or extends it if both have the same non-empty version.
      *
      * @param extend whether to extend a set of another version too
-     * @param dryRun whether only to check that it fits
+     * @param dryRun if true, only checks that the set fits
      * @return the percentage of the cache that is then pinned
      * @throws IOException if it does not fit or cannot be stored; nothing has changed then
      */

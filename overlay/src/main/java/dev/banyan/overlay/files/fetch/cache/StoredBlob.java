@@ -26,7 +26,10 @@ public final class StoredBlob {
     private static final Logger LOG = LoggerFactory.getLogger(StoredBlob.class);
     private static final int CHUNK_BYTES = 256 * 1024;
 
-    /** The chunks to hash before any byte is returned. Damage to a file of up to 32 MiB is thus found in time to use another source. */
+    /**
+     * The number of chunks to hash before any byte is returned. Damage to a file of up to 32 MiB is thus found in time
+     * to use another source.
+     */
     private static final int CHUNKS_HASHED_ON_OPEN = 128;
 
     private final String key;
@@ -123,7 +126,7 @@ public final class StoredBlob {
             return checksums.find(index);
         }
 
-        /** Computed on demand, because a transfer needs only the checksums. */
+        /** Computes the chunk's SHA-256 on demand, because a transfer needs only the checksums. */
         @Override
         public byte[] of(int index) throws StoreException {
             ByteBuf chunk = read(file, index, Unpooled.buffer(0, CHUNK_BYTES));

@@ -20,13 +20,13 @@ import java.util.regex.Pattern;
  * Blocking; thread-safe.
  */
 public final class StoredBlobs {
-    /** The capacity of the LRU map of blobs. An evicted blob must be hashed again at its next use. */
+    /** The capacity of the LRU map of blobs. An evicted blob is hidden again, and is rehashed at its next use. */
     private static final int REMEMBERED_BLOBS_MAX = 1024;
 
     private static final Pattern PUSHED_KEY =
             Pattern.compile(CacheKeys.PUSHED_PREFIX + Digests.KEY_PREFIX + "(?<image>[0-9a-f]{64}).*");
 
-    /** Distinguishes a damaged file from its replacement. */
+    /** Includes the size and time, so that a file that replaces a damaged one is not taken to be damaged too. */
     private record FileVersion(String key, Path path, long bytes, long modifiedMillis) {}
 
     private final ContentIndex index;

@@ -18,7 +18,10 @@ public final class BundleJob {
     /** An unused lease is given back after this time, because other members may be waiting for its parts. */
     static final Duration LEASE_IDLE_MAX = Duration.ofMillis(1500);
 
-    /** No download starts later in a lease: members get no part until it ends, and wait only {@link #TIMEOUT}. */
+    /**
+     * No download starts once the lease has been held this long, because other members get no part until the lease
+     * ends, and they wait only for {@link #TIMEOUT}.
+     */
     static final Duration LEASE_MAX = Duration.ofSeconds(3);
 
     public enum Phase {
@@ -84,7 +87,7 @@ public final class BundleJob {
         return true;
     }
 
-    /** Returns whether the caller downloads the part. The caller must then call {@link #onPartFinished}. */
+    /** Returns whether the caller is to download the part. If so, it must afterwards call {@link #onPartFinished}. */
     public boolean tryBeginDownload(String part) {
         return phase == Phase.LEASED && missingParts.contains(part) && downloadingParts.add(part);
     }

@@ -8,8 +8,8 @@ public enum DownloadFailure {
     WRONG_CONTENT,
     /** As {@link #WRONG_CONTENT}, but the download resumed an earlier one, whose bytes may be at fault. */
     WRONG_AFTER_RESUMING,
-    /** The origin rejected the credentials that the download used, or served another version than it had announced. */
+    /** Any other failure at the origin, such as rejected credentials, or a version other than the announced one. */
     REJECTED,
-    /** The cache could not be written. */
+    /** The cache could not be written, or this node had another local error. */
     CACHE
 }

@@ -6,7 +6,10 @@ public enum Fallback {
     NONE,
     /** Request the content from the group again. */
     REJOIN,
-    /** Retry, as the download may have used another client's faulty URL; only once, as ours may be faulty too. */
+    /**
+     * Request the content from the group once more, because the wrong content might have come from another client's
+     * URL. Only once, because this client's URL might be faulty too.
+     */
     RETRY_ONCE,
     /** Download from the origin with the client's own credentials, bypassing cache and group. */
     BYPASS

@@ -26,7 +26,7 @@ public final class FetchCore {
     /** How long to wait for a member to offer content that this node must not download from the origin. */
     private static final Duration GROUP_ONLY_TIMEOUT = Duration.ofSeconds(2);
 
-    /** How long a file's segments are rejected after a failed digest check. Long, as its client may retry late. */
+    /** How long a file's segments are rejected after a failed digest check. Long, since a client might retry late. */
     private static final Duration WRONG_SEGMENTS_REJECTION_TTL = Duration.ofHours(1);
 
     /** This node's role in a transfer of downloaded content. */
@@ -56,7 +56,7 @@ public final class FetchCore {
         /** The transfer that writes the content here. */
         @Nullable
         TransferId transfer;
-        /** The transfers that may still rename a file of the content: those that have started and not closed. */
+        /** The transfers that have started and not closed, and so might still rename their copy into the cache. */
         final List<TransferId> openTransfers = new ArrayList<>();
         /** Whether all of the content is here and verified. */
         boolean complete;
@@ -86,13 +86,13 @@ public final class FetchCore {
 
     // ---- clients
 
-    /** Whether the content has entered the cache, so that a client that missed it there must look again. */
+    /** Whether the content has entered the cache. If so, a client that did not find it there must look again. */
     public boolean isCached(String key) {
         Entry entry = entries.get(key);
         return entry != null && entry.cached;
     }
 
-    /** Returns the reason why {@link #request} must not be called; empty if it may. */
+    /** Returns why the request must not be passed to {@link #request}; empty if it is acceptable. */
     public Optional<Rejection> findRejection(long nowNanos, FetchRequest request) {
         Entry entry = entries.get(request.key());
         if (entry != null && entry.bytes != request.bytes()) {
@@ -173,7 +173,7 @@ public final class FetchCore {
 
     // ---- the cache
 
-    /** Answers the root's cache lookup; if the content is about to be renamed into the cache, only afterwards. */
+    /** Answers the root's cache lookup. If the content is about to be renamed into the cache, the answer waits. */
     public List<FetchEffect> onCacheLookup(String key, boolean found) {
         Entry entry = entries.get(key);
         if (entry == null || !entry.complete || entry.bytes == 0) {
@@ -379,7 +379,7 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** A transfer has ended here. Another one may bring the rest. */
+    /** A transfer has ended here. If the content is incomplete, another transfer might deliver the rest. */
     public List<FetchEffect> onTransferEnded(long nowNanos, TransferHeader header, CoordinatorEffect.End end) {
         String key = keyOf(header);
         Entry entry = entryWrittenBy(header);

@@ -2,7 +2,7 @@ package dev.banyan.overlay.files.fetch.core;
 
 import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
 
-/** An action that {@link FetchCore} asks its caller to perform. In all effects, {@code key} is a cache key and {@code grant} the epoch of a lease. */
+/** An action that {@link FetchCore} asks its caller to perform. In all effects, {@code key} is a cache key. */
 public sealed interface FetchEffect {
     /** Passes a call to the group's transfer coordinator. */
     record TellCoordinator(TransferCoordinator.Call call) implements FetchEffect {}
@@ -10,7 +10,7 @@ public sealed interface FetchEffect {
     /**
      * Announces a transfer under this lease, and downloads the content into it.
      *
-     * @param preloads whether the transfer also serves this key's pending preload, and goes to its recipients
+     * @param preloads whether the transfer also serves this key's pending preload, and goes to the preload's recipients
      */
     record StartDownload(String key, long grant, boolean preloads) implements FetchEffect {}
 

@@ -10,11 +10,11 @@ package dev.banyan.overlay.files.fetch.core;
 public record FetchRequest(String key, long bytes, String origin, Mode mode) {
     /** The sources that the client allows. */
     public enum Mode {
-        /** Only content that another member has or downloads. */
+        /** The content must come from another member, which has it or is downloading it. */
         GROUP_ONLY,
-        /** This node may download it. */
+        /** This node is allowed to download the content from the origin. */
         DOWNLOAD,
-        /** This node may download it, and then sends it to members that have not requested it. */
+        /** Like {@link #DOWNLOAD}, but this node also sends the content to members that have not requested it. */
         PRELOAD
     }
 }

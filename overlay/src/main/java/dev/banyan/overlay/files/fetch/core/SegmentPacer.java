@@ -16,7 +16,7 @@ public final class SegmentPacer {
     private int followerCount = 1;
     private OptionalLong deadlineNanos;
 
-    /** There may be no follower, so the first wait is timed from the start, and usually ends before any eviction. */
+    /** Times the first wait from the reader's start, so that a reader without followers is rarely delayed. */
     public SegmentPacer(long startNanos) {
         this.deadlineNanos = OptionalLong.of(startNanos + WAIT_MAX_NANOS);
     }
@@ -28,7 +28,7 @@ public final class SegmentPacer {
      */
     public boolean mustWait(long nowNanos, OptionalInt deliveries) {
         if (deliveries.isEmpty()) {
-            // The segment's source is another reader. Reset the deadline, to allow it a full wait if it lags later.
+            // The segment's source is another reader. Reset the deadline, so that the next wait is a full one.
             deadlineNanos = OptionalLong.empty();
             return false;
         }

@@ -70,7 +70,7 @@ import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests with Apache HttpClient, over a pool of connections. The caller handles redirects, cookies and retries. */
+/** Sends requests with a pooling Apache HttpClient. The caller handles redirects, cookies and most retries. */
 final class ApacheTransport implements HttpTransport {
     /** Applies separately to each address of a host. */
     private static final Timeout CONNECT_TIMEOUT = Timeout.ofSeconds(10);
@@ -99,7 +99,10 @@ final class ApacheTransport implements HttpTransport {
             this.route = route;
         }
 
-        /** Returns the proxy or origin at this address. A proxy must not get the origin's client certificate or CAs. */
+        /**
+         * Returns the proxy or origin at this address. The result selects the client certificate and the trusted CAs;
+         * those of the origin must not be used for a proxy.
+         */
         HttpUrl tlsPeer(String host, int port) {
             return route.httpProxy()
                     .filter(proxy -> proxy.bareHost().equalsIgnoreCase(host) && proxy.port() == port)
@@ -233,6 +236,7 @@ final class ApacheTransport implements HttpTransport {
     private static HttpClientContext context(Routes.Route route) {
         HttpClientContext context = HttpClientContext.create();
         // A pooled connection to a private address must not serve a request whose host resolved to a public one.
+        // The user token ensures this, because the pool reuses a connection only for requests with the same token.
         context.setUserToken(route.addresses().stream().anyMatch(Routes::isPrivate));
         route.httpProxy()
                 .ifPresent(proxy -> proxy.credentials().ifPresent(credentials -> {

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class CookieJar {
     private static final Logger LOG = LoggerFactory.getLogger(CookieJar.class);
 
-    /** The number of cookies per domain that RFC 6265, section 6.1, requires a client to be able to store. */
+    /** The limit for all domains together. RFC 6265, section 6.1, asks a client to store this many per domain. */
     private static final int COOKIES_MAX = 50;
 
     private static final int LINE_CHARS_MAX = 4096;

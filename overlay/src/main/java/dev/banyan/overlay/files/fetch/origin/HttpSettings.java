@@ -20,10 +20,10 @@ import java.util.stream.Collectors;
 /**
  * The settings of {@code banyan.origin} for connections to origins.
  *
- * @param caFile PEM file of additional CA certificates: the setting, else {@code SSL_CERT_FILE}
+ * @param caFile PEM file of additional CA certificates, from {@code ca-file} or else {@code SSL_CERT_FILE}
  * @param caDirectories directories of additional CA certificates, from {@code SSL_CERT_DIR}
  * @param firstByteTimeout longest wait for response headers, and for the first byte of a body
- * @param linkLocalHosts hosts that may be contacted although their addresses are link-local; lower case
+ * @param linkLocalHosts hosts that are allowed although their addresses are link-local; lower case
  * @param privateRedirectHosts private hosts to which public servers may redirect
  */
 public record HttpSettings(

@@ -11,7 +11,7 @@ import java.util.Optional;
 public interface HttpTransport extends AutoCloseable {
     /** The body of a response. Reads fail with an {@link OriginException}. */
     abstract class Body extends BlockInputStream {
-        /** Declares that the caller resumes the download if it stalls after the first byte, which allows a shorter read timeout. */
+        /** Shortens the read timeout after the first byte. For a caller that can resume a stalled download. */
         void markResumable() {}
 
         /** May be called from any thread, and makes a blocked read fail. */
@@ -19,7 +19,7 @@ public interface HttpTransport extends AutoCloseable {
         public abstract void close();
     }
 
-    /** A response, with all lines of each header. */
+    /** A response. {@code headers} has one value for each line on which a header occurs. */
     record Response(int status, Map<String, List<String>> headers, Body body) {}
 
     /**

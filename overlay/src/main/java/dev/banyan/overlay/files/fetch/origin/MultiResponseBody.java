@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 
 /**
- * A byte range that is read from as many responses as necessary, because each may start earlier, and end earlier or
- * later, than requested (RFC 9110, 15.3.7). One thread reads; any thread may close it.
+ * A byte range that is read from as many responses as necessary, because a response may start before the requested
+ * offset, and end before or after the requested end (RFC 9110, 15.3.7). One thread reads; any thread may close it.
  */
 final class MultiResponseBody extends HttpTransport.Body {
     @FunctionalInterface

@@ -33,7 +33,7 @@ public final class OriginClient implements AutoCloseable {
     /** The timeout of a parallel range. After it expires, the download continues on one connection, with the full timeout. */
     private static final Duration RANGE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Buffered ranges occupy at most the maximum heap divided by this. */
+    /** Buffered ranges occupy at most the maximum heap size divided by this number. */
     private static final int RANGE_HEAP_DIVISOR = 8;
 
     private final Semaphore rangePermits = new Semaphore((int) Math.min(
@@ -50,7 +50,7 @@ public final class OriginClient implements AutoCloseable {
     /**
      * Content, and its body if that has been requested.
      *
-     * @param body from the first byte on; the receiver closes it
+     * @param body starts at the first byte; the caller that obtains this record must close it
      */
     public record ContentAndBody(OriginContent content, Optional<InputStream> body) {
         /** Closes the body, and returns the content. */
@@ -78,7 +78,7 @@ public final class OriginClient implements AutoCloseable {
     /**
      * Like {@link #of(OriginSettings)}, with logins.
      *
-     * @param logins returns {@code user:password} for a host without other credentials, also after a redirect
+     * @param logins maps a host, even a redirect's, to the {@code user:password} to send if it has no other credentials
      */
     public static OriginClient of(OriginSettings settings, Function<String, Optional<String>> logins) {
         HttpSettings http = settings.http();
@@ -122,8 +122,9 @@ public final class OriginClient implements AutoCloseable {
     }
 
     /**
-     * Checks that the origin serves the content to this client now, and identifies it. Content that can be shared is not downloaded; other
-     * content is opened, because only the response that carries it can describe it.
+     * Checks that the origin serves the content to this client now, and identifies it. Content that can be shared is
+     * not downloaded. Other content is returned with its open body, because another response might not match the
+     * description.
      *
      * @throws OriginException if the origin does not serve it
      */
@@ -161,7 +162,7 @@ public final class OriginClient implements AutoCloseable {
 
     /**
      * Whether this is a manifest from Docker Hub, or from a proxy that passes on its quota header. Docker Hub counts
-     * each GET of a manifest as a pull, and authorizes HEAD like GET, so HEAD must suffice.
+     * each GET of a manifest as a pull, so no GET is sent to check access. HEAD suffices, as it is authorized like GET.
      */
     private static boolean isMeteredManifest(OriginRequest request, ResponseHead head) {
         return request.isContentAddressed()
@@ -220,7 +221,7 @@ public final class OriginClient implements AutoCloseable {
                         && response.header("Retry-After").isPresent());
     }
 
-    /** Whether the status is final. Other errors may be due to the probe's headers, so a plain GET is tried next. */
+    /** Whether a plain GET would fail too. Other errors may be due to the probe's headers, so that GET is tried. */
     private static boolean isRegistryDenial(int status) {
         return status == HttpStatus.SC_UNAUTHORIZED || status == HttpStatus.SC_NOT_FOUND;
     }
@@ -267,8 +268,9 @@ public final class OriginClient implements AutoCloseable {
     }
 
     /**
-     * Identifies the file of a trusted hub by its digest, so that all revisions and {@code hf://} share one copy. Returns other content
-     * unchanged. The uploader states the digest, so the response does not prove that the client may read content with that digest.
+     * Identifies the file of a trusted hub by its digest, so that all revisions and {@code hf://} share one copy.
+     * Returns other content unchanged. Trust is required because the file's uploader states the digest, so the response
+     * does not prove that the client may read content with that digest.
      */
     public OriginContent identifyByHubDigest(OriginContent plain, OriginResponse answer) {
         OriginRequest request = plain.request();
@@ -287,7 +289,7 @@ public final class OriginClient implements AutoCloseable {
     /**
      * Returns the content that a successful response to the request offers. If the response is a range without a total length, further requests find the length.
      *
-     * @param answer may be closed
+     * @param answer may already be closed
      */
     public OriginContent contentOfferedBy(OriginRequest request, OriginResponse answer) throws OriginException {
         Representation found = describe(request, answer);
@@ -391,7 +393,7 @@ public final class OriginClient implements AutoCloseable {
     /**
      * As {@link #sendToUri} with GET, for a URL that a response named, such as a token service. Its address is checked like a redirect's.
      *
-     * @param namingResponse the response that named the URL; may be closed
+     * @param namingResponse the response that named the URL; may already be closed
      */
     public OriginResponse getUriNamedBy(OriginResponse namingResponse, URI uri, FetchOptions options)
             throws OriginException {
@@ -422,14 +424,14 @@ public final class OriginClient implements AutoCloseable {
         return newRedirectChain(request, timeout).stoppingAt(stopsAt).follow("HEAD", extraHeaders);
     }
 
-    /** Follows a redirect that {@link #headUntil} has returned, and that may be closed. */
+    /** Follows a redirect that {@link #headUntil} has returned. The redirect may already be closed. */
     public OriginResponse followRedirect(
             OriginRequest request, OriginResponse redirect, String method, Map<String, String> extraHeaders)
             throws OriginException {
         return newRedirectChain(request, timeout).resume(redirect, method, extraHeaders);
     }
 
-    /** Like {@link #send}, for a POST that only reads. */
+    /** Like {@link #send}, for a POST that changes nothing on the server. */
     public OriginResponse post(OriginRequest request, Map<String, String> extraHeaders, byte[] body)
             throws OriginException {
         return newRedirectChain(request, timeout).post(body, extraHeaders);

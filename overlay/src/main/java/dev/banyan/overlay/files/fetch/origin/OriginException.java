@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A request to an origin failed. The message names the URL without its secrets, the cause and the remedy. */
+/** A request to an origin failed. The message names the URL (without its secrets), the cause and the remedy. */
 public final class OriginException extends IOException {
     private static final long serialVersionUID = 2;
 
@@ -91,7 +91,7 @@ public final class OriginException extends IOException {
         return new OriginException(Kind.CHANGED, url + " changed at the origin during the download; download it again");
     }
 
-    /** The same failure, which occurred at the target of a redirect. */
+    /** Returns a copy which records that the failure occurred at this target of a redirect. */
     OriginException atRedirectTarget(HttpUrl target) {
         return new OriginException(kind, getMessage(), getCause(), response, target);
     }

@@ -97,7 +97,7 @@ public final class OriginResponse implements AutoCloseable {
         return body;
     }
 
-    /** Returns the body with a shorter stall timeout, for a caller that can resume the download. */
+    /** Like {@link #body}, but reads after the first byte time out sooner. For callers that can resume a download. */
     InputStream resumableBody() {
         body.markResumable();
         return body;

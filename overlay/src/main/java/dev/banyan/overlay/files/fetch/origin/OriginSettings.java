@@ -11,7 +11,8 @@ import java.util.Optional;
  *
  * @param directory the directory of the cache; empty if there is none
  * @param bytesMax size limit of the cache
- * @param segmentBytes the unit in which content that does not fit into the cache is shared; 1 MiB to 1 GiB
+ * @param segmentBytes the size of the segments in which nodes share content that is too large for the cache; 1 MiB to 1
+ *     GiB
  * @param reuseAuthorization how long the mirrors reuse the origin's authorization of a request; zero to 60 s
  * @param tls the CAs and client certificates of individual servers
  */
@@ -27,7 +28,7 @@ public record OriginSettings(
     /**
      * Reads and checks the section. Proxy and CA settings default to the environment of this process.
      *
-     * @param stateDirectory holds the cache if no directory is set
+     * @param stateDirectory the parent of the cache's directory, unless the section sets that directory
      */
     public static OriginSettings from(Section section, Optional<Path> stateDirectory) {
         return new OriginSettings(

@@ -57,7 +57,7 @@ final class OriginTrust {
         this.tlsFiles = tlsFiles;
     }
 
-    /** @throws OriginException if the CA file cannot be used */
+    /** @throws OriginException if {@code banyan.origin.ca-file} or one of the JVM's key stores cannot be used */
     synchronized SSLContext context(HttpUrl server) throws OriginException {
         TlsFiles serverFiles = tlsFiles.of(server);
         List<Long> modificationTimes = Stream.of(
@@ -125,7 +125,7 @@ final class OriginTrust {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             SSLContextBuilder context = SSLContextBuilder.create().loadTrustMaterial(store, null);
-            // A custom context ignores this system property, so load its client certificate explicitly.
+            // A custom context ignores this system property, so explicitly load the key store that the property names.
             File keyStore = new File(System.getProperty("javax.net.ssl.keyStore", ""));
             if (!serverFiles.clients().isEmpty()) {
                 context.loadKeyMaterial(clientKeys(server, serverFiles), NO_PASSWORD);

@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 
 /**
- * Content that is downloaded as concurrent ranges and read in order. It starts with one range, and adds more once the origin has shown that
- * it supports ranges. Not thread-safe.
+ * Content that is downloaded as concurrent ranges and read in order. It starts with one range, and adds more after the
+ * first successful read, which shows that the origin supports ranges. Not thread-safe.
  */
 final class ParallelBody extends HttpTransport.Body {
     /**

@@ -49,7 +49,7 @@ public final class ProxyRules {
             return Optional.empty();
         }
         String name = url.scheme() + "_proxy";
-        // all_proxy usually names a SOCKS proxy that is meant for other programs.
+        // Use all_proxy only if it names an HTTP proxy: it usually names a SOCKS proxy meant for other programs.
         Optional<String> proxy = variable(name).or(() -> variable("all_proxy").filter(all -> all.startsWith("http")));
         try {
             return proxy.map(ProxyUrls::parse).or(() -> jvmProxyFor(url));

@@ -98,7 +98,7 @@ final class RangeBuffer {
         return memory;
     }
 
-    /** Aborts the download. A request that is waiting for its response ends when that arrives or times out. */
+    /** Aborts the download. A request that still awaits its response ends only when that arrives or times out. */
     synchronized void cancel() {
         fail(new ClosedChannelException());
         if (body != null) {

@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends HTTP range requests for one version of a file. Reuses a redirect's target, because servers such as model hubs
- * limit the request rate. If the target fails, as when a signed URL expires, requests the original URL again. If that
- * no longer leads to the version, tries the first redirect target. Blocking; thread-safe.
+ * Sends HTTP range requests for one version of a file. Sends them straight to the target of the last redirect, because
+ * servers such as model hubs limit the request rate at the original URL. If the target fails, as when a signed URL
+ * expires, requests the original URL again. If that no longer leads to the version, tries the first redirect target.
+ * Blocking; thread-safe.
  */
 final class RangeRequests {
     private static final Logger LOG = LoggerFactory.getLogger(RangeRequests.class);
@@ -26,7 +27,7 @@ final class RangeRequests {
     /** Servers behind one name can have different validators for one file; another attempt may reach the expected one. */
     private static final int MATCH_ATTEMPTS = 3;
 
-    /** @param bytes the length, or empty for the rest of the content; a complete response is then accepted too */
+    /** @param bytes the length; empty for the rest of the content, in which case a 200 response is accepted too */
     private record Span(long offset, OptionalInt bytes) {}
 
     private final OriginContent content;
@@ -79,7 +80,7 @@ final class RangeRequests {
     }
 
     private OriginResponse requestRest(long offset) throws OriginException {
-        // The identity proves the version. Without the length, a truncated response would look complete.
+        // Resuming needs the identity, which proves the version, and the length, which reveals a truncated response.
         boolean canResume =
                 expected.identity().isPresent() && offset <= expected.length().orElse(0);
         for (int attempt = 0; attempt < MATCH_ATTEMPTS && canResume; attempt++) {
@@ -141,7 +142,7 @@ final class RangeRequests {
         }
         response.close();
         if (isPartial && !expected.isSameAs(found) && headers.containsKey("If-Range")) {
-            // Retry without If-Range, which lets a 206 omit the fields that identify the version (RFC 9110, 15.3.7).
+            // With If-Range, a 206 may omit the fields that identify the version (RFC 9110, 15.3.7). Retry without it.
             sendsIfRange = false;
             return send(target, span);
         }

@@ -27,7 +27,7 @@ final class RedirectChain {
     private static final Set<Integer> REDIRECT_STATUSES = Set.of(301, 302, 303, 307, 308);
     private static final Set<Integer> METHOD_PRESERVING_STATUSES = Set.of(307, 308);
     private static final String AUTHORIZATION = "Authorization";
-    /** Headers sent to any redirect target. They hold no secret, and it needs them to choose the response. */
+    /** The client's headers that every redirect target gets. They hold no secret, and they select the response. */
     private static final List<String> FORWARDED_HEADERS = List.of("Accept", "Range", "If-Range", "User-Agent");
     /** Headers that a client cannot set. They belong to the connection, or would address another resource. */
     private static final Set<String> RESERVED_HEADERS =
@@ -50,7 +50,7 @@ final class RedirectChain {
      * Prepares a chain.
      *
      * @param logins gives {@code user:password} for a host to which no other credentials apply
-     * @param timeout for each response to start
+     * @param timeout the longest wait for each response to start
      */
     RedirectChain(
             HttpTransport transport,
@@ -92,7 +92,7 @@ final class RedirectChain {
     /**
      * Sends the request and follows redirects.
      *
-     * @param extraHeaders range and preconditions, for every server of the chain
+     * @param extraHeaders headers such as the range and preconditions, which are sent to every server of the chain
      * @param firstRoute the route to the requested URL
      */
     OriginResponse follow(String method, Map<String, String> extraHeaders, Routes.Route firstRoute)
@@ -174,7 +174,8 @@ final class RedirectChain {
     private Map<String, String> clientHeaders(HttpUrl url, Routes.Route route) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         boolean isRequestedServer = request.url().sharesCredentialsWith(url);
-        // A redirect must not lure a stored password onto an unencrypted connection.
+        // A redirect must not cause a stored password to be sent unencrypted, except to a private host when the
+        // requested URL was unencrypted too.
         boolean mayLogIn = isRequestedServer
                 || url.isSecure()
                 || (route.isPrivate() && !request.url().isSecure());

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The body of a response of {@link ApacheTransport}. At its end the connection returns to the pool; closing it earlier aborts the connection. */
+/**
+ * The body of a response of {@link ApacheTransport}. At its end the connection returns to the pool; closing the body
+ * earlier aborts the connection, unless the rest is short enough to read and discard.
+ */
 final class ResponseBody extends HttpTransport.Body {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseBody.class);
 

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
  * advances. Any thread.
  */
 public final class Retries {
-    /** Before the first byte, a server that cannot be reached is more likely a mistyped URL than an outage. */
+    /**
+     * The time limit before the first byte if the server cannot be reached; a mistyped URL is then more likely than an
+     * outage. A node applies it to every failure before the first byte.
+     */
     private static final Duration UNREACHABLE_RETRY_TIME = Duration.ofSeconds(2);
     /** A client's time limit before the first byte, if the server answers 429 or 5xx without Retry-After. */
     private static final Duration OVERLOADED_RETRY_TIME = Duration.ofSeconds(10);
@@ -44,7 +47,7 @@ public final class Retries {
     }
 
     /**
-     * Records the number of bytes that have arrived, from any source.
+     * Records the total number of bytes that have arrived so far, from any source.
      *
      * @param nowNanos monotonic time
      */

@@ -12,9 +12,10 @@ import java.util.Optional;
 /**
  * Chooses the proxy or the addresses for a request, and guards against server-side request forgery.
  *
- * <p>No request goes to a link-local address or another cloud metadata address, and a public server cannot redirect to a private address. The
- * connection uses the addresses that were checked, so a second DNS lookup cannot change them. A proxy resolves host names itself, so with
- * a proxy only IP addresses and {@code localhost} are checked.
+ * <p>Unless the settings allow it, no request goes to a link-local or cloud metadata address, and a public server
+ * cannot redirect to a private address. The connection uses the addresses that were checked, so a second DNS lookup
+ * cannot change them. A proxy resolves host names itself, so with a proxy only IP addresses and {@code localhost} are
+ * checked.
  */
 public final class Routes {
     /** Metadata services outside the link-local ranges: AWS and Google Cloud over IPv6, and Alibaba Cloud. */
@@ -81,7 +82,7 @@ public final class Routes {
         return new Route(proxy, proxy.isPresent() ? resolve(proxy.get(), "the proxy ") : addresses, isPrivate);
     }
 
-    /** Returns the addresses known without DNS, which behind a proxy often fails only after a long timeout. */
+    /** Returns the addresses known without DNS. Behind a proxy, a DNS lookup often fails after a long timeout. */
     private List<InetAddress> addressesWithoutDns(HttpUrl url) throws OriginException {
         if (url.hasLiteralHost()) {
             return resolve(url, "the host ");

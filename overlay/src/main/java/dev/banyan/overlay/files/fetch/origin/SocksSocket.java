@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A connection through a SOCKS5 proxy (RFC 1928 and RFC 1929), which resolves the host name. The JDK's client is not used: it takes its password only from the
- * JVM-wide authenticator, which belongs to the application.
+ * A connection through a SOCKS5 proxy (RFC 1928 and RFC 1929). The proxy resolves the target's host name. The JDK's
+ * client is not used: it takes its password only from the JVM-wide authenticator, which belongs to the application.
  */
 final class SocksSocket extends Socket {
     static final String SCHEME = ProxyUrls.SOCKS_SCHEME;
@@ -45,7 +45,7 @@ final class SocksSocket extends Socket {
         this.target = target;
     }
 
-    /** Connects to the target. The endpoint is an address of the proxy; its port is ignored. */
+    /** Connects to the target. The endpoint gives the proxy's IP address; the port comes from the proxy's URL. */
     @Override
     public void connect(SocketAddress endpoint, int timeoutMillis) throws IOException {
         int readTimeoutMillis = getSoTimeout();

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param clients the client certificates to offer if the server requests one
  */
 public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) {
-    /** The {@code Cache-Control} directive that this node adds to a response if it sent a client certificate. */
+    /** The {@code Cache-Control} directive with which this node marks responses obtained with a client certificate. */
     public static final String CLIENT_CERTIFICATE_DIRECTIVE = "client-certificate";
 
     public static final TlsFiles NONE = new TlsFiles(List.of(), List.of());

@@ -2,8 +2,8 @@ package dev.banyan.overlay.files.release.core;
 
 /**
  * The persisted high-water mark of a {@link ReleaseClock}, which keeps that clock from going backwards in a restart.
- * Most readings need no new mark, because the wall clock passes them during a restart. A new mark is due for a reading
- * that is ahead of the wall clock, and once a minute in case the wall clock is set back.
+ * Most readings need no new mark, because the wall clock will be past them by the time the node has restarted. A new
+ * mark is due for a reading that is well ahead of the wall clock, and once a minute in case the wall clock is set back.
  *
  * <p>Readings can still go backwards if the wall clock is set back by less than a minute, to a time after the mark.
  *
@@ -20,7 +20,10 @@ public record ClockMark(long millis, long wallMillis) {
     /** How long after a mark was made the readings that follow the wall clock need no new mark. */
     private static final long INTERVAL_MILLIS = 60_000;
 
-    /** A mark for the highest reading. If that is far ahead, the slack is added to cover the next ones, 1 ms apart. */
+    /**
+     * Creates a mark for the highest reading. If that reading is more than {@link #SLACK_MILLIS} ahead of the wall
+     * clock, the next readings follow 1 ms apart, so the slack is added to cover them too.
+     */
     public static ClockMark of(long readingMillis, long wallMillis) {
         boolean isAhead = readingMillis > wallMillis + SLACK_MILLIS;
         return new ClockMark(isAhead ? readingMillis + SLACK_MILLIS : readingMillis, wallMillis);
@@ -33,8 +36,9 @@ public record ClockMark(long millis, long wallMillis) {
     }
 
     /**
-     * The reading at which a restarted clock continues. Readings in the minute after the mark may not be stored, so
-     * this skips the elapsed part of that minute, or all of it if the wall clock was set back to before the mark.
+     * The reading at which a restarted clock continues. Readings in the minute after the mark might not have been
+     * stored, so the clock skips the elapsed part of that minute, or all of it if the wall clock was set back to before
+     * the mark.
      */
     public long resumeMillis(long nowMillis) {
         if (equals(NONE)) {

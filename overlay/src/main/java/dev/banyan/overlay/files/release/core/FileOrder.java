@@ -11,9 +11,9 @@ import java.util.Optional;
  * Decides which transfers of single files a member applies: each at most once, and none after a later transfer to the
  * same path has been announced.
  *
- * <p>Stamps (logical clock readings) are compared only between transfers that are on offer at the same time. A sender
- * knows the stamps of all transfers on offer and chooses a higher one, but may not know the stamp of a transfer that
- * has ended. Not thread-safe.
+ * <p>A transfer is <em>on offer</em> from its announcement until it ends. Stamps (logical clock readings) are compared
+ * only between transfers that are on offer at the same time. A sender knows the stamps of all transfers on offer and
+ * chooses a higher one, but might not know the stamp of a transfer that has ended. Not thread-safe.
  */
 public final class FileOrder {
     /**

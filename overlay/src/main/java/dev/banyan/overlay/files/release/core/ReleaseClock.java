@@ -8,7 +8,10 @@ import java.time.Duration;
  * Thread-safe.
  */
 public final class ReleaseClock {
-    /** A reading's maximum lead over the wall clock. With a fixed maximum, a reading could have no successor. */
+    /**
+     * A reading's maximum lead over the wall clock. The limit thus rises with time. If it were absolute, a reading at
+     * the limit would have no plausible successor.
+     */
     private static final Duration AHEAD_MAX = Duration.ofDays(365_000);
 
     private long latestMillis;

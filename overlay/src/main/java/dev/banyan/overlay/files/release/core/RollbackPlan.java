@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  * The plan for a rollback of a directory: the version to restore, and the members on which it changes nothing.
  *
  * @param offer the part of the plan that is announced to the members
- * @param unaffected selected members that do not have the directory; their failures do not count
+ * @param unaffected selected members that do not have the directory, unless none has it; their failures do not count
  * @param unchanged selected members on which the version is already current
  */
 public record RollbackPlan(VersionId version, RollbackTarget offer, List<String> unaffected, List<String> unchanged) {
@@ -52,7 +52,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                         member -> currentOf(survey.historyOf(member)).id().equals(version)));
     }
 
-    /** Whether the selected members have already left their latest release, so another undo would go back further. */
+    /** Whether a selected member stores a later release than any of them runs, so that it has been undone already. */
     public static boolean isAlreadyRolledBack(VersionSurvey survey, List<String> selection) {
         List<VersionHistory> running = survey.members().stream()
                 .filter(member -> selection.isEmpty() || selection.contains(member))
@@ -176,9 +176,10 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
     }
 
     /**
-     * Builds the target to announce. A directory that was only ever sent to some members must not spread to the others.
+     * Builds the target to announce. If a directory was only ever sent to some members, it must not spread to the
+     * others, unless the user has selected them.
      *
-     * @param isCatchUp whether no selected member has the directory, so that the user evidently wants them to get it
+     * @param isCatchUp whether no selected member has the directory, which shows that the user wants them to get it
      */
     private static RollbackTarget offer(
             VersionSurvey survey, VersionId version, boolean isSelective, boolean isCatchUp) {

@@ -158,10 +158,10 @@ public record VersionHistory(
     }
 
     /**
-     * The copies that are pruned once their {@link #PRUNING_GRACE} is over. These are kept: the current copy; one copy of each
-     * of the {@code keepVersions} versions used last; and the last good version. If that version is current and
-     * {@code keepVersions} is positive, the previous good one is kept too, so that failed releases cannot displace
-     * every rollback target. If the user has removed the directory's link, nothing is kept.
+     * The copies that are pruned once their {@link #PRUNING_GRACE} is over. The result excludes the current copy, one
+     * copy of each of the {@code keepVersions} other versions that were used last, and the last good version. If that
+     * version is current and {@code keepVersions} is positive, the previous good one is kept too, so that failed
+     * releases cannot displace every rollback target. If the user has removed the directory's link, nothing is kept.
      */
     public List<VersionCopy> surplusCopies() {
         VersionCopy current = current().orElse(null);
@@ -186,8 +186,8 @@ public record VersionHistory(
     }
 
     /**
-     * The other copies, most recently used first. Directly after a release, the current version's predecessor comes first regardless,
-     * because a restored backup or a cancelled transfer changes the times of last use.
+     * The other copies, most recently used first. If the last change was a release, the current version's predecessor
+     * comes first regardless, because a restored backup or a cancelled transfer can change the times of last use.
      */
     private List<VersionCopy> previousInRetentionOrder(VersionCopy current) {
         Optional<VersionId> preferred = predecessor()

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The versions of one directory that each member of a group reports to have. Immutable. */
+/** The versions of one directory that each member of a group has, according to its own report. Immutable. */
 public final class VersionSurvey {
     private final SortedMap<String, VersionHistory> historiesByMember = new TreeMap<>();
     private final SortedMap<String, VersionId> idsByTransfer = new TreeMap<>();

@@ -200,7 +200,7 @@ public final class DirectoryContent implements SourceContent {
         }
     }
 
-    /** Also true if a file is on another file system, which {@link #flush} has not synced. */
+    /** Also true if a file is not on the file system of the root, the only one that {@link #flush} syncs. */
     @Override
     public boolean hasNewChangeTime() {
         try {

@@ -7,7 +7,7 @@ import java.time.Instant;
  * One file, directory or link in the manifest of a transferred directory.
  *
  * @param path relative to the directory, as {@link RawNames raw names} separated by '/'; empty for the directory itself
- * @param mode POSIX permission bits, 0..07777; -1 if the source has none
+ * @param mode POSIX permission bits, 0..07777; -1 if the sender's file system has none
  * @param sizeBytes 0 unless it is a file
  * @param target a symbolic link's target or, for a hard link, the path of the file's first entry; in raw names
  * @param owner name or number of the user; empty if it is not sent

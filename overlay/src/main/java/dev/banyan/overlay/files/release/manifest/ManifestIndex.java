@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * A sparse index from content positions to files. It holds two offsets for every {@value ManifestWriter#BLOCK_ENTRIES} entries,
- * and reads the manifest for the rest. Any thread.
+ * A sparse index from content positions to files. It holds the manifest position and the content position of each block
+ * of {@value ManifestWriter#BLOCK_ENTRIES} entries, and scans the manifest from there. Any thread.
  */
 public final class ManifestIndex {
     private final ManifestReader.Bytes manifest;

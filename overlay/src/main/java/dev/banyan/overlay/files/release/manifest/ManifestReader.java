@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 
-/** Reads a manifest from any entry whose path is not prefix-compressed. {@link ManifestWriter} defines the format. */
+/** Reads a manifest, starting at any entry that has its full path. {@link ManifestWriter} defines the format. */
 public final class ManifestReader {
     /** The maximum length of a path or link target, as on Linux. */
     public static final int PATH_BYTES_MAX = 4095;
@@ -24,10 +24,10 @@ public final class ManifestReader {
     /** Random access to the bytes of a manifest. */
     @FunctionalInterface
     public interface Bytes {
-        /** Appends {@code length} bytes from {@code position} on to {@code into}, whose capacity suffices. */
+        /** Reads {@code length} bytes at {@code position} and appends them to {@code into}, which must have room. */
         void read(long position, int length, ByteBuf into) throws IOException;
 
-        /** Reads a file, whose position does not change. */
+        /** Returns an instance that reads a file without changing the position of its channel. */
         static Bytes of(FileChannel file) {
             return (position, length, into) -> PositionalIo.read(file, position, length, into);
         }

@@ -7,8 +7,8 @@ import java.util.Deque;
 
 /**
  * Validates an untrusted manifest. The parent of every entry must be a directory in the manifest, not a link; no path
- * may escape the root; no name may occur twice. Entries are sorted by name, with each directory immediately before its
- * contents.
+ * may escape the root; no name may occur twice. Entries must be sorted by name, with each directory immediately before
+ * its contents.
  */
 final class ManifestRules {
     private static final int NAME_BYTES_MAX = 255;

@@ -15,9 +15,10 @@ import java.util.HexFormat;
  * Writes the manifest of a directory: the list of its files, subdirectories and links, with their metadata.
  *
  * <p>An entry consists of its kind (one byte), the length of the prefix that its path shares with the previous one, the
- * rest of the path, its mode + 1 (0 for none), the seconds and nanoseconds of its modification time, a file's size or a
- * link's target, owner and group. Texts are length-prefixed. Numbers are LEB128, and the seconds are zigzag-coded.
- * Every {@value #BLOCK_ENTRIES} entries a path is written in full, so that reading can begin there.
+ * rest of the path, its mode + 1 (0 for none), the seconds and nanoseconds of its modification time, the size (of a
+ * file) or the target (of a link), the owner, and the group. Texts are length-prefixed. Numbers are LEB128, and the
+ * seconds are zigzag-coded. Every {@value #BLOCK_ENTRIES} entries a path is written in full, so that reading can begin
+ * there.
  */
 public final class ManifestWriter {
     /** The number of entries in a block. Only the first entry of a block is guaranteed to have its full path. */
@@ -98,7 +99,7 @@ public final class ManifestWriter {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Length of the manifest, once it is finished. */
+    /** The length of the manifest in bytes; valid only after {@link #finish}. */
     public long bytes() {
         return writtenBytes;
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param target the path in the receive directory that links to the current version
  * @param files the version's root directory; a copy that has just arrived is moved after the listener is called
  * @param version the version ID, as 64 hexadecimal digits
- * @param senders in a rollback, the nodes that released this version and the one that it replaces
+ * @param senders in a rollback, the senders of this version and of the version that it replaces
  * @param damage in a rollback, how the copy differs from what was sent
  */
 public record Activation(

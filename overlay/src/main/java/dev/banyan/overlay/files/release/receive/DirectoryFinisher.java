@@ -63,7 +63,7 @@ final class DirectoryFinisher {
         this.opener = opener;
     }
 
-    /** Tests whether a file has its final length, and {@link #applyMetadataEarly} has run since its last write. */
+    /** Tests whether a file already has its final length and metadata, for example from {@link #applyMetadataEarly}. */
     @FunctionalInterface
     interface FinishedFileTest {
         /** Tests a file whose content starts {@code contentAt} bytes after the manifest. */
@@ -128,7 +128,7 @@ final class DirectoryFinisher {
         applyMetadata(directory.entry, directory.path);
     }
 
-    /** Throws if a non-empty file of the directory has disappeared; {@link #finish} skips those that were finished. */
+    /** Throws if a non-empty file of the directory is missing, which {@link #finish} overlooks in a skipped file. */
     private void requireFilesOf(ManifestEntry directory) throws IOException {
         ManifestReader entries = index.newReader();
         while (entries.hasNext()) {
@@ -153,8 +153,9 @@ final class DirectoryFinisher {
     }
 
     /**
-     * Sets the time and mode of a completely written file, so that little work remains at the end. The root's private
-     * parent keeps other users out meanwhile. A later write changes the time, which {@link #finish} detects.
+     * Sets the time and mode of a completely written file, so that little work remains at the end. Until then, other
+     * users cannot reach the file, because the parent of {@link #root} is private. A later write changes the time,
+     * which {@link #finish} detects.
      */
     static void applyMetadataEarly(ManifestEntry file, Path path) throws IOException {
         applyTime(file, path);
@@ -216,7 +217,10 @@ final class DirectoryFinisher {
         FileModes.set(path, entry.mode() == FileModes.NONE ? defaultMode(entry.kind()) : owners.modeOf(entry));
     }
 
-    /** The umask decides where the manifest has no mode, as when an older Banyan release has scanned the directory on Windows. */
+    /**
+     * Returns the mode that the umask gives a new entry. It is used if the manifest has none, as when an older Banyan
+     * release has scanned the directory on Windows.
+     */
     private int defaultMode(ManifestEntry.Kind kind) throws IOException {
         Integer mode = defaultModes.get(kind);
         if (mode == null) {

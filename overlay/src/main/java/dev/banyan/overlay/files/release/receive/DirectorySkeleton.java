@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 
 /**
- * Creates the empty subdirectories of an incoming directory, accessible only to this node's user.
+ * Creates all subdirectories of an incoming directory, without their files, and accessible only to this node's user.
  *
  * @param holder the version's directory, which encloses the incoming directory
  */
@@ -46,7 +46,7 @@ record DirectorySkeleton(Path holder, ManifestIndex index) {
         try {
             Files.createDirectory(directory, attributes);
         } catch (FileAlreadyExistsException e) {
-            // This node created the directory before a restart, and may have applied its final mode.
+            // This node created the directory before a restart, and may have applied its final mode, so reset the mode.
             if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
                 throw e;
             }

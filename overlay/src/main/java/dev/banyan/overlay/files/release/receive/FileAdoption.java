@@ -48,7 +48,10 @@ record FileAdoption(
 
     private static final int FILES_MAX = 10_000;
 
-    /** A length that is a multiple of this is no evidence of equal content: shards of a model often share it. */
+    /**
+     * Two files of equal length are not assumed to be equal if the length is a multiple of this number. Different
+     * shards of a machine-learning model often have the same round length.
+     */
     private static final int ROUND_LENGTH_UNIT_BYTES = 1024;
 
     /** The mode of every file of a pushed image, and therefore of every blob that may be linked: hard links share one mode. */
@@ -58,7 +61,7 @@ record FileAdoption(
      * A local file that may have the content of a manifest entry.
      *
      * @param position the offset of the entry's content in the directory's stream
-     * @param isLink whether the file is a hard link to another, so that it must not be written
+     * @param isLink whether the file is a hard link to another file, and therefore must not be written
      */
     record LocalFile(ManifestEntry entry, long position, Path file, boolean isLink) {
         LocalFile withFile(Path other, boolean linked) {
@@ -66,7 +69,7 @@ record FileAdoption(
         }
     }
 
-    /** Whether the content is a pushed image that this node has requested, as named by a signed record. */
+    /** Whether the content is a pushed image that this node has requested because a signed record names it. */
     private boolean isImage() {
         return header.kind().isRequestedCopy()
                 && StoredImages.isRepositoryName(
@@ -115,7 +118,10 @@ record FileAdoption(
         return staged;
     }
 
-    /** Reserves disk space for the copies. A failure is no error yet, because a resumed transfer needs less space. */
+    /**
+     * Reserves disk space for the copies. A failure only skips the copying. It does not fail the transfer, because a
+     * resumed transfer needs less space.
+     */
     private static boolean tryReserve(List<LocalFile> toCopy, DirectoryCopy.SpaceReservation room) {
         try {
             room.reserve(toCopy.stream()

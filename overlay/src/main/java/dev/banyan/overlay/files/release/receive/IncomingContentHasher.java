@@ -14,8 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Computes the {@link ContentId} of an arriving directory while its chunks are written, so that little is left to read
- * at the end. Chunks that arrive out of order wait in memory, and are read back only if there are too many. Blocking
- * and thread-safe.
+ * at the end. Chunks that arrive out of order wait in memory; those that do not fit there are read back from disk.
+ * Blocking and thread-safe.
  */
 final class IncomingContentHasher {
     /** The most chunks hashed per written chunk. More than one, so that the digest catches up after a gap. */
@@ -78,9 +78,9 @@ final class IncomingContentHasher {
     }
 
     /**
-     * Marks a chunk as written, and copies it if there is room. Returns whether the writer should wait because hashing
-     * lags although no chunk is missing. Without waiting, chunks would have to be read back from disk, which would make
-     * hashing lag further.
+     * Marks a chunk as written, and copies it if there is room. Returns whether the writer should wait for {@link
+     * #hashLock}, because the copies are piling up although no earlier chunk is missing. If it did not wait, later
+     * chunks would have to be read back from disk, and hashing would lag further.
      */
     private boolean bufferChunk(int chunk, ByteBuf bytes) {
         int countMax = WAITING_BYTES_MAX / header.chunkBytes();

@@ -78,7 +78,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private final IncomingContentHasher contentHasher;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /** Chunks that arrived before the manifest was complete, or before a restart. */
+    /** Chunks that arrived before the manifest was complete, or before a restart. Not cleared when they are moved. */
     private final BitSet chunksInStreamFile;
 
     /** Chunks that have been written into their files since the node started. */
@@ -97,7 +97,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private @Nullable ChunkFile committedStream;
     /** Whether the transfer was aborted, so that its files are deleted or being deleted. */
     private boolean removed;
-    /** Whether the files are being given their final modes. */
+    /** Whether {@link #commit} has begun to give the files their final modes. */
     private volatile boolean finishing;
 
     /** Stores the directory once it is complete. */
@@ -186,7 +186,7 @@ final class IncomingDirectory implements DirectoryCopy {
         contentHasher.add(position, bytes);
     }
 
-    /** Deletes hard links to image blobs, which a resumed transfer could overwrite. Adoption links them again. */
+    /** Deletes hard links to image blobs, so that a resumed transfer cannot write to a blob. Adoption relinks them. */
     private void unlinkBlobs(ManifestIndex known) throws IOException {
         for (ManifestReader entries = known.newReader(); entries.hasNext(); ) {
             ManifestEntry entry = entries.next();
@@ -315,8 +315,9 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     /**
-     * Moves the chunks from the stream file into their files, last first, truncating the stream file. In an update, the stream file holds
-     * nearly the whole release by now, because the chunks of the previous version are reused before the changed manifest arrives.
+     * Moves the chunks from the stream file into their files, last first, so that the stream file can be truncated as
+     * it empties. This matters in an update: the chunks of the previous version are reused before the changed manifest
+     * arrives, so the stream file holds nearly the whole release by now.
      */
     private void moveContents(ManifestIndex known) throws IOException {
         int step = Math.max(1, MOVE_BYTES / header.chunkBytes());
@@ -442,7 +443,7 @@ final class IncomingDirectory implements DirectoryCopy {
             if (finishing) {
                 throw e;
             }
-            // The final mode, which forbids reading, was applied before a restart.
+            // A final mode that forbids reading was applied before a restart. This call resets the mode.
             return PrivateFile.open(path, opener);
         }
     }

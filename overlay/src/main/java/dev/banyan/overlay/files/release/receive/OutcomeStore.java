@@ -15,7 +15,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores each transfer's outcome in a file. Blocking. Only logs I/O errors; a restart may then reapply a transfer. */
+/**
+ * Stores each transfer's outcome in a file. Blocking. I/O errors are logged, not thrown; a transfer may then be applied
+ * again after a restart.
+ */
 record OutcomeStore(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomeStore.class);
     private static final String SUFFIX = ".json";
@@ -23,7 +26,10 @@ record OutcomeStore(Path directory) {
     /** How long a damaged outcome file is kept: far longer than a transfer is on offer. */
     private static final Duration DAMAGED_FILE_RETENTION = Duration.ofDays(7);
 
-    /** All outcomes, oldest first. Deletes unreadable files, except recent damaged ones, which {@link #has} counts. */
+    /**
+     * Returns all outcomes, oldest first. Deletes misnamed and unreadable files, but keeps recent damaged ones, so that
+     * {@link #has} still reports their transfers.
+     */
     List<StoredOutcome> load() {
         List<StoredOutcome> outcomes = new ArrayList<>();
         if (!Files.isDirectory(directory)) {

@@ -83,7 +83,7 @@ final class PartialFiles {
         return Objects.requireNonNullElseGet(incomplete.get(file.path()), Object::new);
     }
 
-    /** Whether nothing indicates that another program has modified a file since this node wrote it. */
+    /** Whether there is no sign that another program has modified this file, or any file while it was incomplete. */
     boolean isUntouched(ManifestEntry file, Path path) throws IOException {
         Progress progress = incomplete.get(file.path());
         if (progress != null) {

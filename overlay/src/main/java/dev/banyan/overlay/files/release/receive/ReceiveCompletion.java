@@ -162,7 +162,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
     }
 
-    /** Call after all disk work. Starts the hook if the transfer ended during a commit, without a final state. */
+    /** Call after all disk work. Starts the hook if the commit succeeded, but no final state was reported. */
     public void transferEnded() {
         Hooks.PendingRun pending = pendingHook;
         if (pending != null && !sawFinalState) {
@@ -185,8 +185,9 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /**
-     * Returns a "skipped" result if the source may not start the hook, as the application then misses the new content.
-     * For a rollback, does so only if the hook is enabled for the sender of the restored or the replaced version.
+     * Returns a "skipped" result if the source is not allowed to trigger the hook, to warn that the application has not
+     * been told of the new content. For a rollback, does so only if the hook is enabled for the sender of the restored
+     * or the replaced version.
      */
     private Optional<HookRun> skippedHook() {
         Activation knownActivation = activation;

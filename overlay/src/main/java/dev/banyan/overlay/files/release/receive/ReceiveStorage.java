@@ -34,7 +34,7 @@ public record ReceiveStorage(
         return currentDirectory.get();
     }
 
-    /** Returns why a name in the receive directory must not be written (it is unsafe or reserved); else empty. */
+    /** Returns why a name in the receive directory must not be written (unsafe or reserved); empty if it may be. */
     public Optional<String> refusal(String name) {
         return directory()
                 .flatMap(path -> SafeName.refusal(NameRules.current(), name)

@@ -110,7 +110,10 @@ public final class ReceivedDirectories implements DirectoryStore {
         return reservations;
     }
 
-    /** The file name of a {@link TransferKind.Supply}. Under the directory's name, it would supersede a release. */
+    /**
+     * The file name of a {@link TransferKind.Supply}. It must differ from the directory's name, or the supply would
+     * supersede a release of that directory.
+     */
     public static String supplyName(String name, VersionId version) {
         return supplyName(name, version.text());
     }
@@ -124,7 +127,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         return new Versions(receiveDirectory.resolve(TransferHeader.requireFileName(name)), opener);
     }
 
-    /** Deletes surplus versions. Callers schedule it after they have changed the {@link #versions} of a name. */
+    /** Returns the pruner of surplus versions. Callers schedule it after changing the {@link #versions} of a name. */
     public Pruning pruning() {
         return pruning;
     }
@@ -224,7 +227,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 TransferKind.Directory.of(activator.header()).directory();
         Versions versions = activator.versions();
         Optional<StoredVersion> known = versions.findAndReserve(new VersionId(directory.version(), ""));
-        // A stored copy that was modified, as by added files, is reused only if the release is a repeat.
+        // A modified stored copy (one with added files, for example) is reused only if this release was applied before.
         if (known.isEmpty() || !(activator.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
             return Optional.empty();
         }

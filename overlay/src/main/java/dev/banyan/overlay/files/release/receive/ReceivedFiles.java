@@ -36,11 +36,11 @@ public final class ReceivedFiles {
     private final Optional<OutcomeStore> outcomeStore;
     private final StoredClock clock;
     private final Executor disk;
-    /** Held during disk work for a name; taken before the lock of this object. */
+    /** Chosen by a hash of the file's path, and held during disk work for it. Taken before this object's lock. */
     private final List<Object> nameLocks =
             Stream.generate(Object::new).limit(NAME_LOCKS).toList();
 
-    // Guarded by this object, which is never held during disk work.
+    // Guarded by the lock of this object, which is never held during disk work.
     private final FileOrder order;
     private final Map<FileOrder.Key, HookRun> hooks = new HashMap<>();
     private long lastOutcomeNumber;
@@ -49,7 +49,7 @@ public final class ReceivedFiles {
      * Reads the stored outcomes and clock reading. Blocking.
      *
      * @param directory stores the outcomes and the clock, and is created when needed; if empty, they last only as long as the process
-     * @param disk stores outcomes that arise on an event loop; may reject a task
+     * @param disk stores outcomes that arise on an event loop; may drop a task
      */
     public ReceivedFiles(Optional<Path> directory, Executor disk) {
         this(directory, disk, OUTCOMES_MAX);
@@ -93,7 +93,7 @@ public final class ReceivedFiles {
         return nameLocks.get(Math.floorMod(key.target().hashCode(), NAME_LOCKS));
     }
 
-    /** Stores the current outcome of a transfer, and deletes the outcomes that it evicts. */
+    /** Stores the current outcome of a transfer, and deletes the oldest outcomes if there are too many. */
     private void storeAndEvict(FileOrder.Key key) {
         write(key);
         List<FileOrder.Key> evicted;

@@ -18,15 +18,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a directory and all its files durable. Java can sync only file by file, which takes milliseconds each (measured: 54 s for 20,000
- * files, against 0.5 s for 3,000 at once). For more than a few files, it therefore runs the {@code sync} program
- * ({@link FileSystemSync}), if available.
+ * files, against 0.5 s for 3,000 at once). For more than a few files, this class therefore runs the {@code sync}
+ * program ({@link FileSystemSync}), if available.
  */
 final class RecursiveSync {
     private static final Logger LOG = LoggerFactory.getLogger(RecursiveSync.class);
     private static final int INDIVIDUAL_SYNCS_MAX = 32;
     private static final int SYNC_TIMEOUT_MINUTES = 30;
 
-    /** A background sync starts after this many bytes. Otherwise the final sync would flush 30 s of writes. */
+    /** A background sync starts after this many bytes. Without it, the final sync would flush 30 s of writes. */
     private static final long BACKGROUND_SYNC_BYTES = 32 << 20;
 
     /** The minimum interval between background syncs, which also flush the files of other programs. */

@@ -8,14 +8,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
- * Protects the names in a node's receive directories that a deployment in any group manages: no received file, release
- * or rollback may change them. Thread-safe; no method blocks.
+ * Protects those names in a node's receive directories that are reserved, in any group, for a deployment or an image
+ * repository: no received file, release or rollback may change them. Thread-safe; no method blocks.
  */
 public final class Reservations {
-    /** The deployed names of one group. */
+    /** The names that one group reserves, either for its deployments or for image repositories. */
     @FunctionalInterface
     public interface Source {
-        /** Whether a name in a receive directory, given as an absolute and normalized path, is managed by a deployment. Must not block. */
+        /** Whether the name is reserved in this receive directory, an absolute and normalized path. Must not block. */
         boolean isDeployed(Path directory, String name);
     }
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores one high-water mark ({@link ClockMark}) for the hybrid logical clocks of all of a node's groups, so that a
  * send after a restart is ordered after all sends that the node knew before. I/O errors are only logged, and void that
- * guarantee. Any thread.
+ * guarantee. Thread-safe.
  */
 public final class StoredClock {
     private static final Logger LOG = LoggerFactory.getLogger(StoredClock.class);
@@ -39,8 +39,8 @@ public final class StoredClock {
     /**
      * Reads the mark. Blocking.
      *
-     * @param directory created when needed; if empty, nothing is stored
-     * @param disk runs the writes of {@link #raiseInBackground}; may reject a task
+     * @param directory created when needed; if none is given, nothing is stored
+     * @param disk runs the writes of {@link #raiseInBackground}; may silently drop a task
      */
     public StoredClock(Optional<Path> directory, Executor disk, InstantSource wallClock) {
         this.directory = directory;
@@ -80,7 +80,7 @@ public final class StoredClock {
         }
     }
 
-    /** As {@link #raise}, but in the background, and only for a reading that is higher than all before it. */
+    /** As {@link #raise}, but writes in the background, and ignores a reading that is not the highest so far. */
     public void raiseInBackground(long millis) {
         if (millis > highestMillis.get() && observeAndCheckWriteDue(millis)) {
             disk.execute(() -> write(millis));

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number a sequence number that orders this node's outcomes by age
  * @param supersededBy the ID of the later transfer; empty if this one has finished
- * @param fingerprint shows whether the finished file has been modified since
+ * @param fingerprint the finished file's fingerprint, for detecting later modifications; empty if superseded
  * @param hook the last known state of the file's hook; null if no hook had to run
  */
 record StoredOutcome(

@@ -31,8 +31,8 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
     /**
      * Compares the transfer's stamp with that of the last applied release or rollback.
      *
-     * @return whether this transfer took effect earlier
-     * @throws StoreException if a later release or rollback has taken effect
+     * @return whether this same transfer has already taken effect
+     * @throws StoreException if a later release or rollback has taken effect, or the stamp is implausible
      */
     boolean isRepeat(VersionHistory history) throws StoreException {
         if (!ReleaseClock.isPlausible(header.stamp().millis(), clock.millis())) {
@@ -123,7 +123,9 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
         return version.number() == history.currentNumber() ? Change.NONE : Change.SWITCH;
     }
 
-    /** The stored copy of a rollback's version; empty if there is none. */
+    /**
+     * Finds and reserves the stored copy of a rollback's version; empty if there is none. Throws if it is ambiguous.
+     */
     Optional<StoredVersion> findRollbackTarget() throws IOException {
         VersionId id = rollbackVersionOf(header);
         long sameManifestCount = versions.history().versions().stream()

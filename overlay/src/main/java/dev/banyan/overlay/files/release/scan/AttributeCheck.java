@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds file capabilities, ACLs and extended attributes, none of which are sent. Java cannot read the first two, so this runs {@code getfattr},
- * or else {@code getcap} and {@code getfacl}. These tools are packaged with the ones that set such attributes.
- * Blocking; one thread.
+ * or else {@code getcap} and {@code getfacl}. These tools are packaged with the ones that set such attributes, so a
+ * host that uses the attributes is likely to have them. Blocking; one thread.
  */
 public final class AttributeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(AttributeCheck.class);
@@ -127,7 +127,7 @@ public final class AttributeCheck {
         return RawNames.printable(raw.startsWith("./") ? raw.substring(2) : raw);
     }
 
-    /** Runs a program on all paths through xargs, as names may be invalid text. Returns false if it cannot be run. */
+    /** Runs a program on all paths; false if it cannot be run. Uses xargs, as Java arguments must be valid text. */
     private boolean run(Consumer<String> output, String name, String... options) {
         Optional<Path> program = findProgram(name);
         Optional<Path> xargs = findProgram("xargs");

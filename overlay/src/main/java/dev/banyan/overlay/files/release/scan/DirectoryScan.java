@@ -29,7 +29,7 @@ public final class DirectoryScan {
     private static final int SETUID_SETGID_BITS = 06000;
 
     private static final int DEFAULT_DIRECTORY_MODE = 0755;
-    /** The maximum number of excluded paths that are remembered in order to find links to them. */
+    /** The maximum number of excluded paths that are remembered, so that symbolic links to them can be detected. */
     private static final int EXCLUDED_MAX = 10_000;
 
     private final Path root;
@@ -60,7 +60,7 @@ public final class DirectoryScan {
     public interface Selection {
         Selection ALL = new Selection() {};
 
-        /** Returns the rules for a directory's entries; called before those are visited. */
+        /** Returns the selection that applies to a directory's entries; called before the entries are visited. */
         default Selection forDirectory(Path directory, String path) throws IOException {
             return this;
         }
@@ -83,7 +83,7 @@ public final class DirectoryScan {
      * @param contentBytes the total size of all files
      * @param excluded the first {@value #EXCLUDED_MAX} excluded paths, in {@link RawNames} form
      * @param specialFiles sockets, pipes and devices, which are not in the manifest
-     * @param droppedSetIdCount files whose setuid or setgid bit is not in the manifest
+     * @param droppedSetIdCount the number of entries whose setuid or setgid bit was dropped, as owners are not sent
      */
     public record Result(
             String version,
@@ -102,8 +102,8 @@ public final class DirectoryScan {
     /**
      * Writes the manifest of a directory.
      *
-     * @param manifest an empty file
-     * @throws StoreException of kind {@link Kind#SOURCE_CHANGED} if something changed while it was read
+     * @param manifest an empty file, which receives the manifest and must also be open for reading
+     * @throws StoreException of kind {@link Kind#SOURCE_CHANGED} if an entry changed during the scan
      */
     public static Result of(Path root, Selection selection, boolean withOwners, FileChannel manifest)
             throws StoreException {
@@ -129,7 +129,7 @@ public final class DirectoryScan {
         }
     }
 
-    /** Writes the manifest of a directory that contains only this regular file. */
+    /** Writes a manifest for one regular file, as if it were the only entry of a directory. */
     static Result ofFile(Path file, boolean withOwners, SentModes modes, FileChannel manifest) throws IOException {
         ManifestWriter writer = new ManifestWriter(manifest);
         DirectoryScan scan = new DirectoryScan(file, withOwners, modes, writer);
@@ -254,7 +254,7 @@ public final class DirectoryScan {
 
     /**
      * Checks that no entry of the manifest has changed since it was scanned. The modification time of a directory with
-     * excluded entries is ignored, because changes to those entries may update it.
+     * excluded entries is ignored, because creating or removing an excluded entry updates that time.
      */
     private void requireUnchanged(FileChannel file) throws IOException {
         ManifestReader reader = ManifestReader.of(file);

@@ -24,7 +24,7 @@ public final class EmptyContent {
 
     private EmptyContent() {}
 
-    /** Whether a file has no bytes, or decompresses to no bytes. */
+    /** Whether a file has no bytes, or matches {@link #COMPRESSED_EMPTY_INPUT}. */
     public static boolean isEmptyFile(SourceContent content) throws IOException {
         return content.sizeBytes() == 0
                 || (content.sizeBytes() <= COMPRESSED_BYTES_MAX

@@ -9,7 +9,10 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Reads the paths in a Git index (gitformat-index(5)). Running {@code git} instead would execute programs that the checkout configures. */
+/**
+ * Reads the paths in a Git index (gitformat-index(5)). Running {@code git} instead could execute arbitrary programs
+ * named in the checkout's Git configuration.
+ */
 final class GitIndex {
     /** "DIRC". */
     private static final int SIGNATURE = 0x44495243;

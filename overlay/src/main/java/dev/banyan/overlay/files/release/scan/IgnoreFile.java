@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Reads an ignore file. An unreadable file fails the send, because secrets that it should have excluded cannot be taken back. */
+/**
+ * Reads an ignore file. An unreadable file fails the send, because secrets that the file should have excluded cannot be
+ * taken back once they are sent.
+ */
 final class IgnoreFile {
     private static final int BYTES_MAX = 1 << 20;
 

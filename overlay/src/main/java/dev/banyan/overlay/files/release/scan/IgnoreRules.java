@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules that exclude files from a send: {@code --exclude} and {@code --include}, and files named {@value #IGNORE_FILE_NAME}, which work like
- * {@code .gitignore}. The options take precedence, then the nearest file, and within each the last matching pattern. Without a matching
- * pattern, version control metadata is left out, and {@linkplain SecretCheck secrets} fail the scan.
+ * {@code .gitignore}. The options take precedence, then the nearest ignore file. Within each, the last matching pattern
+ * wins. Without a matching pattern, version control metadata is left out, and {@linkplain SecretCheck secrets} fail the
+ * scan.
  */
 final class IgnoreRules implements DirectoryScan.Selection {
     static final String IGNORE_FILE_NAME = ".banyanignore";
@@ -76,7 +77,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
      *
      * @param given the path of the directory as the user wrote it
      * @param excluded raw paths that were not entered or sent
-     * @throws StoreException if the scan has included files that the user probably meant to leave out
+     * @throws StoreException if the scan has included secrets or misnamed ignore files, or a pattern looks mistaken
      */
     List<String> finish(Path given, Set<String> excluded) throws StoreException {
         checks.misnamedIgnoreFiles()
@@ -110,7 +111,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
         for (String line : IgnoreFile.lines(file)) {
             lineNumber++;
             if (line.startsWith("#")) {
-                continue; // A comment. Handled here, because "#" has no special meaning in options.
+                continue; // A comment. Not left to IgnorePattern, which also parses options, where "#" is literal.
             }
             String location = RawNames.printable(path.isEmpty() ? IGNORE_FILE_NAME : path + "/" + IGNORE_FILE_NAME)
                     + ":" + lineNumber;
@@ -158,7 +159,8 @@ final class IgnoreRules implements DirectoryScan.Selection {
 
     /**
      * True if a pattern includes the path, false if one excludes it. Empty if none matches, or if the match is an
-     * ignore file's {@code !*}, which is too broad to override the defaults for secrets and version control metadata.
+     * ignore file's {@code !*} or {@code !dir/*}, which is too broad to override the defaults for secrets and version
+     * control metadata.
      */
     private Optional<Boolean> explicitDecision(String path, boolean isDirectory) {
         Optional<IgnorePattern> pattern = optionRules.match(path, isDirectory);

@@ -36,7 +36,7 @@ final class LinkCheck {
         this.excluded = excluded;
     }
 
-    /** The enclosing git working tree, or else the directory. Build tools link to files anywhere in that tree. */
+    /** The enclosing git working tree, into any part of which build tools may link; the directory if there is none. */
     static Path workingTreeOf(Path directory) {
         for (Path above = directory; above != null && above.getParent() != null; above = above.getParent()) {
             if (Files.exists(above.resolve(".git"))) {
@@ -59,8 +59,9 @@ final class LinkCheck {
     }
 
     /**
-     * Returns the findings to which a relative link belongs; empty if it is harmless. Resolves the target name by name, as the kernel
-     * does, because ".." after another link leads to the parent of that link's target.
+     * Returns the findings to which a relative link belongs; empty if it is harmless. Resolves the target one path
+     * component at a time, as the kernel does, because ".." after another link leads to the parent of that link's
+     * target.
      */
     private Optional<ScanFindings> classifyRelativeLink(ManifestEntry link) throws IOException {
         String resolvedPath = link.parent();

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Finds ignore patterns that probably do not do what their author meant. Such patterns fail the send, because a file
- * that was sent by mistake cannot be recalled. Not thread-safe.
+ * Finds ignore patterns that probably do not do what their author meant. Such patterns make the send fail, because a
+ * file that was sent by mistake cannot be recalled. Not thread-safe.
  */
 final class PatternCheck {
-    /** The maximum number of patterns with a path that are kept for checking at the end of the scan. */
+    /** The maximum number of {@link Anchored} patterns that are kept for checking at the end of the scan. */
     private static final int ANCHORED_MAX = 1000;
 
     /** A pattern syntax that other tools accept, but that has another meaning in {@code .gitignore} syntax. */
@@ -39,7 +39,7 @@ final class PatternCheck {
             new Mistake("^([\"']).*\\1$|^[\\p{Pi}„‚].*[\\p{Pi}\\p{Pf}] *$", "quotes are part of the pattern"),
             new Mistake("(?<!\\\\)\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
 
-    /** A pattern that contains a directory. {@code path} is a {@link RawNames} path within the sent directory. */
+    /** A pattern with a slash in the middle. {@code path} is a {@link RawNames} path within the sent directory. */
     private record Anchored(String location, String path, boolean isNegated, boolean isOption) {}
 
     private final ScanFindings suspicious = new ScanFindings();

@@ -21,7 +21,7 @@ final class ScanFindings {
         }
     }
 
-    /** Fails the send of a directory if there are findings. */
+    /** Throws an exception if there are findings, so that the directory is not sent. */
     void failIfAny(Path directory, String problem, String advice) throws StoreException {
         Optional<String> reason = warning(problem, advice);
         if (reason.isPresent()) {

@@ -20,10 +20,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the secrets that a directory probably contains by accident: credential files that Git ignores or that only a parent
- * of the sent directory protects, private keys that their owner has hidden from other users, and Banyan's tokens and
- * backups. Only private (not world-readable) files and those with a name that is typical of secrets are read. Used for
- * one scan, on one thread.
+ * Finds the secrets that a directory probably contains by accident: credential files that Git ignores or that are
+ * private only through a parent of the sent directory, private keys that are not world-readable, and Banyan's tokens
+ * and backups. Only private (not world-readable) files and those with a name that is typical of secrets are read. Used
+ * for one scan, on one thread.
  */
 public final class SecretCheck {
     private static final Pattern CREDENTIAL_NAME = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"
@@ -37,7 +37,7 @@ public final class SecretCheck {
     private static final Pattern BANYAN_SECRET_NAME = Pattern.compile("(.*[._-])?(token(\\.txt)?|backup)");
     private static final Pattern BANYAN_SECRET =
             Pattern.compile("^banyan-issuer-backup |banyan(-access)?1\\.[\\w-]{40}");
-    /** Published packages, whose keys are test data. */
+    /** Paths in third-party packages. These are published, so any keys in them are test data. */
     private static final Pattern DEPENDENCY = Pattern.compile("(^|/)(node_modules|vendor|site-packages)/");
 
     /** The bytes read from a file with a typical name: enough for a key that follows its certificate chain. */
@@ -72,7 +72,7 @@ public final class SecretCheck {
                 || BANYAN_SECRET.matcher(text).find();
     }
 
-    /** @param path raw path of a regular file below the root, which no pattern includes explicitly */
+    /** @param path raw path, relative to the root, of a regular file that no pattern includes explicitly */
     void check(Path file, String path, int mode) throws IOException {
         String name = path.substring(path.lastIndexOf('/') + 1);
         boolean isPrivate = mode == FileModes.NONE || (mode & OTHERS_READ) == 0;

@@ -25,7 +25,7 @@ public record SentFile(SourceFile content, List<String> notes) {
             StateDirectoryCheck.requireOutside(file);
             SentModes modes = new SentModes(executablePatterns);
             int mode = modes.ofFile(file, RawNames.of(file), content.metadata().mode());
-            // Other files keep their own mode. If this system has no POSIX modes, each recipient's umask decides.
+            // A non-executable file keeps its mode. If this system has no POSIX modes, each recipient's umask decides.
             if (SentModes.isExecutable(mode)) {
                 content.overrideMode(mode);
             }

@@ -17,9 +17,9 @@ import java.util.Set;
 
 /**
  * Chooses the POSIX modes of the files that are sent. The sender can mark files as executable. If the sender's file
- * system has no modes, scripts and Linux programs are recognized by their first bytes, and everything gets the mode
- * that the usual umask would give it. These modes are written into the manifest, so they are the same on all
- * recipients, whichever Banyan release they run. Used for one scan, on one thread.
+ * system has no modes, scripts and Linux programs are recognized by their first bytes and made executable, and the
+ * other bits are those that the usual umask gives. These modes are written into the manifest, so they are the same on
+ * all recipients, whichever Banyan release they run. Used for one scan, on one thread.
  */
 final class SentModes {
     private static final int DEFAULT_DIRECTORY_MODE = 0755;
@@ -85,7 +85,7 @@ final class SentModes {
         return (mode & OWNER_EXECUTES) != 0;
     }
 
-    /** Also removes the patterns that match from {@link #unmatchedGlobs}. */
+    /** Whether a pattern matches the path. Also removes each matching pattern from {@link #unmatchedGlobs}. */
     private boolean isMarkedExecutable(String path) {
         boolean isMarkedExecutable = false;
         for (Map.Entry<String, IgnorePattern> pattern : patterns.entrySet()) {

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
  * so that the check also works in a remote client and for other nodes on the same machine.
  */
 final class StateDirectoryCheck {
-    /** The entries of a state directory that must not be sent. Others may be an application's files, a receive directory or cached downloads. */
+    /**
+     * The entries of a state directory that must not be sent. Other entries may be sent: they can be an application's
+     * files, a receive directory or cached downloads.
+     */
     private static final Set<String> PRIVATE_ENTRIES =
             Set.of("identity", "issuer", "access", "admin.token", "records", "topics");
 

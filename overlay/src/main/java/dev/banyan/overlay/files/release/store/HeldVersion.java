@@ -16,9 +16,9 @@ import java.util.Optional;
  *
  * @param present whether it is the current version
  * @param bytes the total size of its files
- * @param names the number of entries below the directory
+ * @param names the number of its manifest entries, excluding the directory itself
  * @param owners whether its files have the owners of the originals
- * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
+ * @param sinceMillis when it stopped being current or, failing that, when it arrived; in milliseconds since 1970
  * @param content the content ID; empty if unknown
  * @param keepVersions the number of previous versions to keep; empty if the member runs Banyan 0.3.0
  */
@@ -39,7 +39,7 @@ public record HeldVersion(
         boolean forAll,
         Optional<Integer> keepVersions) {
     /**
-     * The versions in a receive directory, by name, each in the order of arrival.
+     * The versions in a receive directory, grouped by name, and within a name in the order of arrival.
      *
      * @param onlyName the name to report; empty for all
      */

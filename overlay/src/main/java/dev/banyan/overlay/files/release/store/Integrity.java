@@ -21,7 +21,9 @@ import java.util.Set;
 
 /**
  * Checks that everything that was sent is still in a stored version, with the same type, contents and link target. Applications and hooks
- * routinely add files and adjust times, owners and modes, so these changes are ignored unless a program lost its execute permission. Blocking.
+ * routinely add files and adjust times, owners and modes, so these changes are ignored, with two exceptions: a file
+ * must not lose its owner's execute permission, and a new modification time counts as damage if the digest cannot be
+ * compared. Blocking.
  */
 public final class Integrity {
     private static final int OWNER_EXECUTES = 0100;
@@ -49,7 +51,7 @@ public final class Integrity {
         }
     }
 
-    /** The files and links at or below a relative path that appear to be as they were sent. No contents are read. */
+    /** Returns the sent paths in a subtree that are now links, or whose size and modification time are unchanged. */
     static Set<Path> unmodifiedPaths(StoredVersion version, Path subtree, FileOpener opener) throws IOException {
         Set<Path> paths = new HashSet<>();
         try (FileChannel manifest = version.openManifest(opener)) {
@@ -78,7 +80,7 @@ public final class Integrity {
                 .newReader();
     }
 
-    /** Describes the first file that is missing or has another length; empty if there is none. No contents are read. */
+    /** Describes the first file that is missing or has the wrong size; empty if there is none. Reads no contents. */
     public static Optional<String> findMissingFile(StoredVersion version, FileOpener opener) {
         try (FileChannel manifest = version.openManifest(opener)) {
             for (ManifestReader entries = ManifestReader.of(manifest); entries.hasNext(); ) {

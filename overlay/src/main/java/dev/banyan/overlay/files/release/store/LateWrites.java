@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Saves late writes: files that an application wrote into its version after their path was copied to the storage that
- * all versions share, but before it restarted. They are set aside rather than merged, because the new version may have
- * the shared file open. Blocking.
+ * all versions share, but before the application restarted. Such files are set aside rather than merged, because the
+ * new version may have the shared file open. Blocking.
  *
  * @param versionDirectory the directory of the version
  */
@@ -79,7 +79,7 @@ record LateWrites(Path versionDirectory, SharedStorage storage) {
         }
     }
 
-    /** Fails if the node may not search a parent of the path, because the path may then exist although it cannot be seen. */
+    /** Fails if the node lacks search permission on an ancestor of the path, which could hide an existing path. */
     private static void requireSearchable(Path root, Path relative) throws AccessDeniedException {
         Path parent = root;
         for (Path name : relative) {

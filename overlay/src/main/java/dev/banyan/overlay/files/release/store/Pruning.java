@@ -19,18 +19,18 @@ import org.slf4j.LoggerFactory;
  *
  * @param clock a wall clock, because it is compared with file times
  * @param disk runs the deletions; may reject a task
- * @param discarded names of files added to a version that are deleted with it, not saved first ({@code
- *     banyan.storage.discard})
+ * @param discarded {@code banyan.storage.discard}: files that were added to a version are saved before the version is
+ *     deleted, unless they have one of these names
  */
 public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String> discarded) {
     private static final Logger LOG = LoggerFactory.getLogger(Pruning.class);
-    /** Pruning runs this long after the grace period, during which a replaced version is kept. */
+    /** The later pruning runs this long after the end of the grace period for which a replaced version is kept. */
     private static final Duration SLACK = Duration.ofSeconds(5);
 
     /** The directories with an old version that a process still uses. Each has exactly one retry scheduled. */
     private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
-    /** Prunes in the background, because deleting a large version takes long and a transfer must not wait for that. */
+    /** Prunes in the background, now and after the grace period, so that no transfer waits for a slow deletion. */
     public void schedule(Versions versions) {
         disk.execute(() -> run(versions));
         runLater(versions);

@@ -106,7 +106,7 @@ public final class ReceivedArea implements StorageArea {
 
     @Override
     public List<Path> withLength(Set<Long> lengths) {
-        // Skip hidden files. They may be partial copies, and opening and closing one releases this process's lock.
+        // Skip hidden files, which may be partial copies. Opening and closing one releases this process's lock on it.
         Stream<Path> files = directories.get().stream()
                 .flatMap(directory -> ContentIndex.list(directory, ContentIndex.DIRECTORY_ENTRIES_MAX).stream())
                 .filter(file -> !String.valueOf(file.getFileName()).startsWith(".")

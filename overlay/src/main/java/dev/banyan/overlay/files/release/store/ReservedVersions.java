@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Protects versions from deletion until they become current or pinned: those just stored, and those returned by {@link Versions#findAndReserve}.
- * Eviction skips all of them. Pruning spares any recently used version, so it consults this class only for those just
- * stored: their time of last use comes from the file system's clock, which may differ from the node's. Shared by all
- * nodes of the JVM; thread-safe.
+ * Eviction skips all of them. Pruning spares any recently used version anyway, and {@code findAndReserve} counts as a
+ * use. Pruning therefore consults this class only for versions just stored, whose time of last use comes from the file
+ * system's clock, which may differ from the node's. Shared by all nodes of the JVM; thread-safe.
  */
 final class ReservedVersions {
     /** The reservations, by version directory. They expire after {@link VersionHistory#PRUNING_GRACE}. */

@@ -26,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Symlinks paths of a release's version to storage that outlives it. Each step is idempotent and deletes no data.
- * Blocking.
+ * Replaces paths in a release's version with symbolic links to storage that outlives the version. Each step is
+ * idempotent and deletes no data. Blocking.
  *
  * <pre>
  * NAME.shared/logs               the shared storage
  * NAME.versions/2/files/logs     a link to it
- * NAME.versions/2/shipped/logs   what the version had at that path, if anything; verification and transfers read it
- * here NAME.versions/2/shared         the list of linked paths
+ * NAME.versions/2/shipped/logs   what the version had at that path, if anything; used by verification and transfers
+ * NAME.versions/2/shared         the list of linked paths
  * </pre>
  *
  * @param versionDirectory the directory of the version
@@ -262,7 +262,7 @@ public record SharedPaths(Path versionDirectory) {
         }
     }
 
-    /** Returns the resolved path, after creating the directories above it without following a link. */
+    /** Returns {@code root.resolve(relative)}, after creating the directories above it without following a link. */
     private static Path createParents(Path root, Path relative) throws IOException {
         for (int count = 1; count < relative.getNameCount(); count++) {
             Path parent = root.resolve(relative.subpath(0, count));

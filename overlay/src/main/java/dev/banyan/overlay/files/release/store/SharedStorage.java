@@ -136,7 +136,7 @@ public final class SharedStorage {
         return Files.exists(versionRoot.resolve(relative));
     }
 
-    /** The version's unmodified files, which a merge skips. Empty if it shares a path below {@code relative}. */
+    /** The version's unmodified files, which a merge skips. Empty if the version shares a path in {@code relative}. */
     private Set<Path> skippedByMerge(StoredVersion version, Path relative) throws IOException {
         boolean sharesSubpath = new SharedPaths(version.directory())
                 .linkedPaths().stream().anyMatch(path -> Path.of(path).startsWith(relative));
@@ -194,7 +194,7 @@ public final class SharedStorage {
         }
         if (!Files.exists(saved, LinkOption.NOFOLLOW_LINKS)) {
             AtomicFile.at(root.resolve(REPLACED_DIRECTORY), opener).createDirectories();
-            // Private, because the directories that protected the file are not copied.
+            // Private, because the permissions of the file's original parent directories no longer protect it.
             Permissions.set(root.resolve(REPLACED_DIRECTORY), Permissions.PRIVATE_DIRECTORY);
             AtomicFile.at(Objects.requireNonNull(saved.getParent()), opener).createDirectories();
             copyAtomically(superseded, saved);

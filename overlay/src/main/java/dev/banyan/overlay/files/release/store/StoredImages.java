@@ -31,7 +31,7 @@ public final class StoredImages {
         return NAME.matcher(name).matches();
     }
 
-    /** Returns the repository part of a name that {@link #name} has made. Any other name is returned unchanged. */
+    /** Returns the shortened, sanitized repository in a result of {@link #name}. Other names are returned unchanged. */
     public static String readableName(String name) {
         Matcher parts = NAME.matcher(name);
         return parts.matches() ? parts.group(1) : name;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public record StoredVersion(int number, Path directory, VersionMetadata metadata, Instant lastUse) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredVersion.class);
 
-    /** A marker file with the name of the only file, if the version was deployed as a single file. */
+    /** A marker file that contains the name of the version's only file, if it was deployed as a single file. */
     private static final String SINGLE_FILE_MARKER = "file";
 
     /** A marker file that describes the modification that a verification has found. */
@@ -67,7 +67,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         return open(opener).withLocator(new SharedPaths(directory)::sentLocation, false);
     }
 
-    /** The directory or file that the symbolic link to the current version points to, if this one is current. */
+    /** The directory or file to which the symbolic link must point while this version is the current one. */
     public Path linkTarget() throws IOException {
         Path marker = directory.resolve(SINGLE_FILE_MARKER);
         try {

@@ -63,7 +63,7 @@ public final class UnsharedFiles {
     }
 
     /**
-     * Names the files for an operator; empty if there are none.
+     * Names the unshared files for an operator; empty if there are none.
      *
      * @param discardedNames the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
      */
@@ -146,7 +146,7 @@ public final class UnsharedFiles {
                     leave(open.pop());
                 }
                 Path relative = RawNames.toPath(entry.path());
-                // The manifest is read from the disk again, and may be damaged.
+                // Validate the path, because the manifest is read from the disk again and may be damaged.
                 if (!open.element()
                                 .relative()
                                 .resolve(Objects.requireNonNullElse(relative.getFileName(), relative))
@@ -234,7 +234,7 @@ public final class UnsharedFiles {
         }
     }
 
-    /** Examines a path that is not as it was sent. */
+    /** Examines a path that has been added or changed since the version was sent. */
     private void examine(Path relative) {
         Path path = filesRoot.resolve(relative);
         boolean isLink = Files.isSymbolicLink(path);

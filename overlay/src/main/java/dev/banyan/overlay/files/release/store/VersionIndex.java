@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class VersionIndex {
     private static final Logger LOG = LoggerFactory.getLogger(VersionIndex.class);
 
-    /** Versions that another process adds are found after this time. */
+    /** The longest time for which the index can lack a version that another process has added. */
     private static final long REFRESH_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final int FILES_PER_VERSION_MAX = 10_000;

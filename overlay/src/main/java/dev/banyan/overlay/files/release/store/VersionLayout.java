@@ -200,7 +200,8 @@ public final class VersionLayout {
     /**
      * Deletes leftover temporary links, then the versions directories that are empty. Other programs' files stay.
      *
-     * @param withState whether the name has no version left, so that its state file is deleted too
+     * @param withState whether the name has no version left, so that its state file is deleted too, unless the name is
+     *     deployed
      */
     void deleteEmpty(boolean withState) throws IOException {
         for (Path directory : directories()) {

@@ -13,15 +13,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The metadata file of a stored version of a directory. Its modification time is the version's last use. Files written
- * by older nodes lack the fields after {@code before}.
+ * The metadata file of a stored version of a directory. The file's modification time records when the version was last
+ * used. Files written by older nodes lack the fields after {@code before}.
  *
  * @param version SHA-256 of the manifest
  * @param transfer the ID of the transfer that delivered the version
  * @param source node that sent it
  * @param contentBytes the total size of all files
  * @param entries the number of manifest entries
- * @param keepVersions previous versions to keep while this one is current
+ * @param keepVersions the number of previous versions to keep while this one is current
  * @param withOwners whether files have the owners of the originals
  * @param before manifest digest of the version that this one replaced; empty if there was none
  * @param content content ID: SHA-256 of the manifest and all files; empty if unknown

@@ -310,7 +310,8 @@ public final class Versions {
         if (replaced.isEmpty() && linked.isPresent() && damaged().contains(linked.get())) {
             Files.setLastModifiedTime(linked.get().resolve(METADATA_FILE), FileTime.from(Instant.now()));
         }
-        // The temporary link includes the number, because nodes that share the receive directory switch concurrently.
+        // The temporary link is named by version, because nodes that share the receive directory may activate versions
+        // concurrently.
         Path link = parent.resolve(VersionLayout.NEXT + "." + version.number());
         Path receiveDirectory = parent.resolve("..").normalize();
         AtomicFile.at(target, opener).replaceWithLink(receiveDirectory.relativize(version.linkTarget()), link);
@@ -318,7 +319,7 @@ public final class Versions {
         try {
             save(next);
         } catch (IOException e) {
-            // A rollback must work on a full disk, and the name has changed already.
+            // Only warn: a rollback must work on a full disk, and the link has been switched already.
             LOG.warn("cannot record that {} was switched: {}", target, e.toString());
         }
     }
@@ -396,7 +397,10 @@ public final class Versions {
         }
     }
 
-    /** Whether the name links to a version with unreadable metadata. The history then has no current version, and all look surplus. */
+    /**
+     * Whether the name links to a version with unreadable metadata. The history then has no current version, so every
+     * version would look surplus.
+     */
     private boolean isCurrentUnreadable(List<StoredVersion> all) throws IOException {
         return currentOf(all).isEmpty()
                 && StoredName.linkedVersion(target).filter(Files::exists).isPresent();
@@ -420,7 +424,8 @@ public final class Versions {
             return List.of();
         }
         VersionHistory history = historyOf(all);
-        // A successful hook has moved the application to the current version, and no application runs from an image.
+        // If the current version's hook has succeeded, the application has moved to that version. No application runs
+        // from a stored image.
         boolean areOldVersionsUnused = holdsImages()
                 || history.current().isEmpty()
                 || history.goodNumbers().indexOf(history.currentNumber()) == 0;
@@ -508,7 +513,7 @@ public final class Versions {
         if (!new LateWrites(version, new SharedStorage(target, opener)).save()) {
             return;
         }
-        // The rename is durable before any file is deleted, so that a partly deleted version never regains its number.
+        // The rename is durable before any file is deleted, so that a crash cannot restore a partly deleted version.
         AtomicFile.at(version.resolveSibling(numberOf(version) + REMOVED_SUFFIX), opener)
                 .moveFrom(version);
     }
@@ -520,7 +525,7 @@ public final class Versions {
                     if (!holdsImages()) {
                         UnsharedFiles.setAside(path, new SharedStorage(target, opener), discardedNames, opener);
                     }
-                    // Delete the files first: after a crash, the manifest is needed to tell the application's files
+                    // Delete the files before the manifest: after a crash, it is needed to tell the application's files
                     // from the sent ones.
                     RecursiveDelete.delete(filesIn(path));
                     RecursiveDelete.delete(path);

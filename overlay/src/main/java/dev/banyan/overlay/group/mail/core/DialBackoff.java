@@ -17,14 +17,14 @@ final class DialBackoff {
 
     private final RandomGenerator random;
 
-    /** The oldest first. */
+    /** In the order of each route's last failure, oldest first. */
     private final Map<Route, Failure> failures = new LinkedHashMap<>();
 
     DialBackoff(RandomGenerator random) {
         this.random = random;
     }
 
-    /** Whether the peer may be dialled now. A newer incarnation ends the back-off. */
+    /** Whether the peer may be dialled now. The back-off does not apply to a newer incarnation of the peer. */
     boolean allows(long nowNanos, Route route, long incarnation) {
         Failure failure = failures.get(route);
         return failure == null || nowNanos >= failure.untilNanos() || incarnation > failure.incarnation();

@@ -42,7 +42,7 @@ public final class MailPool<M> {
     /** The limit on concurrent dials, excluding slow ones: twice the probes that a parent search sends at once. */
     static final int DIALS_MAX = 16;
 
-    /** A dial this slow is probably to a dead machine, and must not delay others. It still counts as a link. */
+    /** A dial this slow is probably to a dead machine, so it counts only as a link, not towards {@link #DIALS_MAX}. */
     private static final long SLOW_DIAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The part of the link limit reserved for outbound links, so that a node can send even if many dial it. */
@@ -51,12 +51,12 @@ public final class MailPool<M> {
     static final int QUEUED_PER_PEER_MAX = 16;
     static final int WAITING_PEERS_MAX = 128;
 
-    /** A message that has waited this long for a dial to start is obsolete. */
+    /** A dial that has waited this long to start is dropped, because its messages are obsolete. */
     private static final long DIAL_WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long DIAL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A link that has received this many messages is in regular use, and is evicted after those that served a single exchange. */
+    /** A link that has received this many messages is in regular use, and is evicted only if no other link can be. */
     private static final int REGULAR_USE_MESSAGES = 8;
 
     /** A link that was used within this time is not evicted, because a response may be on its way. */
@@ -254,7 +254,9 @@ public final class MailPool<M> {
         startDials(nowNanos);
     }
 
-    /** Sends to the peer over this link, including queued messages, unless another open link is used for that. */
+    /**
+     * Makes this the link for sending to the peer, and writes the queued messages, unless an open link has that role.
+     */
     private void adoptForSending(Slot slot, Route route) {
         Slot current = routes.get(route);
         if (current == null || !current.open) {

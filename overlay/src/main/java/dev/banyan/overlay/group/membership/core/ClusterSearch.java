@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a cluster for a node that is in none: probes candidate addresses, and joins a cluster or founds a new one. Seeds may found
- * one in a fixed order of time slots, their turns. Warns the operator while it waits. {@link MembershipCore} states the rules.
+ * Finds a cluster for a node that is in none: probes candidate addresses, and joins a cluster or founds a new one. Each
+ * seed is allowed to found one after a delay, its turn, that depends on its place among the seeds. Warns the operator
+ * while it waits. {@link MembershipCore} states the rules.
  */
 final class ClusterSearch {
     private static final int DIAGNOSES_MAX = 4;
@@ -137,7 +138,7 @@ final class ClusterSearch {
         wasMember = true;
     }
 
-    /** Whether the node has founded a cluster, of which it may not yet be a member. */
+    /** Whether the node has founded a cluster, of which it might not be a member yet. */
     boolean hasFounded() {
         return founded;
     }
@@ -168,7 +169,8 @@ final class ClusterSearch {
      *
      * @param inCluster whether that node is in a cluster
      * @param searching whether this node is searching for one
-     * @param isResponse false for a probe, which may have been queued before its sender founded a cluster
+     * @param isResponse false for a probe, which does not prove that its sender is in no cluster: it might have been
+     *     queued before the sender founded one
      */
     void probeExchanged(long nowNanos, String address, boolean inCluster, boolean searching, boolean isResponse) {
         incompatible.remove(address);
@@ -201,7 +203,7 @@ final class ClusterSearch {
         }
     }
 
-    /** Until the target address times out, joins only there, because members of the former cluster respond too. */
+    /** Requests a join. Until a target times out, other addresses are ignored, as the former cluster responds too. */
     private void joinAt(long nowNanos, String address) {
         boolean wanted = targetAddress == null || targetTimedOut || address.equals(targetAddress);
         boolean due = joinRequestedNanos == null || nowNanos - joinRequestedNanos >= JOIN_TIMEOUT.toNanos();
@@ -292,7 +294,7 @@ final class ClusterSearch {
         if (verdict == FoundingCheck.Verdict.HOLD) {
             foundingPostponed = true;
         } else if (verdict == FoundingCheck.Verdict.CLEAR && foundingPostponed) {
-            // Other seeds may have waited for the same event, so all take turns again.
+            // The same check might have held back other seeds, so restart the turns instead of all founding at once.
             foundingPostponed = false;
             turnsBeganNanos = nowNanos;
         } else if (verdict == FoundingCheck.Verdict.CLEAR) {
@@ -301,8 +303,9 @@ final class ClusterSearch {
     }
 
     /**
-     * Returns the seeds that have not ruled out being in a cluster. Those that can never admit this node are included only if they are
-     * the majority, which suggests that this node is the misconfigured one.
+     * Returns the seeds that have not ruled out being in a cluster. Incompatible seeds are omitted. Seeds with a
+     * diagnosed obstacle are included only if they are a clear majority of the diagnosed candidates, which suggests
+     * that this node is the misconfigured one.
      */
     private List<String> seedsPossiblyInCluster() {
         boolean mostCannotAdmit = 2 * obstacles.size() > Math.min(candidates.size(), DIAGNOSES_MAX) + 1;
@@ -361,7 +364,7 @@ final class ClusterSearch {
         // A node that was cut off has already waited while it could not reach the majority.
         long rootWaitNanos = cutOffFromMajority ? turnNanos : foundAfterNanos;
         if (roots.isEmpty() || roots.values().iterator().next().isEdge()) {
-            // An edge node founds no cluster, so there is no root to wait for. A node whose target has vanished waits
+            // No root will found a cluster, because an edge node never does. A node whose target has vanished waits
             // longer, to try all other candidates.
             return (targetTimedOut ? 2 * foundAfterNanos : rootWaitNanos) + staggered;
         }

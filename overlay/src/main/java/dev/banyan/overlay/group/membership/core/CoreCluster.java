@@ -20,7 +20,7 @@ public interface CoreCluster {
     /** Whether edge nodes have been admitted to the cluster. */
     boolean hasEdges();
 
-    /** Whether a probed member has yet to respond, for example because it uses this node's former IP address. */
+    /** Whether a member has yet to answer a discovery probe, perhaps because it still uses this node's old address. */
     default boolean awaitsResponses() {
         return false;
     }

@@ -105,14 +105,14 @@ public final class CoreDirectory {
                 .sorted(Comparator.comparing(ClusterPeer::address))
                 .toList();
         greetings.keySet().removeIf(address -> !isPeer(address));
-        // A downed or unreachable member may already have a successor of another version at its address.
+        // Omit downed and unreachable members: a successor of another version may already have the same address.
         outdated = peers.stream()
                 .filter(peer -> peer.outdated() && peer.reachable() && !peer.hasStatusDown())
                 .map(ClusterPeer::address)
                 .toList();
     }
 
-    /** A member was removed. Its successor at that address may have another link port. */
+    /** Forgets a removed member's greeting, because its successor at that address may have another link port. */
     public void memberRemoved(String address) {
         greetings.remove(address);
     }

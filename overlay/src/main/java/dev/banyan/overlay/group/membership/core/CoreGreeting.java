@@ -4,7 +4,7 @@ package dev.banyan.overlay.group.membership.core;
  * The part of a discovery probe that concerns edge nodes.
  *
  * @param edgeEpoch a counter that is odd once the cluster has admitted edge nodes. Each core node adopts the highest
- *     value that it receives. Only release 0.3.0 advances it to an even number.
+ *     value that it receives. Only nodes of release 0.3.0 advance it to an even number.
  * @param linkAddress {@code host:port} of the sender's link port
  * @param seesEdges whether the cluster has edge nodes; read only by nodes of 0.3.0, which keep the epoch odd while any core node sends true
  */

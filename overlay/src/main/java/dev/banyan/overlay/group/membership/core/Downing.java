@@ -16,11 +16,13 @@ import java.util.TreeSet;
  * <ul>
  *   <li>A member that has been unreachable for {@code down-after}, and has not seen recent gossip, is downed, whatever
  *   happens to others meanwhile.
- *   <li>Only the larger partition downs members. Those of the smaller one down themselves, so a node with a broken network
+ *   <li>Only the larger partition downs other members. The members of the smaller one down themselves, so a node with a
+ *   broken network
  *       loses only its own membership. The lowest address breaks a tie. If both partitions have one member, neither downs
  *       itself: usually the other has crashed, and otherwise the two find each other again.
- *   <li>A member that only some others cannot reach is alive. It stays until its unreachability blocks the removal of
- *   another member, for which gossip must converge. Then one end of the broken path is downed, not both.
+ *   <li>A member that only some others cannot reach is alive. It stays until it blocks the removal of another member: a
+ *   removal needs gossip to converge, which an unreachable member prevents. Then one end of the broken path is downed,
+ *   not both.
  * </ul>
  *
  * <p>Not thread-safe. Time never decreases.
@@ -102,7 +104,7 @@ final class Downing {
         removalPendingSince = isRemovalPending ? Math.min(removalPendingSince, nowNanos) : Long.MAX_VALUE;
     }
 
-    /** Each loss of a member changes the gossip. A live member soon sees the new version, and a dead one never does. */
+    /** A sign of life: marking a member unreachable changes the gossip, and only live members see the new version. */
     private boolean hasSeenRecentGossip(long nowNanos, String member) {
         Long seenNanos = seenGossipAt.get(member);
         return seenNanos != null && nowNanos - seenNanos < downAfterNanos / 2;
@@ -142,7 +144,10 @@ final class Downing {
         return active;
     }
 
-    /** Detects isolation early, from gossip. A node monitors few members, so is slow to mark all unreachable. */
+    /**
+     * Whether no other member has seen the latest gossip for {@code down-after}. This detects isolation sooner than the
+     * failure detector, which monitors only a few members at a time.
+     */
     private boolean isIsolated(long nowNanos) {
         long seenNanos =
                 seenGossipAt.values().stream().mapToLong(Long::longValue).max().orElse(anyUnreachableSince);

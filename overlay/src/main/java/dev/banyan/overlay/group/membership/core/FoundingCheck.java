@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With Pekko remoting, a seed responds over a new connection to this node's host name. If this node has restarted
  * with a new IP address, responses go to the old one until DNS caches expire. Silence therefore does not show that a
- * seed is down, but a failed connection does.
+ * seed is down, so this class checks whether the seed's port accepts connections.
  */
 final class FoundingCheck {
     enum Verdict {
@@ -42,7 +42,7 @@ final class FoundingCheck {
     private @Nullable Long waitStartNanos;
     private long checkedNanos;
 
-    /** @param expectsCluster false for a first seed that remembers no members, in which case an unresolved seed name does not postpone founding */
+    /** @param expectsCluster false for a first seed that remembers no members; then only an open port delays it */
     FoundingCheck(Duration foundAfter, boolean expectsCluster, Effects<MembershipEffect> effects) {
         this.foundAfterNanos = foundAfter.toNanos();
         this.expectsCluster = expectsCluster;

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Finds the core nodes of a group by asking cluster members, until the listing of Pekko's receptionist arrives. Not thread-safe.
+ * Finds the core nodes of a group by asking cluster members, until Pekko's receptionist lists another node of the
+ * group. Not thread-safe.
  *
  * <p>A node that has not joined the group does not answer, and one that is joining knows only itself. The search therefore merges all
  * answers, and keeps asking the nodes that are older than every known member. Otherwise, nodes that join at the same time could find only
@@ -80,7 +81,10 @@ public final class MemberSearch {
         }
     }
 
-    /** Forgets an unreachable or removed node. If it was the only other member, no listing will come to do so. */
+    /**
+     * Forgets an unreachable or removed node. If it was the only other member, no listing would supersede the answers
+     * that name it, so it would stay known forever.
+     */
     public void memberLost(String address) {
         namedInAnswers.removeIf(member -> member.address().equals(address));
     }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipCore {
     private static final int PROBED_AT_ONCE = ProbeSchedule.PROBED_AT_ONCE;
 
-    /** The maximum number of rounds in which other members are asked for their groups. */
+    /** The maximum number of times that this node asks other members for their groups, per ActorSystem. */
     private static final int GROUP_QUERY_ROUNDS_MAX = 5;
 
     /** How many times longer a node waits while short of CPU time. Bounded, so that it still downs dead members. */
@@ -65,7 +65,7 @@ public final class MembershipCore {
     private List<String> savedAddresses = List.of();
     private List<ClusterPeer> peers = List.of();
     private Set<String> peerAddresses = new TreeSet<>();
-    /** Why this node is about to leave its cluster and rebuild; null if it is staying. */
+    /** Why this node is about to leave its cluster and rebuild (replace its ActorSystem); null if it is staying. */
     private @Nullable String moveReason;
 
     private boolean started;
@@ -82,7 +82,7 @@ public final class MembershipCore {
     private long downSelfAtNanos;
     private long nameConflictSinceNanos = Long.MAX_VALUE;
     private long lastAdvanceNanos;
-    /** The time that has not counted towards downing, because this node was starved. */
+    /** The time that has not counted towards downing, because this node was starved (short of CPU time). */
     private long discountedNanos;
 
     /**
@@ -184,7 +184,7 @@ public final class MembershipCore {
      * <p>A starved node processes heartbeats and responses late, so their absence says little about the others. If it left its cluster or founded
      * another one, the new ActorSystems would add to the load that caused the delay, and nodes on one machine would never settle.
      *
-     * @param starved whether this node was short of CPU time, so that only a fraction of that time counts
+     * @param starved whether this node was short of CPU time; if so, only a fraction of the elapsed time counts
      */
     public void advanceTime(long nowNanos, boolean starved) {
         if (starved) {
@@ -258,7 +258,7 @@ public final class MembershipCore {
         othersGroups.addAll(groups);
     }
 
-    /** Receives the result of {@link MembershipEffect.Diagnose}: the reason why that node cannot admit this one, if it is certain. */
+    /** Receives a {@link MembershipEffect.Diagnose} result: why the diagnosed node cannot admit this one, if known. */
     public List<MembershipEffect> diagnosed(String address, Optional<String> obstacle) {
         if (!inCluster || obstacle.isEmpty()) {
             search.diagnosed(address, obstacle);
@@ -328,7 +328,8 @@ public final class MembershipCore {
 
     /**
      * This node has quarantined the node at this address, or vice versa. They exchange no message until one of them has a new ActorSystem.
-     * A member will be downed and so gets one; a node that is still searching must itself decide to rebuild.
+     * A member gets one when it is downed. Nobody downs a node that is still searching, so it must decide to rebuild by
+     * itself.
      */
     public void quarantined(long nowNanos, String address) {
         if (isSearching() && peers.isEmpty()) {
@@ -395,7 +396,7 @@ public final class MembershipCore {
         return effects.take();
     }
 
-    /** Downs this node so that its peers do not wait for it, and rebuilds even if the cluster does not remove it in time. */
+    /** Downs this node so that its peers do not wait for it. Rebuilds if it is not removed within a probe interval. */
     private void leaveAndRebuild(long nowNanos, String reason) {
         if (!downedSelf && nowNanos >= downSelfAtNanos) {
             downedSelf = true;
@@ -472,7 +473,7 @@ public final class MembershipCore {
         return inCluster || !started ? "" : search.describeWait(nowNanos);
     }
 
-    /** Describes why the known addresses cannot admit this node; empty if that is not certain. */
+    /** Describes why the nodes at the known addresses cannot admit this node; empty if no reason is certain. */
     public Optional<String> obstacle() {
         return inCluster ? Optional.empty() : search.obstacle();
     }

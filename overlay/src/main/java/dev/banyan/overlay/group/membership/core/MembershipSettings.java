@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param foundAfter how long a tree's root that has lost its cluster searches for one before it founds a new one; other
  *     nodes derive their delays from this
  * @param probeInterval how often a member sends discovery probes to find other partitions ({@code hail-every})
- * @param nameConflictAfter how long a node tolerates an older member with its name before it stops
+ * @param nameConflictAfter how long a node waits before it stops itself, if an older, reachable member has its name
  * @param warningInterval the first interval between the warnings of a node that cannot join
  * @param rememberedMembers the maximum number of members whose addresses are kept for rejoining
  */
@@ -31,7 +31,8 @@ public record MembershipSettings(
                 section.positiveDuration("down-after"),
                 section.positiveDuration("found-after"),
                 section.positiveDuration("hail-every", Duration.ofSeconds(10)),
-                // Longer than the failure detector needs to mark a dead node as unreachable.
+                // Longer than the failure detector needs to mark a dead node as unreachable, so that a restarted node
+                // does not conflict with its previous process.
                 section.positiveDuration("name-conflict-after", Duration.ofSeconds(10)),
                 WARNING_INTERVAL,
                 REMEMBERED_MEMBERS);

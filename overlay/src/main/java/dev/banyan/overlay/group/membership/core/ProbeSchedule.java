@@ -11,11 +11,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Decides which addresses a node probes while it looks for its cluster, so that the cost does not grow with the members that it remembers.
+ * Decides which addresses a node probes while it looks for its cluster, so that the cost does not grow with the number
+ * of members that it remembers.
  *
- * <p>The first few addresses, normally the seeds, are probed every time. Pekko redials a closed port for 20 s after one message, so each
- * of the others first gets a plain connection attempt, and is probed only if that succeeds. These attempts go through the list at a bounded
- * rate, with a randomised pause that doubles after each pass.
+ * <p>The first few addresses, normally the seeds, are probed every time. Any other address is probed only if a plain
+ * connection attempt succeeds first, because a single message to a closed port makes Pekko redial it for 20 s. These
+ * attempts go through the list at a bounded rate, with a randomised pause that doubles after each pass.
  */
 final class ProbeSchedule {
     /** How many addresses are always probed, and also how many addresses with an open port are probed in addition. */
@@ -27,14 +28,17 @@ final class ProbeSchedule {
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos() / CHECKS_PER_SECOND;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
-    /** Once this many ports are open, one of those nodes will soon have a cluster, so the scan slows to one address per pause. */
+    /**
+     * Once this many ports are open, one of those nodes will soon have a cluster, so the scan slows to one address per
+     * longest pause. This is also the size limit of {@link #openAddresses}.
+     */
     private static final int OPEN_MAX = 12;
 
     private final Backoff pauses;
     private final SplittableRandom random;
     private final Effects<MembershipEffect> effects;
     private final Set<String> checksInFlight = new LinkedHashSet<>();
-    /** By address with an open port, when it was found or last answered. The next to probe comes first. */
+    /** The addresses with an open port, in probing order, each with the time when it was found or last answered. */
     private final LinkedHashMap<String, Long> openAddresses = new LinkedHashMap<>();
 
     private int scanIndex;

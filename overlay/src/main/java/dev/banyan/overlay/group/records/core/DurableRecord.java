@@ -20,7 +20,8 @@ public final class DurableRecord {
      * Creates a record, or throws {@link IllegalArgumentException}.
      *
      * @param body empty for a tombstone
-     * @param proof signature and certificates over {@link #signedBytes}; empty in a cluster without certificates
+     * @param proof a signature over {@link #signedBytes}, with its certificates; empty in a cluster without
+     *     certificates
      */
     public DurableRecord(RecordId id, long sequence, byte[] body, byte[] proof) {
         if (body.length + proof.length > BYTES_MAX) {

@@ -43,7 +43,10 @@ public final class RecordCore {
         void reconciled(int link);
     }
 
-    /** After an initial burst, one update per author is accepted in this interval. Each update costs every node a verification and a disk write. */
+    /**
+     * After an initial burst, one update per author is accepted in this interval; CAs are exempt. Each update costs
+     * every node a verification and a disk write.
+     */
     private static final long UPDATE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int UPDATE_BURST = 2 * RecordTable.NODE_QUOTA;
@@ -54,10 +57,10 @@ public final class RecordCore {
 
     /** The state of the reconciliation with one peer. */
     private static final class Peer {
-        /** Slots that have changed since they were last offered. */
+        /** Slots to offer next: those that have changed, and those that the peer must compare or confirm. */
         final TreeSet<RecordId> dirty = new TreeSet<>();
 
-        /** Slots that the peer has asked to be offered again later. */
+        /** Slots for which the peer has answered {@code LATER}; {@link #tick} offers them again. */
         final TreeSet<RecordId> deferred = new TreeSet<>();
 
         final TreeSet<RecordId> requested = new TreeSet<>();
@@ -94,7 +97,7 @@ public final class RecordCore {
 
     /**
      * @param stored records that were verified before a restart
-     * @param isValid verifies the signature of a record, and that its author has not been revoked
+     * @param isValid verifies the signature of a record, and that no revocation has made the record void
      */
     public RecordCore(Collection<DurableRecord> stored, Predicate<DurableRecord> isValid, Actions actions) {
         this.isValid = isValid;
@@ -189,7 +192,7 @@ public final class RecordCore {
 
     private void sendSummaryOnce(int link, Peer peer) {
         if (peer.sentDigest == null) {
-            // A matching digest would confirm all records to the peer, so alter the digest while some are unsaved.
+            // A matching digest would tell the peer that all records are stored, so alter it while some are unsaved.
             peer.sentAlteredDigest = !actions.unsaved().isEmpty();
             peer.sentDigest = peer.sentAlteredDigest
                     ? Sha256.hex(("unsaved " + table.digest()).getBytes(StandardCharsets.US_ASCII))

@@ -31,10 +31,10 @@ public sealed interface RecordMessage {
         }
     }
 
-    /** A record that the receiver has requested. */
+    /** A record that the receiver has requested with {@link Verdict#WANTED}. */
     record Delivery(DurableRecord record) implements RecordMessage {}
 
-    /** A response to one stamp. The names are part of the wire format. */
+    /** A response to one stamp. The sender is the end that answers. The names are part of the wire format. */
     enum Verdict {
         /** The sender has stored and applied this version. */
         HELD,

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Holds the newest durable record for each key and author. An author over its quota evicts only its own records. Not thread-safe. */
 public final class RecordTable {
-    /** Maximum number of records of one node, including tombstones but not images. */
+    /** Maximum number of records that one node has authored, including tombstones but not image records. */
     public static final int NODE_QUOTA = 64;
 
     /** The prefix of the keys of pushed images. */
     public static final String IMAGE_KEY_PREFIX = "images/";
 
-    /** Maximum number of image records of one node. */
+    /** Maximum number of image records that one node has authored. */
     public static final int IMAGE_QUOTA = 64;
 
     /** Maximum number of records of one CA, which writes one record per revocation. */

@@ -15,7 +15,7 @@ final class DialBackLimits {
     /** The minimum interval between dial-backs to one node; shorter than any interval at which {@link NatTest} repeats a request. */
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** How long a node must wait before it may name another address. */
+    /** The time after a node's last admitted request during which a request for another address is refused. */
     private static final long ADDRESS_CHANGE_NANOS = Duration.ofSeconds(20).toNanos();
 
     /** Beyond this number of nodes, the oldest request is forgotten. */

@@ -17,7 +17,7 @@ final class NatTest {
     /** Covers a TLS handshake over the longest paths on earth. A connection that arrives later still corrects the result. */
     static final long DIAL_BACK_TIMEOUT_NANOS = Duration.ofMillis(1500).toNanos();
 
-    /** The back-off while no seed has responded, as when a branch office starts without its uplink. */
+    /** The back-off for resending a check that no seed answers, as when a branch office starts without its uplink. */
     private static final Backoff RETRY = Backoff.of(Duration.ofSeconds(4), Duration.ofSeconds(30));
 
     /** The back-off between repeats of the test. The early repeats correct a test that failed because of load, or because the node's DNS name was new. */
@@ -48,7 +48,7 @@ final class NatTest {
     private long nextCheckNanos = TreeProtocol.NEVER;
 
     /**
-     * @param enabled false for a core node, and for one that only dials out
+     * @param enabled false for a core node, and for an edge node that only dials out
      * @param metered whether the node pays for its traffic, and so repeats the test only at the longest interval
      */
     NatTest(boolean enabled, boolean metered, RandomGenerator random) {
@@ -57,7 +57,7 @@ final class NatTest {
         this.random = random;
     }
 
-    /** Empty unless the node is behind NAT. */
+    /** Empty unless the node is known or presumed to be behind NAT. */
     String publicAddress() {
         return publicAddress;
     }
@@ -107,7 +107,7 @@ final class NatTest {
         return true;
     }
 
-    /** Adopts the public address of this node's previous run, or of a member on its own network, until a seed has responded. */
+    /** Uses the public address of this node's last run, or of a member on its network, until the first test ends. */
     void presumePublicAddress(String address) {
         if (state == State.UNTESTED && Connectivity.isAddress(address)) {
             publicAddress = address;

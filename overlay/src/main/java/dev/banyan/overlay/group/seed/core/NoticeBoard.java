@@ -40,7 +40,10 @@ final class NoticeBoard {
 
     private long lastAssignedRetryNanos = Long.MIN_VALUE;
 
-    /** Admits a newcomer, or returns how many nanoseconds it must wait. The waits are staggered to match the rate of admission. */
+    /**
+     * Returns empty if a newcomer is admitted, and otherwise how many nanoseconds it must wait. The waits are staggered
+     * to match the rate of admission.
+     */
     OptionalLong admitOrDefer(long nowNanos) {
         if (theoreticalArrivalNanos < nowNanos + NEWCOMER_BURST * NEWCOMER_EVERY_NANOS) {
             theoreticalArrivalNanos = Math.max(theoreticalArrivalNanos, nowNanos) + NEWCOMER_EVERY_NANOS;
@@ -67,7 +70,7 @@ final class NoticeBoard {
         }
     }
 
-    /** Records a node that is looking for the group. */
+    /** Records a node that is looking for the group, and forgets any announcement that it made as a root. */
     void recordNewcomer(long nowNanos, String group, NodeId node) {
         Notices notices = liveNotices(nowNanos, group);
         notices.roots().remove(node.name());

@@ -27,7 +27,7 @@ final class RememberedContacts {
         return addresses;
     }
 
-    /** Adds the addresses of current members, which replace those that were seen longest ago. */
+    /** Adds the addresses of current members. If the list is full, drops those that were seen longest ago. */
     void addSeen(long nowNanos, Collection<SeedAddress> current) {
         List<SeedAddress> next = Stream.concat(current.stream(), addresses.stream())
                 .distinct()

@@ -35,7 +35,7 @@ public final class SeedCore {
         /** Passes members to a group of this node; see {@code GroupCore.introduced}. */
         void introduced(String group, List<NodeId> members);
 
-        /** Connects to the link port of a node that has asked for it; reports no result. That node calls {@link SeedCore#dialledBack}. */
+        /** Dials a node's link port at its request. Only that node sees the result: {@link SeedCore#dialledBack}. */
         void dialBack(NodeId node);
 
         /** Tells all groups of this node that {@link SeedCore#publicAddress} has changed. */
@@ -123,7 +123,7 @@ public final class SeedCore {
         tick(nowNanos);
     }
 
-    /** Whether the latest request to any configured seed has succeeded, or no seed is configured. */
+    /** Whether at least one configured seed has responded to the latest request to it, or no seed is configured. */
     public boolean hasRespondingSeed() {
         return obstacles.hasRespondingSeed();
     }
@@ -213,8 +213,8 @@ public final class SeedCore {
                 .ifPresent(address -> {
                     obstacles.recordResponse(address);
                     learnCores(response.cores());
-                    // An edge node that is no configured seed and sees no address translation may just be on this
-                    // node's own network, so its response does not show whether this node is behind NAT.
+                    // If the responder is an edge node, is not a configured seed and sees no address translation, it
+                    // might be on this node's own network. Its response then says nothing about NAT.
                     if (!from.isEdge()
                             || seeds.contains(address)
                             || !response.observedHost().equals(Optional.of(endpoints.localHost()))) {

@@ -15,7 +15,7 @@ final class SeedObstacles {
     /** The delay before a wait is first logged. That line is a warning only if a seed has rejected the node. */
     private static final long FIRST_LOG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** How long all seeds may be down or unready before a warning is logged. A restart takes less. */
+    /** How long all seeds may be down or unready before a warning is logged. Restarting a seed takes less time. */
     private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** Replaces {@link #WARNING_NANOS} while a seed may merely be slow. When 1,000 nodes start on two cores, the last ones wait for over a minute. */
@@ -32,7 +32,7 @@ final class SeedObstacles {
 
     private final List<String> seeds;
 
-    /** By the address of a configured seed. */
+    /** The configured seeds whose latest request has failed, by address. */
     private final TreeMap<String, Obstacle> obstacles = new TreeMap<>();
 
     /** The configured seeds whose latest request has succeeded. */
@@ -126,7 +126,7 @@ final class SeedObstacles {
         }
     }
 
-    /** Returns the reasons if every seed refuses this node. */
+    /** Returns the reasons if this node is waiting and every seed refuses it. */
     Optional<String> refusal() {
         boolean allRefuse = !seeds.isEmpty()
                 && obstacles.size() == seeds.size()

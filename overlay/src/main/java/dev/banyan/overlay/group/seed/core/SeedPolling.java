@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Schedules the {@link SeedMessage.Check}s by which an edge node in no group learns if a seed would admit it. */
+/** Schedules the {@link SeedMessage.Check}s that tell an edge node without a group whether a seed would admit it. */
 final class SeedPolling {
     /** Most nodes join a group within the first delay, and never send a check. */
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(10));

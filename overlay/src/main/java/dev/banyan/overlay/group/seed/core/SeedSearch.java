@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides which addresses this node asks for the members of one group, and when. A member without a parent asks a few
+ * Decides where and when this node asks for a list of one group's members. A member without a parent asks a few
  * addresses at a time, with a randomised exponential back-off. A root announces itself periodically. An attached member
  * sends nothing, unless its tree may be cut off.
  */
@@ -51,7 +51,7 @@ final class SeedSearch {
     private final NodeId self;
     private final RandomGenerator random;
 
-    /** The addresses that were asked, by sequence number, oldest first. */
+    /** The address of each unanswered request, by the request's sequence number, oldest first. */
     private final Map<Long, String> unanswered = new LinkedHashMap<>();
 
     /** The members that the responses of the current round have listed. */
@@ -87,7 +87,10 @@ final class SeedSearch {
         return position == Position.ROOT;
     }
 
-    /** Whether this node's tree has lost its core nodes or is behind NAT, and no seed has shown that it is still connected. */
+    /**
+     * Whether this edge node's root is also an edge node, although an earlier root was a core node or this node is
+     * behind NAT. Becomes false after {@link #RESPONSES_WHILE_ATTACHED} responses.
+     */
     boolean mayBeCutOff() {
         return responsesWanted > 0;
     }
@@ -126,8 +129,8 @@ final class SeedSearch {
     }
 
     /**
-     * When an attached member next asks a seed, in case its root can reach none. The interval grows with the number of
-     * contacts, so that all members of a small tree together ask about as often as the root.
+     * When an attached member next asks a seed, in case its root cannot reach any seed. The interval grows with the
+     * number of contacts, so that all members of a small tree together ask about as often as the root.
      */
     private long nextRoundWhileAttached(long nowNanos) {
         return responsesWanted > 0
@@ -151,7 +154,7 @@ final class SeedSearch {
      * Returns the addresses to ask now, if a round is due.
      *
      * @param seeds the configured seeds and the core nodes
-     * @param rememberedMembers remembered members
+     * @param rememberedMembers the addresses of other members that this node has saved
      */
     List<SeedAddress> startRoundIfDue(long nowNanos, List<SeedAddress> seeds, List<SeedAddress> rememberedMembers) {
         if (nowNanos < nextRoundNanos) {
@@ -233,7 +236,7 @@ final class SeedSearch {
             }
         }
         if (listedMembers.isEmpty() && isWaitingForSeeds() && self.isDialable()) {
-            // Wait for the other seeds before founding a tree: this one may be empty only because it has restarted.
+            // Wait for the other seeds before founding a tree: this seed may know no members because it restarted.
             foundingDueNanos = Math.min(foundingDueNanos, nowNanos + FOUNDING_DELAY_NANOS);
             makeFoundingDueIfAllAnswered(nowNanos);
         }
@@ -250,7 +253,7 @@ final class SeedSearch {
         }
     }
 
-    /** Returns whether the node must now start a new tree, because its seeds know no members. If so, ends the wait. */
+    /** Returns whether the node must now found a tree, because its seeds know no members. If so, ends the wait. */
     boolean takeFoundingIfDue(long nowNanos) {
         if (nowNanos < foundingDueNanos) {
             return false;

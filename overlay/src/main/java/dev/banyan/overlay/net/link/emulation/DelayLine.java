@@ -30,7 +30,7 @@ public final class DelayLine {
     private boolean discarded;
 
     /**
-     * Creates a delay line without a delay.
+     * Creates a delay line whose delay is 0 until {@link #setDelay} is called.
      *
      * @param loop supplies the connection's current event loop; an incoming connection can be moved to another loop
      *     during its handshake

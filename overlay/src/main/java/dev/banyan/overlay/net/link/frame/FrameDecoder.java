@@ -33,8 +33,8 @@ public final class FrameDecoder {
 
     /**
      * A file chunk up to this size is assembled in one buffer, which costs less than hashing, writing and encrypting it in
-     * pieces. That buffer is allocated in advance, so this limit grows only to the size of the largest frame received so
-     * far: a peer cannot make this node allocate much more memory than the peer has sent.
+     * pieces. That buffer is allocated in full when the first bytes arrive. This limit therefore grows only to the size
+     * of the largest frame received so far, so that a peer cannot make this node allocate much more than it has sent.
      */
     private int contiguousBytesMax = FramePieces.SMALL_CHUNK_BYTES;
 

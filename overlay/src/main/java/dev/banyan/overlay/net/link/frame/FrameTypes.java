@@ -1,6 +1,9 @@
 package dev.banyan.overlay.net.link.frame;
 
-/** Numbers of frame types. The link layer owns 0 to 15; higher layers define the meaning of the rest. */
+/**
+ * Numbers of frame types. The link layer owns 0 to 15; higher layers define the meaning of the rest. "Bounded by" names
+ * the limit on a frame's length.
+ */
 public final class FrameTypes {
     /** Dialler to acceptor, first frame: {@code Hello}. */
     public static final int HELLO = 0;

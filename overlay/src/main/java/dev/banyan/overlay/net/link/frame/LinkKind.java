@@ -40,9 +40,9 @@ public sealed interface LinkKind {
     }
 
     /**
-     * A link that is reserved for fetching missing data from a peer that is not a tree neighbour. Nodes of this release
-     * refuse such links. Only {@code banyan doctor} dials one, to find out from the handshake whether the peer belongs
-     * to another cluster.
+     * A link for fetching missing data from a peer that is not a tree neighbour. This release does not implement that,
+     * and refuses such links. Only {@code banyan doctor} dials one, to find out from the handshake whether the peer
+     * belongs to another cluster.
      */
     record Repair() implements LinkKind {}
 

@@ -85,7 +85,7 @@ public enum LinkReason {
         this.code = code;
     }
 
-    /** Whether this reason results from normal races between correct nodes, so that it causes no warning. */
+    /** Whether this reason can result from a normal race between correct nodes, and is therefore not warned about. */
     public boolean isBenignRace() {
         return switch (this) {
             case OTHER, NO_RESERVATION, UNKNOWN_TRANSFER, STOPPING, BUSY -> true;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * oversized, the error names the field.
  */
 public final class HandshakeCodec {
-    /** Longest name of a cluster, group or node, in characters. */
+    /** Maximum length of an address, and of the name of a cluster, group or node. */
     static final int MAX_NAME_CHARS = 200;
 
     /** Maximum number of redirects in a refusal. */

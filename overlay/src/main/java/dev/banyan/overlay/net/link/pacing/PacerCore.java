@@ -7,9 +7,9 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token bucket that shares a rate among senders. Requests are granted round-robin in small quanta, so senders that
- * always have data get shares in proportion to their weights. <em>Unpaced</em> traffic is sent without a grant, and is charged afterwards with
- * {@link #chargeUnpaced}. Performs no I/O; not thread-safe.
+ * A token bucket that shares a rate among senders. Requests are granted round-robin in small quanta that grow with the
+ * sender's weight, so senders that always have data get shares in proportion to their weights. <em>Unpaced</em> traffic
+ * is sent without a grant, and is charged afterwards with {@link #chargeUnpaced}. Performs no I/O; not thread-safe.
  *
  * <p>The <em>debt</em> is the time still needed to transmit, at this rate, the bytes granted or charged so far. The
  * next grant is due when the debt reaches zero, or earlier if unpaced traffic would otherwise starve the senders
@@ -27,7 +27,7 @@ final class PacerCore<T> {
     private static final int MIN_QUANTUM_BYTES = 1024;
     private static final int MAX_QUANTUM_BYTES = 65_536;
     private static final double NANOS_PER_BYTE_AT_1_BPS = 8e9;
-    /** The maximum debt that unpaced traffic or a rate change can cause; any excess is dropped. */
+    /** The maximum debt that unpaced traffic or a rate change can cause; any debt beyond it is forgiven. */
     private static final double DEBT_NANOS_MAX = 1e9;
     /**
      * Prevents unpaced traffic from starving the paced senders. Whatever the debt, the next grant is due after at most

@@ -34,7 +34,7 @@ public final class Credentials {
 
     private Credentials() {}
 
-    /** Returns whether a request has no query, login or header that could identify its client. */
+    /** Returns whether a request is anonymous: it has no query, no login, and only {@link #PUBLIC_HEADERS}. */
     public static boolean areAbsent(HttpUrl url, Map<String, String> headers) {
         return url.query().isEmpty()
                 && url.credentials().isEmpty()

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes files of a Hugging Face Hub. Its responses identify a file's content by a hash, in any revision. */
+/** Recognizes files of a Hugging Face Hub. A hub identifies content by a hash that is the same in all revisions. */
 public final class HubFiles {
     private static final Pattern PATH = Pattern.compile("(/.+?/resolve/)(?!refs/|resolve/)([^/]+)(/.+)");
     private static final Pattern GIT_OBJECT_ID = Pattern.compile("[0-9a-f]{40}");
@@ -20,7 +20,7 @@ public final class HubFiles {
         return PATH.matcher(url.path()).matches();
     }
 
-    /** Returns whether the URL names a file of a commit, which never changes. */
+    /** Returns whether the URL's revision is a commit ID, so that the file's content never changes. */
     public static boolean isAtCommit(HttpUrl url) {
         return commitOf(url).isPresent();
     }
@@ -30,13 +30,18 @@ public final class HubFiles {
         return path.matches() ? Optional.of(path.group(2)).filter(GIT_OBJECT_ID.asMatchPredicate()) : Optional.empty();
     }
 
-    /** Returns whether the requested server responded as a hub. A hub checks access for HEAD as it does for GET. */
+    /**
+     * Returns whether the requested server responded as a hub. If so, its response to HEAD also proves access for GET.
+     */
     public static boolean isHubResponse(OriginRequest request, List<ResponseHead> responses) {
         return responses.stream()
                 .anyMatch(response -> reportedCommit(request, response).isPresent());
     }
 
-    /** For a file in large file storage, returns the request with the commit and SHA-256 that the hub reported. */
+    /**
+     * For a Git LFS file, returns the request with the commit and SHA-256 that the hub reported. Returns empty if the
+     * request already has a digest, or if a response forbids caching.
+     */
     public static Optional<OriginRequest> requestWithLinkedDigest(OriginRequest request, List<ResponseHead> responses) {
         return responses.stream()
                 .flatMap(response -> reportedCommit(request, response)

@@ -21,14 +21,14 @@ public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<S
         headers = ResponseHead.caseInsensitiveCopy(headers);
     }
 
-    /** Whether the client set a range or a precondition, so that the response need not be the whole resource. */
+    /** Whether the client set a range or a precondition, so that the response might not be the whole resource. */
     public boolean isConditional() {
         return headers.keySet().stream()
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .anyMatch(name -> name.equals("range") || name.startsWith("if-"));
     }
 
-    /** Whether the URL ends with the required digest, as those of a container registry do. */
+    /** Whether the URL ends with the required digest, as the blob URLs of a container registry do. */
     public boolean isContentAddressed() {
         return digest.filter(url.lastSegment()::equals).isPresent();
     }

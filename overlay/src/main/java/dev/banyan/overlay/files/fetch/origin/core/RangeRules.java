@@ -4,17 +4,17 @@ package dev.banyan.overlay.files.fetch.origin.core;
  * Decides which downloads use parallel range requests, and how large the ranges are.
  *
  * @param connections per download; 1 to {@link #CONNECTIONS_MAX}, where 1 disables range requests
- * @param withCredentials whether requests with credentials use parallel ranges too; the credentials must outlast the download
+ * @param withCredentials whether requests with credentials use parallel ranges too, which fail if those expire
  * @param thresholdBytes smaller downloads use one connection; positive
  */
 public record RangeRules(int connections, boolean withCredentials, long thresholdBytes) {
-    /** The connection limit for one download, and also for all parallel downloads of a node. */
+    /** The connection limit for one download, and also for all of a node's parallel downloads together. */
     public static final int CONNECTIONS_MAX = 16;
 
-    /** Each connection buffers one range on the heap. */
+    /** Limits heap use, because each connection buffers one whole range. */
     public static final int RANGE_BYTES_MAX = 8 << 20;
 
-    /** Content is passed to members in order, so buffering delays them. At most 1/16 of a download is buffered. */
+    /** Keeps at most 1/16 of a download in buffers. Members get the content in order, so buffering delays them. */
     private static final int RANGES_PER_CONNECTION_MIN = 16;
 
     /** The download of each segment allocates new buffers, so each buffer should be reused for several ranges. */

@@ -35,7 +35,7 @@ public record Representation(
         this(length, identity, restriction, Optional.empty());
     }
 
-    /** Returns the same content, whose length must be known, under another identity. The current key becomes the former key. */
+    /** Returns an unrestricted copy with another identity; its former key is this one's key. Needs a known length. */
     public Representation withIdentity(Identity other) {
         return new Representation(length, Optional.of(other), Optional.empty(), cacheKey());
     }

@@ -144,7 +144,10 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
                 : OptionalLong.empty();
     }
 
-    /** The wait that {@code Retry-After} requests. A date is compared with the response's {@code Date}, else with {@code now}. */
+    /**
+     * The wait that {@code Retry-After} requests. If that header holds a date, the wait counts from the response's
+     * {@code Date}, or from {@code now} if there is none.
+     */
     public Optional<Duration> retryAfter(Instant now) {
         return header("Retry-After")
                 .filter(value -> value.matches("\\d{1,9}"))

@@ -74,7 +74,7 @@ public record SharingRules(SignatureParameters signatures) {
         }
         TreeMap<String, String> selectors =
                 variantSelectors(request, response, validator.get(), cacheControlRestriction.isPresent());
-        // Members could guess a password from its hash in the key.
+        // Content that depends on a password is not shared, as members could guess the password from the key's hash.
         boolean hasPassword = selectors.getOrDefault("authorization", "").regionMatches(true, 0, "Basic ", 0, 6)
                 || request.url()
                         .query()
@@ -90,7 +90,7 @@ public record SharingRules(SignatureParameters signatures) {
                 formerKey(request, response, validator.get(), selectors));
     }
 
-    /** Returns the key of earlier Banyan versions, if it differs. They had a separate key for each server to which a URL redirects. */
+    /** Returns the key that earlier Banyan versions use, if different. Theirs names the server of a redirect. */
     private Optional<String> formerKey(
             OriginRequest request, ResponseHead response, Validator validator, TreeMap<String, String> selectors) {
         TreeMap<String, String> former = new TreeMap<>(selectors);
@@ -102,7 +102,7 @@ public record SharingRules(SignatureParameters signatures) {
                         response.totalLength().orElse(-1)));
     }
 
-    /** Describes the restriction. Without a length, only a digest or chunked encoding reveals a truncated body. */
+    /** Says why a missing length restricts sharing. Only a digest or chunked encoding then reveals truncation. */
     private static String unknownLengthRestriction(OriginRequest request, ResponseHead response) {
         boolean hasEnd = request.digest().isPresent()
                 || response.headerElements("Transfer-Encoding").contains("chunked");
@@ -178,8 +178,9 @@ public record SharingRules(SignatureParameters signatures) {
     }
 
     /**
-     * The part of a redirect's target that selects the bytes. The host is omitted for public mirrors, so that those with the same
-     * path and date share a key. It is kept for a request with credentials, because the host could then identify a tenant.
+     * The part of a redirect's target that selects the bytes. The host is omitted if the validator is a content hash,
+     * and for public mirrors, so that mirrors with the same path and date share a key. Otherwise it is kept: with
+     * credentials, the host could identify a tenant.
      */
     private String redirectSelector(OriginRequest request, ResponseHead response, Validator validator) {
         HttpUrl target = response.url();
@@ -242,7 +243,7 @@ public record SharingRules(SignatureParameters signatures) {
     public static Map<String, String> probeHeaders(Optional<ResponseHead> head) {
         TreeMap<String, String> headers = new TreeMap<>();
         headers.put("Range", "bytes=0-0");
-        // An origin that ignores ranges would otherwise start to send everything.
+        // Make the request conditional, or an origin that ignores ranges would start to send the whole content.
         head.flatMap(Validator::of)
                 .map(Validator::revalidationHeader)
                 .ifPresent(condition -> headers.put(condition.getKey(), condition.getValue()));

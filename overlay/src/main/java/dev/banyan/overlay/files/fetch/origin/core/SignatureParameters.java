@@ -9,15 +9,15 @@ import java.util.stream.Collectors;
  * The query parameters that sign a URL. They differ between requests for the same object, so cache keys omit them.
  *
  * @param schemes each lists the parameter names of one signing scheme in lower case; a trailing {@code *} matches any suffix. The first name
- *     is the signature itself. The others are omitted only if the query has the signature, because names such as {@code
- *     policy} or {@code sp} can also select content.
+ *     is the signature itself. The others are omitted only from a query that has the signature, because names such as
+ *     {@code policy} or {@code sp} can also select content.
  */
 public record SignatureParameters(List<List<String>> schemes) {
     public SignatureParameters {
         schemes = schemes.stream().map(List::copyOf).toList();
     }
 
-    /** Parses schemes whose names are separated by spaces; blank ones are skipped. */
+    /** Parses one scheme per string: parameter names, separated by spaces or commas. Skips blank strings. */
     public static SignatureParameters parse(List<String> schemes) {
         return new SignatureParameters(schemes.stream()
                 .filter(scheme -> !scheme.isBlank())

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 /**
  * A strong validator (RFC 9110, 8.8.1): two responses for one resource that have the same validator have the same bytes.
  *
- * @param entityTag the {@code ETag}, strong or weak
+ * @param entityTag the {@code ETag}; it can be weak only if {@code modified} is present
  * @param modified {@code Last-Modified}; present only if there is no strong entity tag, and the date is strong
  */
 public record Validator(Optional<String> entityTag, Optional<String> modified) {
-    /** Reproducible builds use fixed dates: before this one (Nix 1970, ZIP 1980, npm 1985), or one of Bazel's two. */
+    /** Earlier dates are fixed by reproducible builds (Nix 1970, ZIP 1980, npm 1985), as are {@link #BAZEL_DATES}. */
     private static final Instant FIRST_REAL_DATE = Instant.parse("1991-01-01T00:00:00Z");
 
     private static final List<Instant> BAZEL_DATES =
@@ -33,7 +33,10 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
                 : Optional.empty();
     }
 
-    /** Whether Last-Modified is real and precedes Date. A file can change twice in a second (RFC 9110, 8.8.2.2). */
+    /**
+     * Whether Last-Modified is not a build tool's fixed date, and precedes Date. If the two are equal, the file could
+     * change again within the same second and keep its date (RFC 9110, 8.8.2.2).
+     */
     static boolean hasStrongDate(ResponseHead response) {
         Optional<Instant> responseDate = response.date("Date");
         return response.date("Last-Modified")

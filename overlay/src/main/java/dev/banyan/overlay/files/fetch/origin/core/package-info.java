@@ -1,6 +1,6 @@
 /**
- * The rules that decide whether two HTTP responses have the same bytes: URLs, validators, cache keys, sharing and resumption, after RFC 9110
- * and RFC 9111.
+ * The rules that decide whether two HTTP responses have the same bytes: URLs, validators, cache keys, sharing and
+ * resumption, as specified by RFC 9110 and RFC 9111.
  *
  * <p>The inputs are requests and response headers; the outputs are cache keys, request headers and decisions. This
  * package must not use I/O, clocks or threads.
