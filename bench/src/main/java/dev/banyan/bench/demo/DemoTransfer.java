@@ -91,13 +91,13 @@ final class DemoTransfer {
                 problems);
     }
 
-    private long pollAndKill(String transfer, long fileBytes, Screen.Meter meter, ExecutorService killExecutor) {
+    private long pollAndKill(String transferId, long fileBytes, Screen.Meter meter, ExecutorService killExecutor) {
         Waits.Wait wait = waits.begin();
         long shownBytes = 0;
         while (true) {
             List<DemoNode> receivers = livingReceivers();
             List<TransferStatus> statuses = receivers.stream()
-                    .flatMap(node -> node.statusOf(transfer).stream())
+                    .flatMap(node -> node.statusOf(transferId).stream())
                     .toList();
             double fraction = verifiedFraction(statuses, receivers.size(), fileBytes);
             shownBytes = Math.max(shownBytes, (long) (fraction * fileBytes * (nodes.size() - 1)));
@@ -111,7 +111,7 @@ final class DemoTransfer {
             if (wait.timedOut(
                     List.<Object>of(fraction, completeCount),
                     "receiving the file",
-                    incompleteNodes(transfer, receivers))) {
+                    incompleteNodes(transferId, receivers))) {
                 problems.add("only " + completeCount + " of " + receivers.size() + " recipients received the file; "
                         + wait.reason());
                 return now;
@@ -124,9 +124,9 @@ final class DemoTransfer {
         }
     }
 
-    private static List<String> incompleteNodes(String transfer, List<DemoNode> receivers) {
+    private static List<String> incompleteNodes(String transferId, List<DemoNode> receivers) {
         return receivers.stream()
-                .filter(node -> node.statusOf(transfer)
+                .filter(node -> node.statusOf(transferId)
                         .filter(status -> status.state() == State.COMPLETE)
                         .isEmpty())
                 .map(DemoNode::name)

@@ -37,12 +37,12 @@ final class ObservedTree {
         Map<DemoNode, CompletableFuture<TreeSnapshot>> asked = new LinkedHashMap<>();
         living.forEach(node -> asked.put(node, node.group().tree().toCompletableFuture()));
         Map<String, TreeSnapshot> snapshots = new TreeMap<>();
-        asked.forEach(
-                (node, answer) -> answerOf(answer, snapshotDeadline).ifPresent(s -> snapshots.put(node.name(), s)));
+        asked.forEach((node, answer) ->
+                awaitSnapshot(answer, snapshotDeadline).ifPresent(s -> snapshots.put(node.name(), s)));
         return new ObservedTree(living, snapshots);
     }
 
-    private static Optional<TreeSnapshot> answerOf(CompletableFuture<TreeSnapshot> answer, Deadline deadline) {
+    private static Optional<TreeSnapshot> awaitSnapshot(CompletableFuture<TreeSnapshot> answer, Deadline deadline) {
         try {
             return Optional.of(answer.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException | ExecutionException e) {
@@ -126,11 +126,12 @@ final class ObservedTree {
     }
 
     private static double stretch(List<DemoNode> path) {
-        long along = 0;
+        long treeDelayNanos = 0;
         for (int i = 1; i < path.size(); i++) {
-            along += path.get(i - 1).location().delayNanos(path.get(i).location());
+            treeDelayNanos += path.get(i - 1).location().delayNanos(path.get(i).location());
         }
-        long direct = path.getFirst().location().delayNanos(path.getLast().location());
-        return (double) along / direct;
+        long directDelayNanos =
+                path.getFirst().location().delayNanos(path.getLast().location());
+        return (double) treeDelayNanos / directDelayNanos;
     }
 }

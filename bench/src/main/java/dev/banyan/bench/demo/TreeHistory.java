@@ -181,7 +181,7 @@ final class TreeHistory {
     }
 
     /** Losses of a parent at living nodes, since {@link #startCounting}. */
-    synchronized int orphans() {
+    synchronized int parentLosses() {
         return living().mapToInt(state -> state.orphanedCount).sum();
     }
 

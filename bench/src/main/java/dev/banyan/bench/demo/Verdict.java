@@ -97,7 +97,7 @@ final class Verdict {
                 fileBytes == 0 ? 0 : (double) sentBytes / fileBytes,
                 options.fanOut(),
                 history.childrenMax(),
-                history.orphans(),
+                history.parentLosses(),
                 history.reattachments(),
                 percentile(delivery.stretches(), 0.5),
                 percentile(delivery.stretches(), 0.9),

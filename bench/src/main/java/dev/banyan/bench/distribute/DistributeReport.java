@@ -111,12 +111,15 @@ public record DistributeReport(
      * @param unicast the copies that unicast needs: one for each recipient outside the source's site
      */
     public record Crossings(double copies, double intoSiteMax, double backToSource, int minimum, int unicast) {
-        static Crossings of(List<Double> bySite, DistributeOptions options) {
+        static Crossings of(List<Double> copiesIntoSite, DistributeOptions options) {
             return new Crossings(
                     Summary.round(
-                            bySite.stream().mapToDouble(Double::doubleValue).sum(), DIGITS),
-                    Summary.round(Collections.max(bySite.subList(1, bySite.size())), DIGITS),
-                    Summary.round(bySite.getFirst(), DIGITS),
+                            copiesIntoSite.stream()
+                                    .mapToDouble(Double::doubleValue)
+                                    .sum(),
+                            DIGITS),
+                    Summary.round(Collections.max(copiesIntoSite.subList(1, copiesIntoSite.size())), DIGITS),
+                    Summary.round(copiesIntoSite.getFirst(), DIGITS),
                     options.sites() - 1,
                     options.remoteMembers());
         }
@@ -162,8 +165,8 @@ public record DistributeReport(
                     Summary.round(seconds / undisturbedSeconds, DIGITS),
                     Summary.round(
                             runResults.stream()
-                                    .flatMap(run -> run.refetched().stream())
-                                    .mapToDouble(share -> share)
+                                    .flatMap(run -> run.refetchRatios().stream())
+                                    .mapToDouble(ratio -> ratio)
                                     .max()
                                     .orElse(0),
                             DIGITS));

@@ -176,8 +176,8 @@ public final class NetworksChart {
         List<Link> hosts = network.hosts();
         LongSummaryStatistics uplinks =
                 hosts.stream().mapToLong(Link::uplinkBitsPerSecond).summaryStatistics();
-        String fast = mega(uplinks.getMax()) + " Mbit/s";
-        String slow = mega(uplinks.getMin());
+        String fast = formatMillions(uplinks.getMax()) + " Mbit/s";
+        String slow = formatMillions(uplinks.getMin());
         return switch (network.name()) {
             case "equal" -> new Caption("Equal links", fast);
             case "asymmetric" -> new Caption("Slow uplinks", fast + "; recipients upload at " + slow);
@@ -186,7 +186,8 @@ public final class NetworksChart {
                 long reducedUplink =
                         NetworkShape.becomesSlow().changes().getFirst().rates().uplinkBitsPerSecond();
                 yield new Caption(
-                        "One recipient slows down", fast + "; one drops to " + mega(reducedUplink) + ", not timed");
+                        "One recipient slows down",
+                        fast + "; one drops to " + formatMillions(reducedUplink) + ", not timed");
             }
             case "long-lossy" -> {
                 long roundTripMillis = Math.round(
@@ -200,11 +201,12 @@ public final class NetworksChart {
     }
 
     private static String describeFile(Network network) {
-        return mega(network.fileBytes()) + " MB to " + (network.hosts().size() - 1) + " recipients";
+        return formatMillions(network.fileBytes()) + " MB to "
+                + (network.hosts().size() - 1) + " recipients";
     }
 
     /** Divides a value by one million, and formats it with at most three significant digits. */
-    private static String mega(long value) {
+    private static String formatMillions(long value) {
         return BigDecimal.valueOf(value, 6)
                 .round(new MathContext(3))
                 .stripTrailingZeros()

@@ -29,8 +29,8 @@ final class PacketScheduler<P> {
     /** The access link of a host, with its one-way delay. */
     record AccessLink(Rates rates, long delayNanos) {}
 
-    /** @param queued whether the packet has entered the receiver's downlink, so that it arrives at {@code dueNanos} */
-    private record InFlight<P>(long dueNanos, int to, int bytes, boolean queued, P packet) {}
+    /** @param inDownlink whether the packet has entered the receiver's downlink, so that it arrives at {@code dueNanos} */
+    private record InFlight<P>(long dueNanos, int to, int bytes, boolean inDownlink, P packet) {}
 
     private final List<AccessLink> hosts;
     private final double loss;
@@ -73,7 +73,7 @@ final class PacketScheduler<P> {
     P poll(long nowNanos) {
         while (!inFlight.isEmpty() && inFlight.element().dueNanos() <= nowNanos) {
             InFlight<P> next = inFlight.remove();
-            if (next.queued()) {
+            if (next.inDownlink()) {
                 return next.packet();
             }
             Link downlink = downlinks.get(next.to());

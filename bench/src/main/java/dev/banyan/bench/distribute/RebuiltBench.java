@@ -121,14 +121,14 @@ public final class RebuiltBench {
     private Run measureBanyan(BuildGroup group) {
         group.deliver(firstBuild);
         group.verify(firstBuild);
-        List<Long> before = crossSiteBytes(group);
-        long startBytes = receivedBytes();
+        List<Long> before = bytesIntoEachSite(group);
+        long startBytes = bytesReceivedByRemoteMembers();
         long startNanos = System.nanoTime();
         Patch patch = group.deliver(secondBuild);
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         Long bytes = bytesPerMemberSince(startBytes);
         group.verify(secondBuild);
-        List<Long> after = crossSiteBytes(group);
+        List<Long> after = bytesIntoEachSite(group);
         OptionalLong mostBytesIntoSite = IntStream.range(0, after.size())
                 .mapToLong(site -> after.get(site) - before.get(site))
                 .max();
@@ -142,7 +142,7 @@ public final class RebuiltBench {
     }
 
     /** Returns the bytes of file data that have entered each site so far; empty without sites. */
-    private List<Long> crossSiteBytes(BuildGroup group) {
+    private List<Long> bytesIntoEachSite(BuildGroup group) {
         Map<String, Long> bySite = new LinkedHashMap<>();
         IntStream.rangeClosed(0, options.members())
                 .forEach(host ->
@@ -153,7 +153,7 @@ public final class RebuiltBench {
     /** Times a plain TCP copy of the layer to each member, which is a lower bound for a pull from a registry. */
     private Run measurePull(Harness harness) throws IOException {
         Crew<?> crew = Contestant.STAR.start(new Crew.Testbed(hosts, harness), options.members());
-        long startBytes = receivedBytes();
+        long startBytes = bytesReceivedByRemoteMembers();
         double seconds = crew.measureTurn(secondBuild.layer(), Files.size(secondBuild.layer()))
                 .secondsOfLast();
         return new Run(seconds, bytesPerMemberSince(startBytes), null, null);
@@ -165,7 +165,7 @@ public final class RebuiltBench {
             copies.add(Files.copy(firstBuild.jar(), harness.scratch().resolve(member + ".jar")));
         }
         RsyncDaemon daemon = new RsyncDaemon(hosts, secondBuild.jar(), harness);
-        long startBytes = receivedBytes();
+        long startBytes = bytesReceivedByRemoteMembers();
         long startNanos = System.nanoTime();
         daemon.update(copies);
         Run run = new Run((System.nanoTime() - startNanos) / 1e9, bytesPerMemberSince(startBytes), null, null);
@@ -173,7 +173,7 @@ public final class RebuiltBench {
         return run;
     }
 
-    private long receivedBytes() {
+    private long bytesReceivedByRemoteMembers() {
         return network == null
                 ? 0
                 : IntStream.range(1, linkCount(options))
@@ -183,6 +183,6 @@ public final class RebuiltBench {
 
     private @Nullable Long bytesPerMemberSince(long startBytes) {
         int remoteMembers = options.members() - options.members() / linkCount(options);
-        return network == null ? null : (receivedBytes() - startBytes) / remoteMembers;
+        return network == null ? null : (bytesReceivedByRemoteMembers() - startBytes) / remoteMembers;
     }
 }

@@ -76,7 +76,7 @@ final class ShapedNetwork implements BenchHosts {
         router.run(target -> target.setRates(host, rates));
     }
 
-    Router.Counters counters() {
+    Router.Counters readCountersAndResetStall() {
         return router.call(Router::readCountersAndResetStall);
     }
 
@@ -92,6 +92,6 @@ final class ShapedNetwork implements BenchHosts {
 
     @Override
     public long sentBytes(int host) {
-        return counters().sentBytes().get(host);
+        return readCountersAndResetStall().sentBytes().get(host);
     }
 }

@@ -60,11 +60,11 @@ final class TimedTransfer {
      * @throws BenchException if a process fails, or a complete copy differs from the file
      */
     NetworksReport.Result run(Path file, DoubleSupplier limitSeconds) {
-        Router.Counters before = network.counters();
+        Router.Counters before = network.readCountersAndResetStall();
         CpuTicks cpuBefore = CpuTicks.read();
         double seconds = applyRateChangesAndAwaitArrivals(distributor.send(file), limitSeconds);
         double cpuBusyShare = CpuTicks.read().busyShareSince(cpuBefore);
-        Router.Counters after = network.counters();
+        Router.Counters after = network.readCountersAndResetStall();
         for (int host : arrivalSeconds.keySet()) {
             RandomFile.requireIdentical(
                     file,

@@ -60,7 +60,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     }
 
     /** Returns the options of a JVM whose heap is sized for several nodes. The maximum heap size also limits direct memory. */
-    static Jvm sharedJvm(int nodes, long fileBytes) {
+    static Jvm sharedJvmOptions(int nodes, long fileBytes) {
         // Start with a large heap: each enlargement takes a full collection, which pauses all nodes of the JVM.
         long initialBytes = 32 * MIB + nodes * NODE_BYTES / 2;
         long maxBytes = 2 * (JVM_BYTES + nodes * nodeBytes(fileBytes));

@@ -94,7 +94,7 @@ final class Processes {
         jvm.nodes().forEach(node -> settings.put(node, configs.of(node)));
         List<String> commandPrefix =
                 network.map(hosts -> hosts.runner(jvm.side())).orElse(List.of());
-        Jvm launchOptions = Capacity.sharedJvm(jvm.nodes().size(), options.fileBytes());
+        Jvm launchOptions = Capacity.sharedJvmOptions(jvm.nodes().size(), options.fileBytes());
         return new Embedded(
                 harness.startWorker(logName, launchOptions.on(commandPrefix), () -> NodeSet.embedded(settings)));
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /** Records the fleet's CPU use, attached nodes and sockets over time. Not thread-safe. */
 final class Timeline {
     /** The operating system counts CPU time in steps of 10 ms, so shorter intervals would be noisy. */
-    private static final double CPU_INTERVAL_SECONDS = 0.9;
+    private static final double CPU_INTERVAL_SECONDS_MIN = 0.9;
 
     private final long startNanos = System.nanoTime();
     private final Map<Long, Duration> cpuByPid = new HashMap<>();
@@ -35,7 +35,7 @@ final class Timeline {
         pids.forEach(pid -> cpuByPid.merge(pid, ProcessUsage.cpu(pid), (a, b) -> a.compareTo(b) > 0 ? a : b));
         double total = cpuByPid.values().stream().mapToLong(Duration::toMillis).sum() / 1e3;
         double now = elapsedSeconds();
-        if (now - lastSampleSeconds >= CPU_INTERVAL_SECONDS) {
+        if (now - lastSampleSeconds >= CPU_INTERVAL_SECONDS_MIN) {
             cpu.add(new FleetReport.Cpu(
                     Summary.round(now, 1), Summary.round((total - recordedCpuSeconds) / (now - lastSampleSeconds), 2)));
             lastSampleSeconds = now;

@@ -22,7 +22,7 @@ public final class Harness implements AutoCloseable {
             "--add-opens=java.base/java.nio=ALL-UNNAMED");
 
     /** By default, the JVM writes its warnings to standard output, which carries a worker's responses. */
-    private static final List<String> WARNINGS_TO_LOG = List.of("-Xlog:disable", "-Xlog:all=warning:stderr");
+    private static final List<String> WARNINGS_TO_STDERR = List.of("-Xlog:disable", "-Xlog:all=warning:stderr");
 
     /** The system property that, if true, keeps the logs for debugging. */
     private static final String KEEP_LOGS_PROPERTY = "banyan.bench.keep-logs";
@@ -75,7 +75,7 @@ public final class Harness implements AutoCloseable {
 
     /** Starts a uniquely named worker with this JVM's class path. Does not wait for {@code factory} to run there. */
     public <T> Worker<T> startWorker(String name, Jvm jvm, Worker.Factory<T> factory) {
-        List<String> options = Stream.of(addOpens, WARNINGS_TO_LOG, jvm.options())
+        List<String> options = Stream.of(addOpens, WARNINGS_TO_STDERR, jvm.options())
                 .flatMap(List::stream)
                 .toList();
         List<String> command = new ArrayList<>(jvm.runner());

@@ -33,7 +33,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     /** The limit of netem's queue. Far above a TCP window, so that netem itself drops no packets. */
     private static final int NETEM_QUEUE_PACKETS_MAX = 100_000;
 
-    private static final int HOSTS_PER_NET = 250;
+    private static final int HOSTS_PER_ADDRESS_BLOCK = 250;
     private static final String SWITCH_ADDRESS = "10.213.255.254";
 
     private static final AtomicInteger NETWORK_COUNT = new AtomicInteger();
@@ -207,7 +207,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
 
     @Override
     public String address(int host) {
-        return "10.213." + host / HOSTS_PER_NET + "." + (host % HOSTS_PER_NET + 1);
+        return "10.213." + host / HOSTS_PER_ADDRESS_BLOCK + "." + (host % HOSTS_PER_ADDRESS_BLOCK + 1);
     }
 
     @Override

@@ -11,7 +11,7 @@ public final class WarmUp {
     private static final Duration STEP = Duration.ofSeconds(2);
 
     /** One quiet step is not enough: a large method takes seconds to compile, and that time is counted only when the compilation ends. */
-    private static final int SETTLED_STEPS = 3;
+    private static final int QUIET_STEPS_MIN = 3;
 
     private WarmUp() {}
 
@@ -19,7 +19,7 @@ public final class WarmUp {
     public static void awaitSettled(List<? extends Worker<?>> workers, Duration atMost) {
         List<Reading<Boolean>> before = readings(workers);
         int quietSteps = 0;
-        for (long step = 0; step < atMost.dividedBy(STEP) && quietSteps < SETTLED_STEPS; step++) {
+        for (long step = 0; step < atMost.dividedBy(STEP) && quietSteps < QUIET_STEPS_MIN; step++) {
             Pause.of(STEP);
             List<Reading<Boolean>> now = readings(workers);
             quietSteps = isSettled(before, now) ? quietSteps + 1 : 0;

@@ -39,7 +39,7 @@ final class Faults {
     private final SimGroup group;
     private final SimulationPlan plan;
     private final SimulationWorld world;
-    private final long silenceNanos;
+    private final long silenceBeforeCrashNanos;
     private final Deliveries deliveries;
     private final Recoveries recoveries;
     private final RandomGenerator random;
@@ -52,7 +52,7 @@ final class Faults {
         this.group = group;
         this.plan = plan;
         this.world = world;
-        this.silenceNanos = linkTimeout.plus(SILENCE_MARGIN).toNanos();
+        this.silenceBeforeCrashNanos = linkTimeout.plus(SILENCE_MARGIN).toNanos();
         this.deliveries = new Deliveries(group, world);
         this.recoveries = new Recoveries(group);
         // The join times are drawn from the unmodified seed, so the faults need a different one.
@@ -107,7 +107,10 @@ final class Faults {
         failedCount++;
         group.simulation().freeze(member);
         group.simulation()
-                .at(group.simulation().nowNanos() + silenceNanos, "end of " + member, () -> group.crash(member));
+                .at(
+                        group.simulation().nowNanos() + silenceBeforeCrashNanos,
+                        "end of " + member,
+                        () -> group.crash(member));
     }
 
     private void massCrash() {

@@ -56,7 +56,7 @@ final class MeshPaths implements DataPaths {
         NodeId sourceId = sourceView.get().self();
         BitSet forwarded = new BitSet();
         forwarded.set(source);
-        ArrayDeque<Arrival> arrivals = new ArrayDeque<>(arrivalsFrom(sourceView.get(), sourceId, Optional.empty()));
+        ArrayDeque<Arrival> arrivals = new ArrayDeque<>(arrivalsSentBy(sourceView.get(), sourceId, Optional.empty()));
         while (!arrivals.isEmpty()) {
             Arrival arrival = arrivals.remove();
             Copy copy = arrival.copy();
@@ -66,7 +66,7 @@ final class MeshPaths implements DataPaths {
             } else {
                 forwarded.set(copy.to());
                 copies.add(copy);
-                arrivals.addAll(arrivalsFrom(arrival.receiver(), sourceId, Optional.of(sender)));
+                arrivals.addAll(arrivalsSentBy(arrival.receiver(), sourceId, Optional.of(sender)));
             }
         }
         copies.addAll(offRoute);
@@ -79,7 +79,7 @@ final class MeshPaths implements DataPaths {
     }
 
     /** Omits the copies to dead members: these copies load only the sender, which stops them within seconds. */
-    private List<Arrival> arrivalsFrom(MeshView member, NodeId source, Optional<NodeId> from) {
+    private List<Arrival> arrivalsSentBy(MeshView member, NodeId source, Optional<NodeId> from) {
         return member.forwardTo(source, from).stream()
                 .flatMap(to -> view(SimNames.index(to)).stream())
                 .map(receiver -> new Arrival(member, receiver))

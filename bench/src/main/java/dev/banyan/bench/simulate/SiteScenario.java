@@ -89,11 +89,12 @@ public final class SiteScenario {
             simulation.at(joinNanos / members * index, "join", () -> group.join(index, index == 0 ? 1 : 0));
         }
         simulation.runUntil(joinNanos);
-        runUntil(() -> sites.isEnteredOnce(group));
+        runUntilOrTimeout(() -> sites.isEnteredOnce(group));
         long beganNanos = simulation.nowNanos();
         TransferId id = group.send(0, FILE_BYTES, CHUNK_BYTES, STRIPES);
         SimTransfers source = group.node(0).orElseThrow().transfers();
-        runUntil(() -> source.outcome(id).filter(TransferOutcome::complete).isPresent());
+        runUntilOrTimeout(
+                () -> source.outcome(id).filter(TransferOutcome::complete).isPresent());
         long endedNanos = group.alive().stream()
                 .flatMap(node -> node.transfers().transfer(id).stream())
                 .mapToLong(SimTransfer::finishedNanos)
@@ -120,7 +121,7 @@ public final class SiteScenario {
                 rows);
     }
 
-    private void runUntil(BooleanSupplier condition) {
+    private void runUntilOrTimeout(BooleanSupplier condition) {
         long endNanos = group.simulation().nowNanos() + PHASE_TIMEOUT.toNanos();
         do {
             group.simulation().runFor(STEP);

@@ -35,7 +35,7 @@ class TreeHistoryTest {
         history.addEvent("lima", moved(NOW.plusMillis(412), "bogota", "zurich", true));
 
         assertThat(screen.story()).isEqualTo("Lima lost its parent Bogota; re-attached to Zurich after 412 ms");
-        assertThat(history.orphans()).isEqualTo(1);
+        assertThat(history.parentLosses()).isEqualTo(1);
         assertThat(history.reattachments()).isEqualTo(1);
         assertThat(history.slowestReattachment()).isEqualTo(Duration.ofMillis(412));
     }
@@ -54,7 +54,7 @@ class TreeHistoryTest {
         history.addEvent("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
         history.addEvent("lima", moved(NOW, "bogota", "zurich", false));
 
-        assertThat(history.orphans()).isEqualTo(1);
+        assertThat(history.parentLosses()).isEqualTo(1);
         assertThat(history.reattachments()).isEqualTo(1);
     }
 
@@ -64,7 +64,7 @@ class TreeHistoryTest {
         history.addEvent("lima", moved(NOW, "bogota", "zurich", true));
         history.startCounting();
 
-        assertThat(history.orphans()).isZero();
+        assertThat(history.parentLosses()).isZero();
         assertThat(history.reattachments()).isZero();
     }
 
@@ -74,7 +74,7 @@ class TreeHistoryTest {
         history.markKilled("lima", NOW);
         history.addEvent("lima", moved(NOW, "bogota", "zurich", true));
 
-        assertThat(history.orphans()).isZero();
+        assertThat(history.parentLosses()).isZero();
         assertThat(history.reattachments()).isZero();
     }
 

@@ -74,26 +74,26 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
 
     /** All links have 20 Mbit/s. */
     public static NetworkShape equal() {
-        Host fast = recipient(20, 20);
+        Host fast = awaitedHost(20, 20);
         return new NetworkShape("equal", fiveHosts(fast, fast, fast), 0, List.of(), 30 * MB);
     }
 
     /** The source has 20 Mbit/s; the recipients have 20 down and 2 up. */
     public static NetworkShape asymmetric() {
-        Host home = recipient(2, 20);
-        return new NetworkShape("asymmetric", fiveHosts(recipient(20, 20), home, home), 0, List.of(), 14 * MB);
+        Host home = awaitedHost(2, 20);
+        return new NetworkShape("asymmetric", fiveHosts(awaitedHost(20, 20), home, home), 0, List.of(), 14 * MB);
     }
 
     /** Host 2 has 2 Mbit/s and is not awaited; the others have 20. */
     public static NetworkShape slowMember() {
-        Host fast = recipient(20, 20);
+        Host fast = awaitedHost(20, 20);
         return new NetworkShape(
-                "slow-member", fiveHosts(fast, notAwaited(recipient(2, 2)), fast), 0, List.of(), 30 * MB);
+                "slow-member", fiveHosts(fast, notAwaited(awaitedHost(2, 2)), fast), 0, List.of(), 30 * MB);
     }
 
     /** All links have 20 Mbit/s until host 2, which is not awaited, drops to 2 Mbit/s after 4 s. */
     public static NetworkShape becomesSlow() {
-        Host fast = recipient(20, 20);
+        Host fast = awaitedHost(20, 20);
         RateChange drop = new RateChange(Duration.ofSeconds(4), 2, new Rates(2 * MBIT, 2 * MBIT));
         return new NetworkShape("becomes-slow", fiveHosts(fast, notAwaited(fast), fast), 0, List.of(drop), 30 * MB);
     }
@@ -105,7 +105,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
         return new NetworkShape("long-lossy", fiveHosts(far, far, far), 0.01, List.of(), 12 * MB);
     }
 
-    private static Host recipient(int uplinkMbit, int downlinkMbit) {
+    private static Host awaitedHost(int uplinkMbit, int downlinkMbit) {
         return new Host(new Rates(uplinkMbit * MBIT, downlinkMbit * MBIT), Duration.ofMillis(5), true);
     }
 

@@ -82,7 +82,7 @@ final class RootHeartbeatWave {
         }
         RootHeartbeatStream stream = senderStream.stream();
         if (stream.recordIfNewer(beacon.number(), group.simulation().nowNanos())) {
-            endStreamIfSilent(from, senderStream, sender.attachment().heartbeatSlackNanos());
+            scheduleEndIfSilent(from, senderStream, sender.attachment().heartbeatSlackNanos());
         }
         visited.clear();
 
@@ -92,7 +92,7 @@ final class RootHeartbeatWave {
     }
 
     /** Schedules the stream to end unless another heartbeat is sent in time, so that followers detect the silence. */
-    private void endStreamIfSilent(NodeId from, SenderStream senderStream, long slackNanos) {
+    private void scheduleEndIfSilent(NodeId from, SenderStream senderStream, long slackNanos) {
         RootHeartbeatStream stream = senderStream.stream();
         long sentNanos = stream.atNanos();
         group.simulation().at(sentNanos + timeoutNanos + slackNanos, "silence of " + from, () -> {

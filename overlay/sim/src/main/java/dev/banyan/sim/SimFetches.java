@@ -189,7 +189,7 @@ public final class SimFetches {
     }
 
     private void startDownload(FetchEffect.StartDownload effect) {
-        TransferHeader header = newHeader(new OriginFetch(effect.key(), effect.grant(), effect.preloads()));
+        TransferHeader header = newHeader(new OriginFetch(effect.key(), effect.leaseEpoch(), effect.preloads()));
         downloads.put(effect.key(), header);
         origin.downloadStarted();
         shell.after(0, () -> {
@@ -202,7 +202,7 @@ public final class SimFetches {
 
     private void serveCached(FetchEffect.ServeCached effect) {
         if (cached.contains(effect.key())) {
-            sendCached(new OriginFetch(effect.key(), effect.grant()));
+            sendCached(new OriginFetch(effect.key(), effect.leaseEpoch()));
         }
     }
 

@@ -41,7 +41,7 @@ final class SimFirewall {
     }
 
     /** Records the mail links that this node's outgoing datagrams open or keep alive. */
-    void sent(long nowNanos, List<SimEffect> effects) {
+    void recordSent(long nowNanos, List<SimEffect> effects) {
         for (SimEffect effect : effects) {
             if (effect instanceof SimEffect.SendDatagram datagram && network.canDial(self, datagram.to())) {
                 lastUsedNanos.put(datagram.to(), nowNanos);

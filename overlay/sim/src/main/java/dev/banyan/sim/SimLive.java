@@ -191,7 +191,7 @@ public final class SimLive {
         publishers.values().forEach(publisher -> publisher.recordFailure("the node is leaving"));
     }
 
-    void command(Command command) {
+    void handleCommand(Command command) {
         switch (command) {
             case Command.Open open -> {
                 publishers.put(open.stream(), new SimPublisher(open.stream()));

@@ -260,7 +260,7 @@ public final class SimNode implements SimProcess {
         }
         List<SimEffect> effects = shell.takeEffects();
         if (firewall != null) {
-            firewall.sent(nowNanos, effects);
+            firewall.recordSent(nowNanos, effects);
         }
         return effects;
     }
@@ -379,7 +379,7 @@ public final class SimNode implements SimProcess {
             transfers.received(event.link(), event.message());
         } else if (event.message() instanceof TreeMessage message) {
             group.received(shell.now(), treeLinkNumber, message);
-        } else if (event.message() instanceof SimWire.Directory directory) {
+        } else if (event.message() instanceof SimWire.Coordination directory) {
             shared.traffic().get().messageArrived(shell.id, directory.message());
             group.received(shell.now(), treeLinkNumber, directory.message());
         } else if (event.message() instanceof SimWire.State state) {
@@ -414,7 +414,7 @@ public final class SimNode implements SimProcess {
             }
             case Ask ask -> group.ask(shell.now(), ask.question(), ask.members());
             case WantContent content -> transfers.fetches().clientRequested(content.key(), content.forAll());
-            case SimLive.Command command -> live().command(command);
+            case SimLive.Command command -> live().handleCommand(command);
             default -> throw new IllegalArgumentException("unknown command " + event.command());
         }
     }

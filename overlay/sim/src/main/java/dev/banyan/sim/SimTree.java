@@ -64,7 +64,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
         @Override
         public void write(TransferMessage message) {
-            write(new SimWire.Directory(message), shell.sizes.transferMessage(message));
+            write(new SimWire.Coordination(message), shell.sizes.transferMessage(message));
         }
 
         @Override
@@ -126,8 +126,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private void execute(Effect effect) {
         switch (effect) {
             case Effect.Send send -> sendMail(send.to(), send.message());
-            case Effect.OfferCandidates pendingLink ->
-                node.group().setCandidates(shell.now(), pendingLink.nearestFirst());
+            case Effect.OfferCandidates offer -> node.group().setCandidates(shell.now(), offer.nearestFirst());
             case Effect.Emit emit -> treeChanged(emit.event());
             case Effect.SendOnLink _, Effect.OpenLink _, Effect.AcceptLink _, Effect.RefuseLink _, Effect.CloseLink _ ->
                 throw new IllegalStateException("a tree builder has no links, but requested " + effect);

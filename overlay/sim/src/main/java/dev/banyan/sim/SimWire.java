@@ -85,7 +85,7 @@ sealed interface SimWire {
     }
 
     /** A transfer coordinator's message, such as an announcement, on a tree link. */
-    record Directory(TransferMessage message) implements SimWire {}
+    record Coordination(TransferMessage message) implements SimWire {}
 
     /** A message about the tables that all members replicate, on a tree link. */
     record State(StateMessage message) implements SimWire {}

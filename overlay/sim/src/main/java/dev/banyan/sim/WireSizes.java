@@ -23,7 +23,7 @@ public interface WireSizes {
     int page(int digestBytes);
 
     /** The size of a chunk with this many bytes of file data. */
-    int chunk(int fileBytes);
+    int chunk(int dataBytes);
 
     /** The size of the message that requests a new link. */
     int hello(NodeId from, NodeId to, LinkKind kind);

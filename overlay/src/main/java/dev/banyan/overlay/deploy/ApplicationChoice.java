@@ -148,7 +148,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
 
     void requireImagesPushed(Application chosen) {
         for (Application.Image image : chosen.images()) {
-            List<PushedImage> pushes = catalog.pushesOf(image);
+            List<PushedImage> pushes = catalog.entriesWithDigestOf(image);
             if (pushes.isEmpty()) {
                 throw unknownImage(image);
             }
@@ -173,7 +173,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
      */
     List<String> checkRollback(Content target, boolean isConfirmed) {
         for (Application.Image image : target.application().images()) {
-            if (catalog.pushesOf(image).isEmpty()) {
+            if (catalog.entriesWithDigestOf(image).isEmpty()) {
                 throw new OverlayException(
                         "cannot roll back " + key + " to version " + VersionId.abbreviate(target.version())
                                 + ": its image " + image + " has expired; push it again");

@@ -372,7 +372,7 @@ final class FollowerRunner implements Follower.Actions {
 
     @Override
     public void cancelHook() {
-        programs.cancel();
+        programs.cancelHook();
     }
 
     @Override

@@ -47,7 +47,7 @@ final class Followers {
 
     private final DeployContext context;
     private final RootRequests rootRequests;
-    private final NeededImages images;
+    private final NeededImages neededImages;
     private final Map<String, FollowerRunner> runners = new ConcurrentHashMap<>();
     private final Set<String> namesToUpdate = ConcurrentHashMap.newKeySet();
     private final Consumer<String> recordListener = this::scheduleUpdate;
@@ -57,8 +57,8 @@ final class Followers {
     /** Confined to the {@code DeployThread}. */
     private final WarningBackoff warningBackoff = new WarningBackoff();
 
-    Followers(DeployContext context, RootRequests rootRequests, NeededImages images) {
-        this.images = images;
+    Followers(DeployContext context, RootRequests rootRequests, NeededImages neededImages) {
+        this.neededImages = neededImages;
         this.context = context;
         this.rootRequests = rootRequests;
         context.storage().directories().reservations().add(reservedNames);
@@ -117,7 +117,7 @@ final class Followers {
                 if (runner != null) {
                     runner.update(Environments.NONE);
                 }
-                runner = new FollowerRunner(context, rootRequests, images, versions, followedEnvironments(name));
+                runner = new FollowerRunner(context, rootRequests, neededImages, versions, followedEnvironments(name));
             }
             runner.update(followedEnvironments(name));
             if (runner.isFinished()) {

@@ -56,7 +56,7 @@ final class MemberPrograms {
 
     private volatile String note = "";
 
-    /** The most recently started hook of an activation, which {@link #cancel} ends. */
+    /** The most recently started hook of an activation, which {@link #cancelHook} ends. */
     private @Nullable Invocation cancellableHook;
 
     /** @param environment supplies the environment that the member follows */
@@ -209,7 +209,7 @@ final class MemberPrograms {
         });
     }
 
-    void cancel() {
+    void cancelHook() {
         LOG.info("ending the running hook for {}, which delays a switch", versions.path());
         Objects.requireNonNull(cancellableHook).cancel();
     }
@@ -274,18 +274,18 @@ final class MemberPrograms {
         });
     }
 
-    private void inBackground(String verb, Consumer<Follower.Result> failed, CommitGuard.Step step) {
+    private void inBackground(String verb, Consumer<Follower.Result> onFailure, CommitGuard.Step step) {
         Callbacks.POOL.execute(() -> {
             try {
                 step.run();
             } catch (IOException e) {
-                failed.accept(new Follower.Result(
+                onFailure.accept(new Follower.Result(
                         String.valueOf(
                                 StoreException.of(verb, versions.path(), e).getMessage()),
                         List.of()));
             } catch (RuntimeException e) {
                 LOG.error("cannot {} {}", verb, versions.path(), e);
-                failed.accept(new Follower.Result("cannot " + verb + " " + versions.path() + ": " + e, List.of()));
+                onFailure.accept(new Follower.Result("cannot " + verb + " " + versions.path() + ": " + e, List.of()));
             }
         });
     }

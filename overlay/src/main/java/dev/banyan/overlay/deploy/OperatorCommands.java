@@ -193,17 +193,17 @@ final class OperatorCommands {
         Commands commands = upToDateCommands(request.key(), request.survey());
         List<String> notes = new ArrayList<>(build.notes());
         commands.selectorCheck(request.selector()).describeChange().ifPresent(notes::add);
-        request.inheritance().note(request.selector()).ifPresent(notes::add);
+        request.inheritance().inheritedOptionsNote(request.selector()).ifPresent(notes::add);
         List<String> alreadyShared = commands.sharing(List.of(), List.of()).shared();
         Sharing.minus(request.options().unshared(), alreadyShared)
                 .forEach(path -> notes.add("--unshare names " + path + ", which this deployment does not share"));
-        List<String> named = build.content().shared();
+        List<String> declaredShared = build.content().shared();
         List<String> inherited = Sharing.minus(
-                commands.sharing(named, request.options().unshared()).shared(), named);
+                commands.sharing(declaredShared, request.options().unshared()).shared(), declaredShared);
         if (!inherited.isEmpty() && build.content().file().isEmpty()) {
             notes.add("still shared, until --unshare names them: " + String.join(", ", inherited));
         }
-        List<String> added = named.stream()
+        List<String> added = declaredShared.stream()
                 .filter(path -> alreadyShared.stream().noneMatch(outer -> Sharing.isSameOrAncestor(outer, path)))
                 .toList();
         if (!added.isEmpty()) {
@@ -233,10 +233,10 @@ final class OperatorCommands {
         }
         Ledger ledger = context.trusted(key);
         ledger.liveHead().ifPresent(call::requireWithinLimit);
-        Optional<String> named = options.selector().map(selector -> call.restrictToLimit(selector.toString()));
+        Optional<String> givenSelector = options.selector().map(selector -> call.restrictToLimit(selector.toString()));
         requireNotBusy.run();
         OptionInheritance inheritance = new OptionInheritance(key, ledger, options);
-        String selector = named.orElseGet(() -> call.restrictToLimit(
+        String selector = givenSelector.orElseGet(() -> call.restrictToLimit(
                 inheritance.selector(call.limit(), !context.trusted(key.name()).isEmpty())));
         return survey(key, selector).thenApply(survey -> {
             requireNotBusy.run();

@@ -100,7 +100,7 @@ record OptionInheritance(DeploymentKey key, Ledger ledger, DeployOptions given) 
     }
 
     /** Returns a note for the user that lists the inherited options that differ from the defaults, if any. */
-    Optional<String> note(String selector) {
+    Optional<String> inheritedOptionsNote(String selector) {
         List<String> inherited = new ArrayList<>();
         if (!given.isSet(Option.SELECTOR)
                 && !selector.isEmpty()

@@ -36,7 +36,7 @@ final class Rollouts {
     private static final Logger LOG = LoggerFactory.getLogger(Rollouts.class);
 
     /** Multiplies the survey interval while a rollout is held or paused, which can last for days. */
-    private static final int AWAITING_PROMOTION_SLOWDOWN = 5;
+    private static final int AWAITING_OPERATOR_SLOWDOWN = 5;
 
     /** The number of takeovers that are kept for the event log. */
     private static final int TAKEOVERS_MAX = 64;
@@ -155,9 +155,7 @@ final class Rollouts {
                                         .schedule(
                                                 MemberSurveys.interval(context.host())
                                                                 .toNanos()
-                                                        * (head.phase().isAdvancing()
-                                                                ? 1
-                                                                : AWAITING_PROMOTION_SLOWDOWN),
+                                                        * (head.phase().isAdvancing() ? 1 : AWAITING_OPERATOR_SLOWDOWN),
                                                 () -> poll(rollout));
                             } else if (drivenRollouts.remove(rollout.key(), rollout)) {
                                 LOG.error(
@@ -181,9 +179,9 @@ final class Rollouts {
     private void reportIfTakenOver(DrivenRollout rollout) {
         context.trusted(rollout.key())
                 .find(rollout.initialGeneration().id())
-                .filter(currentHead -> currentHead.progress().turn().isTakeover()
-                        && !currentHead.progress().turn().driver().equals(context.self()))
-                .ifPresent(currentHead -> reportTakeover(rollout.key(), currentHead, context.self()));
+                .filter(recorded -> recorded.progress().turn().isTakeover()
+                        && !recorded.progress().turn().driver().equals(context.self()))
+                .ifPresent(recorded -> reportTakeover(rollout.key(), recorded, context.self()));
     }
 
     private void reportTakeover(DeploymentKey key, Generation generation, String formerDriver) {

@@ -170,7 +170,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     /** Accepts or refuses a link that a peer has dialled. Any thread. */
     void offered(OfferedLink offered) {
         switch (offered.hello().kind()) {
-            case LinkKind.Tree tree -> runOnLoop(() -> ports.offered(offered, tree));
+            case LinkKind.Tree tree -> runOnLoop(() -> ports.onLinkOffered(offered, tree));
             case LinkKind.Bulk bulk -> runOnLoop(() -> transfers.offered(offered, bulk.transferId()));
             case LinkKind.Mail _ ->
                 offered.refuse(LinkReason.BAD_HANDSHAKE, "a mail link must not name a group", List.of());

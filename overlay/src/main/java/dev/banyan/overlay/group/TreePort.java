@@ -35,7 +35,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private final TreeBacklog backlog = new TreeBacklog(this);
     private @Nullable Link link;
     private long keepAliveNanos;
-    private boolean hasReceived;
+    private boolean hasReceivedFrame;
     /** Null until the link has been closed, by either end. */
     private @Nullable String closeReason;
 
@@ -159,8 +159,8 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     }
 
     private void process(Link from, Frame frame) {
-        if (!hasReceived) {
-            hasReceived = true;
+        if (!hasReceivedFrame) {
+            hasReceivedFrame = true;
             // Refuse a peer older than 0.3.0. Since that release, the first frame is the router's greeting, a PACKET.
             if (Baseline.needsTest(from.version()) && frame.type() != TreeFrames.PACKET) {
                 frame.release();

@@ -74,7 +74,7 @@ final class TreePorts {
     }
 
     /** A peer has dialled a tree link. */
-    void offered(OfferedLink offered, LinkKind.Tree kind) {
+    void onLinkOffered(OfferedLink offered, LinkKind.Tree kind) {
         if (group.isOver()) {
             offered.refuse(LinkReason.NO_RESERVATION, "this node is not currently a member of the group", List.of());
             return;

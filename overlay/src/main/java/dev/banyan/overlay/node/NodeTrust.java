@@ -244,7 +244,7 @@ public final class NodeTrust {
 
         @Override
         public void peerHolds(String peer, Predicate<RecordStamp> holdsRecord) {
-            revocations.confirmedBy(peer, holdsRecord);
+            revocations.recordConfirmations(peer, holdsRecord);
         }
     }
 }

@@ -30,7 +30,7 @@ final class RecordExchange {
     /** A node on a metered connection pulls less often, because each pull transfers about 7 kB. */
     private static final Duration METERED_PULL_INTERVAL = Duration.ofHours(1);
 
-    private static final int CATCH_UP_PEERS_MAX = 4;
+    private static final int VISITED_ANCHORS_MAX = 4;
     private static final int CONFIRMATION_PEERS_MAX = 16;
 
     private final NodeTrust.Wiring wiring;
@@ -75,7 +75,7 @@ final class RecordExchange {
     /** Visits the first few {@link #anchors}, and completes with whether any has responded. */
     CompletableFuture<Boolean> visitAnchors() {
         return anchors().stream()
-                .limit(CATCH_UP_PEERS_MAX)
+                .limit(VISITED_ANCHORS_MAX)
                 .map(address -> visits.visit(address)
                         .thenApply(outcome -> outcome.peer().isPresent()))
                 .reduce(

@@ -133,7 +133,7 @@ public final class Revocations {
     }
 
     /** Records that the peer has stored each revocation whose stamp matches {@code which}. */
-    void confirmedBy(String peer, Predicate<RecordStamp> which) {
+    void recordConfirmations(String peer, Predicate<RecordStamp> which) {
         synchronized (sweeps) {
             sweeps.values().forEach(sweep -> sweep.onPeerHolds(peer, which));
         }

@@ -40,9 +40,9 @@ final class DeliveryDecoder<T> {
         boolean beforeStartTime;
 
         /** The last number of a gap that is held back while messages are being skipped; 0 if there is none. */
-        long missingTo;
+        long heldGapTo;
 
-        long missingFrom;
+        long heldGapFrom;
 
         StreamState(StreamId stream, MessageReader reader) {
             this.stream = stream;
@@ -189,7 +189,7 @@ final class DeliveryDecoder<T> {
      */
     private @Nullable Delivery<T> messageIfSinceStart(StreamState state, MessageReader reader) {
         if (instant(reader.micros()).isBefore(startTime.orElseThrow())) {
-            state.missingTo = 0;
+            state.heldGapTo = 0;
             return null;
         }
         endSkipping(state);
@@ -198,9 +198,9 @@ final class DeliveryDecoder<T> {
     }
 
     private void endSkipping(StreamState state) {
-        if (state.beforeStartTime && state.missingTo > 0) {
+        if (state.beforeStartTime && state.heldGapTo > 0) {
             pending.add(new Delivery.Gap<>(
-                    state.publisher, state.missingFrom, state.missingTo, Delivery.Gap.Reason.RELEASED));
+                    state.publisher, state.heldGapFrom, state.heldGapTo, Delivery.Gap.Reason.RELEASED));
         }
         state.beforeStartTime = false;
     }
@@ -300,8 +300,8 @@ final class DeliveryDecoder<T> {
 
     private void resumeAt(StreamState state, StreamPosition at, long wantedFrom, Delivery.Gap.Reason reason) {
         if (at.number() >= wantedFrom && state.beforeStartTime) {
-            state.missingFrom = state.missingTo == 0 ? wantedFrom : state.missingFrom;
-            state.missingTo = at.number();
+            state.heldGapFrom = state.heldGapTo == 0 ? wantedFrom : state.heldGapFrom;
+            state.heldGapTo = at.number();
         } else if (at.number() >= wantedFrom) {
             pending.add(new Delivery.Gap<>(state.publisher, wantedFrom, at.number(), reason));
         }
@@ -316,7 +316,7 @@ final class DeliveryDecoder<T> {
         }
         state.ended = true;
         endSkipping(state);
-        state.reader.discardPartial();
+        state.reader.releaseReassemblyBuffer();
         boolean isLost = cause == EndCause.LOST;
         pending.add(new Delivery.PublisherEnded<>(
                 state.publisher, isLost ? Delivery.PublisherEnded.Cause.LOST : Delivery.PublisherEnded.Cause.CLOSED));

@@ -162,7 +162,7 @@ final class DeliveryLimiter<T> {
         wakeReader();
     }
 
-    synchronized void acknowledged(Delivery<?> delivery) {
+    synchronized void onAcknowledged(Delivery<?> delivery) {
         if (state == State.DELIVERED
                 && original != null
                 && delivery instanceof Delivery.Message<?> message

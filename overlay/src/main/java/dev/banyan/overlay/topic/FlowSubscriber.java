@@ -37,7 +37,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     private final Runnable drainLater;
 
     private volatile @Nullable OutgoingMessage pendingMessage;
-    private volatile boolean requested;
+    private volatile boolean hasRequestedItem;
     private volatile boolean inputEnded;
     private volatile @Nullable Throwable failure;
     private volatile boolean finished;
@@ -70,7 +70,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
         if (finished || failure != null) {
             return;
         }
-        if (!requested || pendingMessage != null) {
+        if (!hasRequestedItem || pendingMessage != null) {
             failure = new OverlayException(
                     "the upstream sent an item that was not requested (Reactive Streams rule 1.1)");
         } else {
@@ -125,7 +125,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
                     return;
                 }
             }
-            requested = false;
+            hasRequestedItem = false;
             pendingMessage = null;
         }
         if (ended || cause != null) {
@@ -134,8 +134,8 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
         }
         publisher.checkOpen();
         Flow.Subscription subscription = upstream.get();
-        if (!requested && subscription != null) {
-            requested = true;
+        if (!hasRequestedItem && subscription != null) {
+            hasRequestedItem = true;
             subscription.request(1);
         }
     }

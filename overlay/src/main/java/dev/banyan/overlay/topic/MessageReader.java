@@ -74,14 +74,14 @@ final class MessageReader {
     void restartAfter(long number, long wantedFrom) {
         this.number = number;
         this.wantedFrom = wantedFrom;
-        discardPartial();
+        releaseReassemblyBuffer();
         releaseInput();
         partialHeaderBytes = 0;
         inBody = false;
     }
 
     /** Drops the reassembly buffer, and returns its memory to the budget. */
-    void discardPartial() {
+    void releaseReassemblyBuffer() {
         budget.release(reassemblyBuffer.length);
         reassemblyBuffer = NO_BYTES;
     }
@@ -213,7 +213,7 @@ final class MessageReader {
         }
         int count = Math.min(remaining, bodyBytes - bodyBytesRead);
         if (!ensureCapacity(bodyBytesRead + count)) {
-            discardPartial();
+            releaseReassemblyBuffer();
             handling = BodyHandling.LOSE;
             return skipBody();
         }
@@ -224,7 +224,7 @@ final class MessageReader {
             return false;
         }
         bodyView = ByteBuffer.wrap(reassemblyBuffer, 0, bodyBytes);
-        discardPartial();
+        releaseReassemblyBuffer();
         return true;
     }
 

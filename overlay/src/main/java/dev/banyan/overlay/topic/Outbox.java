@@ -36,7 +36,7 @@ final class Outbox {
     /** The exponential moving average of the time that the log takes to accept a batch. */
     private long averageWriteNanos;
     /** The end offset of the batch that is being timed, and the time at which it was taken. */
-    private long timedEnd;
+    private long timedEndOffset;
 
     private long timedSinceNanos;
 
@@ -138,15 +138,15 @@ final class Outbox {
 
     /** Starts timing the batch that was taken last, unless another is being timed. */
     void startTiming(long nowNanos) {
-        if (timedEnd <= writtenOffset) {
-            timedEnd = takenOffset;
+        if (timedEndOffset <= writtenOffset) {
+            timedEndOffset = takenOffset;
             timedSinceNanos = nowNanos;
         }
     }
 
     /** Records that the log has all bytes below an offset. */
     void recordWritten(long offset, long nowNanos) {
-        if (writtenOffset < timedEnd && offset >= timedEnd) {
+        if (writtenOffset < timedEndOffset && offset >= timedEndOffset) {
             averageWriteNanos += (nowNanos - timedSinceNanos - averageWriteNanos) / AVERAGED_BATCHES;
         }
         writtenOffset = Math.max(writtenOffset, offset);

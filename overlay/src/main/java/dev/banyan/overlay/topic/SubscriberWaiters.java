@@ -19,7 +19,7 @@ final class SubscriberWaiters {
     private final Executor callbacks;
     private final List<Waiter> waiters = new ArrayList<>();
     private int memberCount;
-    private String endClause = "";
+    private String failureClause = "";
 
     SubscriberWaiters(String topic, TopicRuntime.Timer timer, Executor callbacks) {
         this.topic = topic;
@@ -31,8 +31,8 @@ final class SubscriberWaiters {
         CompletableFuture<Done> reached = new CompletableFuture<>();
         if (memberCount >= count) {
             reached.complete(Done.getInstance());
-        } else if (!endClause.isEmpty()) {
-            reached.completeExceptionally(error(count, endClause));
+        } else if (!failureClause.isEmpty()) {
+            reached.completeExceptionally(error(count, failureClause));
         } else {
             waiters.add(new Waiter(count, reached, timer.after(timeout, () -> timedOut(reached, count, timeout))));
         }
@@ -66,10 +66,10 @@ final class SubscriberWaiters {
 
     /** Fails all pending waits, and each later wait whose count is not already reached. {@code why} is a clause for the error message. */
     synchronized void failWaits(String why) {
-        endClause = "and " + why;
+        failureClause = "and " + why;
         for (Waiter waiter : waiters) {
             waiter.cancelTimer().run();
-            OverlayException error = error(waiter.count(), endClause);
+            OverlayException error = error(waiter.count(), failureClause);
             callbacks.execute(() -> waiter.reached().completeExceptionally(error));
         }
         waiters.clear();

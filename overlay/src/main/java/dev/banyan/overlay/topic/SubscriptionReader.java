@@ -75,7 +75,7 @@ final class SubscriptionReader<T> {
             }
             incoming = wiring.streams().subscribe(wiring.key(), request.start(), request.policy(), inbox);
         } else {
-            decoder.onAddressedToOthers(replay::skipped);
+            decoder.onAddressedToOthers(replay::recordSkipped);
             durable = options.durableName().isPresent() ? replay : null;
             options.deliveryLimit()
                     .ifPresent(
@@ -219,7 +219,7 @@ final class SubscriptionReader<T> {
             currentDurable.acknowledge(delivery);
             DeliveryLimiter<T> currentLimiter = limiter;
             if (currentLimiter != null) {
-                currentLimiter.acknowledged(delivery);
+                currentLimiter.onAcknowledged(delivery);
             }
         }
     }

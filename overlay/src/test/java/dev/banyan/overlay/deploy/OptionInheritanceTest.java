@@ -33,7 +33,7 @@ class OptionInheritanceTest {
                 .ignoringFields("gate.maxFailures")
                 .isEqualTo(LAST.intent().strategy());
         assertThat(inheritance.strategy().gate().maxFailures()).isZero();
-        assertThat(inheritance.note("role=web"))
+        assertThat(inheritance.inheritedOptionsNote("role=web"))
                 .get()
                 .asString()
                 .contains("--where role=web --canary 1 --batch 25% --interval 3s --promote manual");

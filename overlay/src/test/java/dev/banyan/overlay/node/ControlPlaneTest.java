@@ -84,7 +84,7 @@ class ControlPlaneTest {
             party.awaitBegun(chain.get(2), 0.05);
             var former = downed.system();
             CompletableFuture<ActorSystem<?>> followed = new CompletableFuture<>();
-            downed.member("g").eventLog().onEvent(event -> {
+            downed.member("g").eventLog().addSynchronousListener(event -> {
                 if (event instanceof OverlayEvent.ControlLost) {
                     new Thread(() -> downed.followActorSystem(followed::complete)).start();
                 }

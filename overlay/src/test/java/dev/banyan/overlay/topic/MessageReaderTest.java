@@ -124,7 +124,7 @@ class MessageReaderTest {
         offer(Frames.raw(5_000, letters(4_999)));
         offer(letters(1));
         assertThat(found).containsExactly("1:lost");
-        other.discardPartial();
+        other.releaseReassemblyBuffer();
         assertThat(unfinished.heldBytes()).isZero();
     }
 

@@ -23,7 +23,7 @@ final class FailoverState {
     private final Children children;
     private List<Assignment> sentPlan = List.of();
     private List<Assignment> parentPlan = List.of();
-    private List<Assignment> outboundTargets = List.of();
+    private List<Assignment> specialSlotTargets = List.of();
 
     FailoverState(AttachContext context, Place place, Children children) {
         this.context = context;
@@ -78,30 +78,30 @@ final class FailoverState {
             sentPlan = plan;
             children.ordinary().forEach(child -> sendPlanTo(child.id()));
         }
-        refreshOutbound();
+        refreshSpecialSlotPlans();
     }
 
     /**
      * Updates the plans of the children without an ordinary slot. Each such child gets at most one assignment, and appears in no
      * other plan. Rendezvous hashing spreads these children evenly over the targets, and changes few assignments when the targets change.
      */
-    private void refreshOutbound() {
+    private void refreshSpecialSlotPlans() {
         List<Assignment> targets = children.used(Children.Slot.OUTBOUND) + children.used(Children.Slot.NAT) == 0
                 ? List.of()
-                : computeOutboundTargets();
-        if (targets.equals(outboundTargets)) {
+                : computeSpecialSlotTargets();
+        if (targets.equals(specialSlotTargets)) {
             return;
         }
-        outboundTargets = targets;
+        specialSlotTargets = targets;
         for (Child child : children.all()) {
             if (child.occupiesSpecialSlot()) {
-                assignOutbound(child);
+                updateSpecialSlotPlan(child);
             }
         }
     }
 
-    private void assignOutbound(Child child) {
-        List<Assignment> plan = outboundTargets.stream()
+    private void updateSpecialSlotPlan(Child child) {
+        List<Assignment> plan = specialSlotTargets.stream()
                 .max(Comparator.comparingLong(candidate -> rendezvousScore(child.id(), candidate.target())))
                 .map(best -> List.of(new Assignment(child.id(), best.target(), best.dataAddress())))
                 .orElse(List.of());
@@ -115,7 +115,7 @@ final class FailoverState {
      * Returns the possible targets of children without an ordinary slot: the parent, and the children that accept
      * children. In each assignment, {@code child} is only a placeholder.
      */
-    private List<Assignment> computeOutboundTargets() {
+    private List<Assignment> computeSpecialSlotTargets() {
         List<Assignment> targets = new ArrayList<>();
         NodeId parent = place.parent();
         if (parent != null) {
@@ -137,7 +137,7 @@ final class FailoverState {
     void sendPlanTo(NodeId node) {
         Child child = children.get(node);
         if (child != null && child.occupiesSpecialSlot()) {
-            assignOutbound(child);
+            updateSpecialSlotPlan(child);
         } else {
             context.sendOnLink(node, new AttachMessage.FailoverPlan(sentPlan));
         }

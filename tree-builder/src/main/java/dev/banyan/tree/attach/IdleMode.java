@@ -95,7 +95,7 @@ final class IdleMode {
     void treeChanged() {
         lastTreeChangeNanos = context.now();
         if (place.isRoot()) {
-            changePace(FULL_RATE);
+            applyPaceIfChanged(FULL_RATE);
         } else if (context.now() >= nextChangeReportNanos && reportToParent(new AttachMessage.Active())) {
             nextChangeReportNanos = context.now() + REPORT_GAP_NANOS;
         }
@@ -104,7 +104,7 @@ final class IdleMode {
     private void recordDataActivity() {
         lastDataActivityNanos = context.now();
         if (place.isRoot()) {
-            changePace(announcedPace.intervalNanos() > 0 ? DATA_RATE : announcedPace);
+            applyPaceIfChanged(announcedPace.intervalNanos() > 0 ? DATA_RATE : announcedPace);
         } else if (context.now() >= nextDataReportNanos
                 && !context.self.isMetered()
                 && reportToParent(new AttachMessage.Active(DATA_ONLY))) {
@@ -128,8 +128,8 @@ final class IdleMode {
      *     the rest of the tree
      */
     void placeChanged(boolean isOptimisation) {
-        changePace(FULL_RATE);
-        rootDuty.sendNextHeartbeatToAll();
+        applyPaceIfChanged(FULL_RATE);
+        rootDuty.markAllChildrenDue();
         restartReporting();
         if (!isOptimisation) {
             treeChanged();
@@ -138,7 +138,7 @@ final class IdleMode {
 
     /** Adopts the heartbeat rate that the parent has announced. */
     void paceAnnounced(Pace announced) {
-        changePace(announced);
+        applyPaceIfChanged(announced);
         if (announced.intervalNanos() > 0) {
             restartReporting();
         }
@@ -176,7 +176,7 @@ final class IdleMode {
      */
     void forwardHeartbeat(AttachMessage.RootHeartbeat heartbeat, boolean wasCutOff) {
         if (wasCutOff) {
-            rootDuty.sendNextHeartbeatToAll();
+            rootDuty.markAllChildrenDue();
         }
         rootDuty.passOnHeartbeat(heartbeat, announcedPace.intervalNanos());
     }
@@ -187,7 +187,7 @@ final class IdleMode {
                 context.settings.beaconInterval().toNanos());
     }
 
-    private void changePace(Pace pace) {
+    private void applyPaceIfChanged(Pace pace) {
         if (!pace.equals(announcedPace)) {
             applyPace(pace);
         }
@@ -256,7 +256,7 @@ final class IdleMode {
             announceAll();
         }
         if (place.isRoot() && idleAfterNanos > 0 && context.now() - lastTreeChangeNanos >= idleAfterNanos) {
-            changePace(
+            applyPaceIfChanged(
                     lastDataActivityNanos > context.now() - idleAfterNanos
                             ? DATA_RATE
                             : new Pace(reducedIntervalNanos()));

@@ -227,7 +227,7 @@ final class Improvement {
         Child target = null;
         for (Child child : parts.children.ordinary()) {
             boolean nearer = child.freeSlots > 1 && (target == null || child.rttNanos < target.rttNanos);
-            if (smallest != null && child != smallest && nearer && !leavesItsSite(smallest, child)) {
+            if (smallest != null && child != smallest && nearer && !increasesSitePenalty(smallest, child)) {
                 target = child;
             }
         }
@@ -236,7 +236,7 @@ final class Improvement {
         }
     }
 
-    private boolean leavesItsSite(Child moved, Child target) {
+    private boolean increasesSitePenalty(Child moved, Child target) {
         return ParentCost.penaltyBetweenNanos(moved.member.site(), target.member.site())
                 > ParentCost.penaltyBetweenNanos(moved.member.site(), context.self.site());
     }

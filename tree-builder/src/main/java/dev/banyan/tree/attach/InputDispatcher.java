@@ -50,7 +50,7 @@ final class InputDispatcher {
             case Input.Starved(boolean starved) -> parts.idle.setStarved(starved);
             case Input.Activity activity -> parts.idle.recordLocalActivity(activity);
             case Input.SiteLabelled labelled -> parts.sites.labelChanged(labelled.site());
-            case Input.Introduced introduced -> parts.treeSwitch.introduced(introduced.members());
+            case Input.Introduced introduced -> parts.treeSwitch.probeIntroducedMembers(introduced.members());
             case Input.NatTested tested -> parts.reachability.natTested(tested.publicAddress());
         }
     }
@@ -195,21 +195,21 @@ final class InputDispatcher {
                 parts.claims.rootLost(false);
             }
         }
-        childSuspected(input.peer(), true);
+        setChildSuspected(input.peer(), true);
     }
 
     private void linkRecovered(Input.LinkRecovered input) {
         if (parts.place.hasParent(input.peer()) && parts.search.isPersistent() && !parts.search.isMoving()) {
             parts.changes.parentRecovered("the link to the parent has recovered");
         }
-        childSuspected(input.peer(), false);
+        setChildSuspected(input.peer(), false);
     }
 
     /**
      * Marks a child as unresponsive or recovered. It remains a child until its link closes or one of its own children
      * asks for its slot. Streams and transfers decide for themselves how long to wait for the child.
      */
-    private void childSuspected(NodeId peer, boolean suspected) {
+    private void setChildSuspected(NodeId peer, boolean suspected) {
         Child child = parts.children.get(peer);
         if (child != null) {
             child.silent = suspected;

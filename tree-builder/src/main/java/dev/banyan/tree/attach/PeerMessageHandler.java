@@ -36,39 +36,39 @@ final class PeerMessageHandler {
         boolean hadNoEffects = context.hasNoEffects();
         // A switch tests its cases in order, so the most frequent come first.
         switch (message) {
-            case AttachMessage.ProbeRequest request -> probeRequest(from, request);
-            case AttachMessage.ProbeReply reply -> probeReply(from, reply);
-            case AttachMessage.RootHeartbeat heartbeat -> rootHeartbeat(from, heartbeat);
-            case AttachMessage.Report report -> report(from, report);
-            case AttachMessage.AttachRequest request -> attachRequest(from, request);
+            case AttachMessage.ProbeRequest request -> onProbeRequest(from, request);
+            case AttachMessage.ProbeReply reply -> onProbeReply(from, reply);
+            case AttachMessage.RootHeartbeat heartbeat -> onRootHeartbeat(from, heartbeat);
+            case AttachMessage.Report report -> onReport(from, report);
+            case AttachMessage.AttachRequest request -> onAttachRequest(from, request);
             case AttachMessage.AttachAccepted accepted ->
                 parts.search.onAccepted(from, accepted).ifPresent(parts.changes::attachedTo);
             case AttachMessage.AttachRedirected redirected -> parts.search.onRedirected(from, redirected);
-            case AttachMessage.AttachRefused refused -> attachRefused(from, refused);
+            case AttachMessage.AttachRefused refused -> onAttachRefused(from, refused);
             case AttachMessage.AttachCancelled cancelled -> parts.children.cancel(from, cancelled.reservation());
-            case AttachMessage.RootProbe probe -> rootProbe(from, probe);
+            case AttachMessage.RootProbe probe -> onRootProbe(from, probe);
             case AttachMessage.RootReply reply -> parts.claims.heardOfRoot(reply.root(), from);
             case AttachMessage.Abdicated _ -> parts.claims.rootAbdicated(from);
-            case AttachMessage.AncestorPath path -> ancestorPath(from, path);
-            case AttachMessage.Adrift adrift -> adrift(from, adrift);
-            case AttachMessage.FailoverPlan plan -> failoverPlan(from, plan);
-            case AttachMessage.MoveRequested request -> moveRequested(from, request);
-            case AttachMessage.VacateRequested request -> vacateRequested(from, request);
-            case AttachMessage.Leaving _ -> leaving(from);
-            case AttachMessage.Detached detached -> detached(from, detached);
-            case AttachMessage.Pace pace -> pace(from, pace);
-            case AttachMessage.ReportAgain request -> reportAgain(from, request);
-            case AttachMessage.Active active -> active(from, active);
+            case AttachMessage.AncestorPath path -> onAncestorPath(from, path);
+            case AttachMessage.Adrift adrift -> onAdrift(from, adrift);
+            case AttachMessage.FailoverPlan plan -> onFailoverPlan(from, plan);
+            case AttachMessage.MoveRequested request -> onMoveRequested(from, request);
+            case AttachMessage.VacateRequested request -> onVacateRequested(from, request);
+            case AttachMessage.Leaving _ -> onLeaving(from);
+            case AttachMessage.Detached detached -> onDetached(from, detached);
+            case AttachMessage.Pace pace -> onPace(from, pace);
+            case AttachMessage.ReportAgain request -> onReportAgain(from, request);
+            case AttachMessage.Active active -> onActive(from, active);
         }
         return timersUnchanged && hadNoEffects;
     }
 
-    private void probeRequest(NodeId from, AttachMessage.ProbeRequest message) {
+    private void onProbeRequest(NodeId from, AttachMessage.ProbeRequest message) {
         context.send(from, parts.admission.replyToProbe(from, message));
         timersUnchanged = true;
     }
 
-    private void probeReply(NodeId from, AttachMessage.ProbeReply message) {
+    private void onProbeReply(NodeId from, AttachMessage.ProbeReply message) {
         if (parts.linkSurvey.onReply(from, message)) {
             return;
         }
@@ -86,7 +86,7 @@ final class PeerMessageHandler {
                 && parts.treeSwitch.nextWakeNanos() == treeSwitchWakeNanos;
     }
 
-    private void attachRequest(NodeId from, AttachMessage.AttachRequest message) {
+    private void onAttachRequest(NodeId from, AttachMessage.AttachRequest message) {
         if (isValid(from, message)) {
             parts.admission.respond(from, message);
         }
@@ -98,7 +98,7 @@ final class PeerMessageHandler {
                 && request.child().id().equals(from);
     }
 
-    private void attachRefused(NodeId from, AttachMessage.AttachRefused message) {
+    private void onAttachRefused(NodeId from, AttachMessage.AttachRefused message) {
         if (message.refusal() == Refusal.BETTER_ROOT) {
             message.position().root().ifPresent(r -> parts.claims.heardOfRoot(r, from));
         }
@@ -109,7 +109,7 @@ final class PeerMessageHandler {
         }
     }
 
-    private void rootProbe(NodeId from, AttachMessage.RootProbe message) {
+    private void onRootProbe(NodeId from, AttachMessage.RootProbe message) {
         Member knownRoot = parts.place.root();
         if (knownRoot != null && parts.place.isAttached() && !knownRoot.id().equals(context.id())) {
             context.send(from, new AttachMessage.RootReply(knownRoot));
@@ -121,7 +121,7 @@ final class PeerMessageHandler {
         }
     }
 
-    private void rootHeartbeat(NodeId from, AttachMessage.RootHeartbeat message) {
+    private void onRootHeartbeat(NodeId from, AttachMessage.RootHeartbeat message) {
         boolean wasAttached = parts.place.isAttached();
         if (parts.place.hasParent(from) && parts.place.recordBeacon(message)) {
             if (parts.search.hasCause(Cause.BEACON_LOST) && !parts.search.isMoving() && parts.place.isAttached()) {
@@ -133,7 +133,7 @@ final class PeerMessageHandler {
         }
     }
 
-    private void ancestorPath(NodeId from, AttachMessage.AncestorPath message) {
+    private void onAncestorPath(NodeId from, AttachMessage.AncestorPath message) {
         if (!parts.place.hasParent(from)) {
             return;
         }
@@ -154,7 +154,7 @@ final class PeerMessageHandler {
         }
     }
 
-    private void adrift(NodeId from, AttachMessage.Adrift message) {
+    private void onAdrift(NodeId from, AttachMessage.Adrift message) {
         if (parts.place.hasParent(from) && message.searchingNanos() >= 0) {
             parts.place.recordAncestorSearch(message.searchingNanos());
             Member root = parts.place.root();
@@ -166,7 +166,7 @@ final class PeerMessageHandler {
         }
     }
 
-    private void report(NodeId from, AttachMessage.Report message) {
+    private void onReport(NodeId from, AttachMessage.Report message) {
         Child child = parts.children.get(from);
         if (child == null) {
             return;
@@ -190,19 +190,19 @@ final class PeerMessageHandler {
         parts.failover.refresh();
     }
 
-    private void failoverPlan(NodeId from, AttachMessage.FailoverPlan message) {
+    private void onFailoverPlan(NodeId from, AttachMessage.FailoverPlan message) {
         if (parts.place.hasParent(from) && message.assignments().size() <= FAILOVER_ASSIGNMENTS_MAX) {
             parts.failover.setParentPlan(message.assignments());
         }
     }
 
-    private void moveRequested(NodeId from, AttachMessage.MoveRequested message) {
+    private void onMoveRequested(NodeId from, AttachMessage.MoveRequested message) {
         if (mayMoveAtRequestOf(from) && !parts.roster.contains(message.target())) {
             parts.search.begin(Goal.preferredOnly(Cause.DISPLACED, Urgency.ORPHAN), List.of(message.target()));
         }
     }
 
-    private void vacateRequested(NodeId from, AttachMessage.VacateRequested message) {
+    private void onVacateRequested(NodeId from, AttachMessage.VacateRequested message) {
         if (mayMoveAtRequestOf(from)) {
             parts.improvement.promised(message.promised());
             parts.search.begin(Goal.once(Cause.EXCHANGED, Urgency.ORPHAN), List.of());
@@ -213,24 +213,24 @@ final class PeerMessageHandler {
         return parts.place.hasParent(node) && !parts.search.isPersistent() && !parts.departure.isLeaving();
     }
 
-    private void leaving(NodeId from) {
+    private void onLeaving(NodeId from) {
         if (parts.place.hasParent(from) && !parts.departure.isLeaving()) {
             parts.changes.parentLeaves();
         }
     }
 
-    private void detached(NodeId from, AttachMessage.Detached message) {
+    private void onDetached(NodeId from, AttachMessage.Detached message) {
         boolean left = message.leaving();
         parts.changes.childGone(from, left ? "left the group" : "moved to another parent", left, left);
     }
 
-    private void pace(NodeId from, AttachMessage.Pace message) {
+    private void onPace(NodeId from, AttachMessage.Pace message) {
         if (parts.place.hasParent(from)) {
             parts.idle.paceAnnounced(message);
         }
     }
 
-    private void reportAgain(NodeId from, AttachMessage.ReportAgain message) {
+    private void onReportAgain(NodeId from, AttachMessage.ReportAgain message) {
         if (!parts.place.hasParent(from)) {
             return;
         }
@@ -243,7 +243,7 @@ final class PeerMessageHandler {
         }
     }
 
-    private void active(NodeId from, AttachMessage.Active message) {
+    private void onActive(NodeId from, AttachMessage.Active message) {
         Child child = parts.children.get(from);
         if (child != null) {
             parts.idle.childReportedActivity(child, message);

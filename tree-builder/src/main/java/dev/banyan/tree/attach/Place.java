@@ -45,7 +45,7 @@ final class Place {
     /** The heartbeat timeouts that occurred although the root was alive. */
     private final FalseAlarms falseAlarms = new FalseAlarms();
 
-    private boolean timedOut;
+    private boolean beaconTimedOut;
 
     /** Whether {@link #recordStall} has already restarted the wait for the next heartbeat. */
     private boolean stallHandled;
@@ -223,7 +223,7 @@ final class Place {
 
     /** Records a heartbeat timeout. It counts as a false alarm if another heartbeat of the same root arrives. */
     void recordBeaconTimeout() {
-        timedOut = true;
+        beaconTimedOut = true;
     }
 
     void tick() {
@@ -312,7 +312,7 @@ final class Place {
                     - STARVED_TIMEOUT_FACTOR * context.settings.beaconTimeout().toNanos()
                     - slackNanos(IdleSettings.INTERVAL_MAX.toNanos())
                     - 1;
-            timedOut = false;
+            beaconTimedOut = false;
             // The first heartbeat of a new root arrives after the message that names that root, so restart the timeout.
             timeoutRestartedAtNanos = context.now();
         }
@@ -348,8 +348,8 @@ final class Place {
         parentDelayNanos = beacon.delayNanos();
         beaconAtNanos = context.now() - beacon.heldNanos();
         stallHandled = false;
-        if (timedOut) {
-            timedOut = false;
+        if (beaconTimedOut) {
+            beaconTimedOut = false;
             falseAlarms.add(context.now());
         }
         return true;

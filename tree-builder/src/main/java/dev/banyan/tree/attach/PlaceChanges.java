@@ -34,8 +34,8 @@ final class PlaceChanges {
 
     long nextWakeNanos() {
         boolean mayLoseBeacon = place.parent() != null && !parts.search.isPersistent() && !parts.departure.isLeaving();
-        long beacon = mayLoseBeacon ? place.beaconLostAt() : Long.MAX_VALUE;
-        return mustAnnounceSearch() ? Math.min(beacon, nextSearchAnnouncementNanos) : beacon;
+        long beaconLostAtNanos = mayLoseBeacon ? place.beaconLostAt() : Long.MAX_VALUE;
+        return mustAnnounceSearch() ? Math.min(beaconLostAtNanos, nextSearchAnnouncementNanos) : beaconLostAtNanos;
     }
 
     void tick() {

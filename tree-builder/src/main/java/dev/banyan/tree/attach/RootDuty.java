@@ -120,7 +120,7 @@ final class RootDuty {
     }
 
     /** Makes the next heartbeat go to all children, whatever their rates. */
-    void sendNextHeartbeatToAll() {
+    void markAllChildrenDue() {
         children.all().forEach(child -> child.heartbeatAtNanos = Long.MIN_VALUE);
     }
 
@@ -143,7 +143,7 @@ final class RootDuty {
         if (root != null) {
             sendToChildren(ancestorPath(root));
             // If the root has changed, a child counts as detached until it receives a heartbeat of the new root.
-            sendNextHeartbeatToAll();
+            markAllChildrenDue();
         }
     }
 

@@ -35,7 +35,7 @@ final class TreeSwitch {
     }
 
     /** Probes some of the given members for their root, if this is an attached edge node other than the root. */
-    void introduced(List<NodeId> members) {
+    void probeIntroducedMembers(List<NodeId> members) {
         if (context.id().isEdge() && place.isAttached() && !place.isRoot()) {
             members.stream()
                     .limit(PROBED_MEMBERS_MAX)

@@ -132,11 +132,11 @@ final class Leadership {
     }
 
     private void onOtherLeaderBeat(Cluster cluster, NodeId from, NiceMessage.LeaderHeartBeat beat) {
-        boolean newer =
+        boolean senderWins =
                 beat.term() > cluster.term || (beat.term() == cluster.term && from.compareTo(cluster.leader) < 0);
         boolean expectsNewLeader = !cluster.isLedBySelf()
                 && (refinement.isMovingTo(cluster.layer, from) || cluster.takeoverAtNanos != NiceState.NEVER);
-        if (refinement.hasRecentlyLeft(cluster.layer, from) || !(expectsNewLeader || newer)) {
+        if (refinement.hasRecentlyLeft(cluster.layer, from) || !(expectsNewLeader || senderWins)) {
             state.send(from, new NiceMessage.Remove(cluster.layer));
             return;
         }
@@ -154,11 +154,11 @@ final class Leadership {
     }
 
     /** Yields to the winner of a conflict: asks the winner to admit this cluster's other members, and leaves the upper layers. */
-    private void stepDown(Cluster cluster, NodeId to, NiceMessage.LeaderHeartBeat beat) {
+    private void stepDown(Cluster cluster, NodeId winner, NiceMessage.LeaderHeartBeat beat) {
         List<NodeId> missing = new ArrayList<>(cluster.members());
         missing.removeAll(beat.members());
         if (!missing.isEmpty()) {
-            state.send(to, new NiceMessage.MergeRequest(cluster.layer, cluster.term, missing));
+            state.send(winner, new NiceMessage.MergeRequest(cluster.layer, cluster.term, missing));
         }
         leaveLayersFrom(cluster.layer + 1);
     }

@@ -177,11 +177,12 @@ final class NiceFailureDetector {
 
     private void takeOver(Cluster cluster) {
         NodeId dead = cluster.leader;
-        Optional<ClusterRoster> above = cluster.superCluster().map(roster -> withoutMember(roster, dead));
+        Optional<ClusterRoster> superCluster = cluster.superCluster().map(roster -> withoutMember(roster, dead));
         cluster.setMembers(liveMembers(cluster));
         cluster.setLeader(state.self, cluster.term + 1);
         state.counters.takeovers++;
-        leadership.joinSuperCluster(above.filter(roster -> !roster.members().isEmpty()));
+        leadership.joinSuperCluster(
+                superCluster.filter(roster -> !roster.members().isEmpty()));
     }
 
     /**

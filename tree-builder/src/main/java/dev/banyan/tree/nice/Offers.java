@@ -43,11 +43,11 @@ final class Offers {
     }
 
     private void gather(Peer peer) {
-        if (peer.collectedInPass != gatherPassNumber
+        if (peer.gatheredInPass != gatherPassNumber
                 && peer.rtt.isKnown()
                 && !peer.gone
                 && !peer.id.equals(state.self)) {
-            peer.collectedInPass = gatherPassNumber;
+            peer.gatheredInPass = gatherPassNumber;
             candidates.add(peer);
         }
     }

@@ -20,7 +20,7 @@ final class Peer extends BuilderPeer {
     /** The heartbeat round in which this entry was last used; see {@link PeerTable}. */
     long usedBeat;
     /** The last pass of {@link Offers} that gathered this peer. Ensures that a peer in several clusters counts once. */
-    long collectedInPass;
+    long gatheredInPass;
 
     Peer(NodeId id, int rttSamples) {
         super(id);

@@ -103,8 +103,8 @@ final class Resize {
     private boolean mayAddLayerFor(NodeId from) {
         int layer = state.layers.size();
         // Of two leaders that both seek a cluster in the next layer, the one with the smaller ID founds it.
-        boolean mayFound = !join.isActive() || state.self.compareTo(from) < 0;
-        return layer > 0 && layer < NiceSettings.MAX_LAYERS && state.isTopLeader() && mayFound;
+        boolean mayBeFounder = !join.isActive() || state.self.compareTo(from) < 0;
+        return layer > 0 && layer < NiceSettings.MAX_LAYERS && state.isTopLeader() && mayBeFounder;
     }
 
     private void admit(Cluster cluster, NodeId joiner) {

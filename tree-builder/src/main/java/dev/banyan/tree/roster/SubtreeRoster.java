@@ -409,7 +409,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             Entry<C> entry = entries.get(node);
             if (entry != null) {
                 removeMember(entry, entry.memberRecord(), cause);
-                withdraw(node);
+                withdrawQueuedRecord(node);
             }
         }
     }
@@ -418,7 +418,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      * Withdraws the queued record of a removed member. If that record reported a change of parent, it is replaced by
      * one that ends the attachment, so that ancestors do not keep the member at its previous position.
      */
-    private void withdraw(NodeId node) {
+    private void withdrawQueuedRecord(NodeId node) {
         C queued = reportQueue.remove(node);
         if (queued != null && queued.number() > 1) {
             reportQueue.put(node, queued.asEnded());

@@ -15,11 +15,11 @@ final class DatagramOrder {
     private int size;
 
     /** Records and returns the later of the given arrival time and the pair's previous arrival time. */
-    long orderedArrival(long nowNanos, int from, int to, long arrival) {
+    long orderedArrival(long nowNanos, int from, int to, long arrivalNanos) {
         long pair = ((long) from << 32) | to;
         int slot = findSlot(pair);
         if (pairs[slot] == pair) {
-            arrivals[slot] = Math.max(arrivals[slot], arrival);
+            arrivals[slot] = Math.max(arrivals[slot], arrivalNanos);
             return arrivals[slot];
         }
         if (size * 2 >= pairs.length) {
@@ -27,9 +27,9 @@ final class DatagramOrder {
             slot = findSlot(pair);
         }
         pairs[slot] = pair;
-        arrivals[slot] = arrival;
+        arrivals[slot] = arrivalNanos;
         size++;
-        return arrival;
+        return arrivalNanos;
     }
 
     private int findSlot(long pair) {

@@ -43,7 +43,7 @@ final class Kernel {
 
     /** Whether every link message takes exactly the one-way delay; see {@link Simulation#isCalm}. */
     boolean isCalm() {
-        return frozenCount == 0 && network.isCalm() && uplinks.areUnlimited();
+        return frozenCount == 0 && network.isCalm() && uplinks.areAllUnlimited();
     }
 
     /** Calls {@link SimProcess#beforeDisturbance} on all processes if the network is calm. Call before a fault. */

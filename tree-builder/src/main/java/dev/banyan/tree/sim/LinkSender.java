@@ -105,15 +105,15 @@ final class LinkSender {
         }
         if (!peer.isCut && peer.state != State.CLOSED) {
             long now = timeline.nowNanos();
-            long downlinkTurnNanos = first.bytes() <= buffers.expressBytes()
+            long downlinkStartNanos = first.bytes() <= buffers.expressBytes()
                     ? now
                     : downlinks.enqueue(end.peerNodeIndex, first.bytes(), now);
-            scheduleArrival(peer, downlinkTurnNanos, message, first.bytes());
-            if (downlinkTurnNanos - now > DOWNLINK_QUEUE_NANOS) {
+            scheduleArrival(peer, downlinkStartNanos, message, first.bytes());
+            if (downlinkStartNanos - now > DOWNLINK_QUEUE_NANOS) {
                 end.stalled = true;
                 end.resumeScheduled = true;
                 timeline.schedule(
-                        downlinkTurnNanos - DOWNLINK_QUEUE_NANOS, EventKind.LINK_RESUME, node.index, 0, end, null);
+                        downlinkStartNanos - DOWNLINK_QUEUE_NANOS, EventKind.LINK_RESUME, node.index, 0, end, null);
             }
         }
     }

@@ -27,7 +27,7 @@ final class Uplinks {
     }
 
     /** Whether no node has a limit. */
-    boolean areUnlimited() {
+    boolean areAllUnlimited() {
         return limitedCount == 0;
     }
 

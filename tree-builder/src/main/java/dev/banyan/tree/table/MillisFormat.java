@@ -18,11 +18,11 @@ enum MillisFormat {
     private static final Pattern SPACES_AND_UNIT = Pattern.compile("\\s+|ms$");
 
     private final char decimalMark;
-    private final Pattern number;
+    private final Pattern numberPattern;
 
     MillisFormat(char decimalMark, char grouping) {
         this.decimalMark = decimalMark;
-        this.number = Pattern.compile("\\+?(?=\\" + decimalMark + "?\\d)(\\d*|[1-9]\\d{0,2}(\\" + grouping
+        this.numberPattern = Pattern.compile("\\+?(?=\\" + decimalMark + "?\\d)(\\d*|[1-9]\\d{0,2}(\\" + grouping
                 + "\\d{3})+)(\\" + decimalMark + "\\d*)?([eE][-+]?\\d+)?");
     }
 
@@ -69,7 +69,7 @@ enum MillisFormat {
     /** Whether the cell is a number in this format, between 0 and {@link #MILLIS_MAX}. */
     boolean isNumber(String cell) {
         String plain = canonical(cell);
-        return number.matcher(plain).matches() && value(plain) <= MILLIS_MAX;
+        return numberPattern.matcher(plain).matches() && value(plain) <= MILLIS_MAX;
     }
 
     /** Whether the cell is a number or marks a missing measurement. */

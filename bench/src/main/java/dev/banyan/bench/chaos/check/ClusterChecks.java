@@ -48,8 +48,8 @@ final class ClusterChecks {
         views.forEach(view -> checkOneTree(view, views.getFirst()));
         history.succeeded(Revoked.class).forEach(revoke -> checkRevocation(revoke, views));
         checkSlowLinks();
-        features.forEach(this::checkProgress);
-        checkLastOperations();
+        features.forEach(this::checkProgressDuringFaults);
+        checkOperationsAfterFaults();
     }
 
     private boolean wasRevoked(Event<?> stop) {
@@ -121,7 +121,7 @@ final class ClusterChecks {
         }
     }
 
-    private void checkProgress(Feature feature) {
+    private void checkProgressDuringFaults(Feature feature) {
         List<Event<Operation>> operations = history.operations(feature);
         long healedAt = history.healedAt();
         Optional<Event<Operation>> last = operations.stream().reduce((_, later) -> later);
@@ -139,7 +139,7 @@ final class ClusterChecks {
     }
 
     /** Checks that operations after the faults succeed on all members. The run starts them only after convergence. */
-    private void checkLastOperations() {
+    private void checkOperationsAfterFaults() {
         long healedAt = history.healedAt();
         for (Event<Operation> event :
                 history.all(Operation.class, each -> each.start() >= healedAt && !isCheckedElsewhere(each.fact()))) {

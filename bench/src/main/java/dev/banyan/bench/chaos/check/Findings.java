@@ -30,11 +30,11 @@ final class Findings {
     private static final long AFTERMATH_MILLIS = 10_000;
 
     private record FailedCheck(Promise promise, String summary, List<Event<?>> evidence, long aftermathMillis) {
-        long from() {
+        long startMillis() {
             return evidenceForTimeSpan().mapToLong(Event::start).min().orElse(0);
         }
 
-        long to() {
+        long endMillis() {
             return evidenceForTimeSpan().mapToLong(Event::end).max().orElse(0) + aftermathMillis;
         }
 
@@ -96,7 +96,7 @@ final class Findings {
             tallies.add(
                     new Verdict.Tally(promise, promise.text(), checkCounts.getOrDefault(promise, 0L), failures.size()));
             failures.stream()
-                    .sorted(Comparator.comparingLong(each -> each.to() - each.from()))
+                    .sorted(Comparator.comparingLong(each -> each.endMillis() - each.startMillis()))
                     .limit(KEPT_PER_PROMISE)
                     .forEach(each -> violations.add(new Violation(promise, each.summary(), evidenceAndFaults(each))));
         }
@@ -105,8 +105,8 @@ final class Findings {
 
     private List<Violation.Step> evidenceAndFaults(FailedCheck failure) {
         Set<String> nodes = failure.evidence().stream().map(Event::node).collect(Collectors.toSet());
-        long from = failure.from();
-        long to = failure.to();
+        long from = failure.startMillis();
+        long to = failure.endMillis();
         Stream<Event<Incident.Fault>> faults = history.all(Incident.Fault.class).stream()
                 .filter(fault -> fault.overlaps(from, to))
                 .filter(fault -> NETWORK_WIDE.contains(fault.fact().kind())

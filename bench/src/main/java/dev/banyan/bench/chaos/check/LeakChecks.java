@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class LeakChecks {
     /** Nodes keep old data for 10 minutes, so in a shorter run, usage may still be growing after the first third. */
-    private static final Duration SPAN_MIN = Duration.ofMinutes(45);
+    private static final Duration CHECKED_SPAN_MIN = Duration.ofMinutes(45);
 
     private static final long MIB = 1 << 20;
     private static final int GROWTH_PERCENT_MAX = 10;
@@ -29,7 +29,7 @@ final class LeakChecks {
 
     void run() {
         history.byNode(Usage.class).forEach((node, samples) -> {
-            if (samples.getLast().end() - samples.getFirst().start() >= SPAN_MIN.toMillis()) {
+            if (samples.getLast().end() - samples.getFirst().start() >= CHECKED_SPAN_MIN.toMillis()) {
                 for (Resource resource : Resource.values()) {
                     checkGrowth(node, resource, samples.subList(samples.size() / 3, samples.size()));
                 }
@@ -37,8 +37,8 @@ final class LeakChecks {
         });
     }
 
-    private void checkGrowth(String node, Resource resource, List<Event<Usage>> allSamples) {
-        List<Event<Usage>> samples = allSamples.stream()
+    private void checkGrowth(String node, Resource resource, List<Event<Usage>> samplesAfterWarmUp) {
+        List<Event<Usage>> samples = samplesAfterWarmUp.stream()
                 .filter(sample -> sample.fact().amounts().containsKey(resource))
                 .toList();
         int quarter = samples.size() / 4;

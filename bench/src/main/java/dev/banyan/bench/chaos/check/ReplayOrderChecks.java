@@ -75,13 +75,13 @@ final class ReplayOrderChecks {
     private boolean dependsOnClocks(Event<Published> batch) {
         long until = batch.end() + LAG_MILLIS;
         return firstSkewMillis <= until
-                && (mayMissAStore(batch.node(), batch.start(), until)
+                && (mayBeCutOffFromStore(batch.node(), batch.start(), until)
                         || slowBatches.stream()
                                 .anyMatch(slow -> slow.overlaps(batch.start() - LAG_MILLIS, batch.end())));
     }
 
     /** Considers outages towards every node, because any node can be a store or a relay on the path to a store. */
-    private boolean mayMissAStore(String node, long from, long to) {
+    private boolean mayBeCutOffFromStore(String node, long from, long to) {
         return history.nodes().stream().anyMatch(other -> outages.mayBeDelayed(node, other, from, to));
     }
 
@@ -90,7 +90,7 @@ final class ReplayOrderChecks {
         List<Event<Delivered>> deliveries = subscriber.deliveries();
         for (int position = 0; position < deliveries.size(); position++) {
             Event<Delivered> delivery = deliveries.get(position);
-            if (mayMissAStore(subscriber.node(), subscriber.opened().start(), delivery.end())) {
+            if (mayBeCutOffFromStore(subscriber.node(), subscriber.opened().start(), delivery.end())) {
                 return;
             }
             Event<Published> later = checkedBatches.get(delivery.fact().batch());

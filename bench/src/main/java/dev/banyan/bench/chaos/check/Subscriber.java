@@ -75,7 +75,7 @@ final class Subscriber {
         return firstDeliveries.containsKey(message);
     }
 
-    Optional<Event<Delivered>> delivery(Message message) {
+    Optional<Event<Delivered>> firstDelivery(Message message) {
         return Optional.ofNullable(firstDeliveries.get(message));
     }
 
@@ -89,23 +89,23 @@ final class Subscriber {
     }
 
     /** Returns the first notice with this signal that arrived at or after the time {@code from}. */
-    Optional<Event<Notified>> notice(Signal signal, long from) {
+    Optional<Event<Notified>> firstNotice(Signal signal, long from) {
         return notices.stream()
                 .filter(notice -> notice.fact().signal() == signal && notice.end() >= from)
                 .findFirst();
     }
 
     boolean finishedReplay() {
-        return notice(Signal.REPLAYED, 0).isPresent();
+        return firstNotice(Signal.REPLAYED, 0).isPresent();
     }
 
     /** Returns when the subscription ended; {@link Long#MAX_VALUE} if it has not. */
     long closedAt() {
-        return notice(Signal.CLOSED, 0).map(Event::end).orElse(Long.MAX_VALUE);
+        return firstNotice(Signal.CLOSED, 0).map(Event::end).orElse(Long.MAX_VALUE);
     }
 
     /** Returns whether the subscription was ready before a time. */
     boolean readyBefore(long time) {
-        return notice(Signal.READY, 0).filter(ready -> ready.end() < time).isPresent();
+        return firstNotice(Signal.READY, 0).filter(ready -> ready.end() < time).isPresent();
     }
 }

@@ -72,7 +72,7 @@ final class TopicChecks {
                     }
                 }
                 if (batch.fact().ack() == Ack.ALL) {
-                    checkReceipt(batch, index, topicSubscribers);
+                    checkAcknowledgedCount(batch, index, topicSubscribers);
                 } else if (batch.fact().ack() == Ack.STORED) {
                     checkStored(batch, new Message(batch.fact().batch(), index), topicSubscribers);
                 }
@@ -104,7 +104,7 @@ final class TopicChecks {
                                                 .findGap(message.publisher()::equals, number)
                                                 .isPresent())
                                 || subscriber
-                                        .notice(Signal.INTERRUPTED, before.start())
+                                        .firstNotice(Signal.INTERRUPTED, before.start())
                                         .filter(notice -> notice.start() <= event.end() + NOTICE_DELAY_MAX.toMillis())
                                         .isPresent(),
                         () -> "a subscription on " + event.node() + " skipped messages without a gap",
@@ -121,7 +121,7 @@ final class TopicChecks {
         long due = arrivalDeadline(batch, subscriber);
         Function<String, Supplier<String>> summary = problem -> () ->
                 "message " + (index + 1) + " of batch " + message.batch() + " " + problem + " on " + subscriber.node();
-        Optional<Event<Delivered>> delivery = subscriber.delivery(message);
+        Optional<Event<Delivered>> delivery = subscriber.firstDelivery(message);
         if (delivery.isPresent()) {
             findings.always(
                     Promise.T2,
@@ -138,7 +138,7 @@ final class TopicChecks {
             long until = Math.min(due, gap.get().end());
             findings.always(
                     Promise.T2,
-                    mayBeLost(batch, subscriber, until)
+                    faultExplainsLoss(batch, subscriber, until)
                             || (isSlowSubscriberGap(gap.get())
                                     && outages.directlyAffected(batch.node(), subscriber.node(), batch.start(), until)),
                     summary.apply("became a gap that no fault explains"),
@@ -154,14 +154,14 @@ final class TopicChecks {
         long notifiedAt = Math.min(
                 subscriber.closedAt(),
                 subscriber
-                        .notice(Signal.INTERRUPTED, batch.start())
+                        .firstNotice(Signal.INTERRUPTED, batch.start())
                         .map(Event::start)
                         .orElse(Long.MAX_VALUE));
         findings.eventually(
                 Promise.T2,
                 lostWithPublisher
                         || closedInTransit(batch, subscriber)
-                        || (notifiedAt <= noticeDue && mayBeLost(batch, subscriber, due)),
+                        || (notifiedAt <= noticeDue && faultExplainsLoss(batch, subscriber, due)),
                 summary.apply("was lost silently, or without a fault that explains it,"),
                 subscriber.opened(),
                 batch);
@@ -174,7 +174,7 @@ final class TopicChecks {
     }
 
     /** Whether a fault explains the loss of the batch: the publisher's node stopped, or there was a long outage. */
-    private boolean mayBeLost(Event<Published> batch, Subscriber subscriber, long until) {
+    private boolean faultExplainsLoss(Event<Published> batch, Subscriber subscriber, long until) {
         return history.stopped(batch.node(), batch.start(), until)
                 || outages.directlyAffectedFor(
                         LONG_OUTAGE,
@@ -205,7 +205,7 @@ final class TopicChecks {
      * Checks that the acknowledgement counts only nodes that were reached (T3). A slow, new or closing subscription
      * counts as reached even if it did not receive the message.
      */
-    private void checkReceipt(Event<Published> batch, int index, List<Subscriber> topicSubscribers) {
+    private void checkAcknowledgedCount(Event<Published> batch, int index, List<Subscriber> topicSubscribers) {
         Message message = new Message(batch.fact().batch(), index);
         long number = batch.fact().firstNumber() + index;
         long reachedMax = topicSubscribers.stream()

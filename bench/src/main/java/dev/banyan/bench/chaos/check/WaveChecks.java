@@ -24,9 +24,9 @@ final class WaveChecks {
     private final Map<Integer, Event<Deployed>> deployments = new HashMap<>();
 
     /** The members that have switched to each version. The next map holds those that have passed its health gate. */
-    private final Map<Integer, Set<String>> switched = new HashMap<>();
+    private final Map<Integer, Set<String>> switchedByVersion = new HashMap<>();
 
-    private final Map<Integer, Set<String>> passed = new HashMap<>();
+    private final Map<Integer, Set<String>> passedByVersion = new HashMap<>();
     /** The members that have passed a health gate since their last switch. */
     private final Set<String> inService = new HashSet<>();
 
@@ -53,7 +53,7 @@ final class WaveChecks {
     }
 
     private void recordPassAndCheckHealthGate(Event<?> event, int version) {
-        members(passed, version).add(event.node());
+        members(passedByVersion, version).add(event.node());
         inService.add(event.node());
         switchesInProgress.remove(event.node());
         Event<Deployed> deploy = deployments.get(version);
@@ -70,14 +70,14 @@ final class WaveChecks {
     /** Checks that no member beyond the first wave switches before the canaries have passed. No fault excuses a violation. */
     private void checkCanariesFirst(Event<?> event, Switched step) {
         Event<Deployed> deploy = deployments.get(step.version());
-        Set<String> members = members(switched, step.version());
+        Set<String> members = members(switchedByVersion, step.version());
         if (deploy != null && members.add(event.node())) {
             Operation.Waves waves = deploy.fact().waves();
             int firstWave = waves.canaries() > 0 ? waves.canaries() : waves.batch();
             findings.always(
                     Promise.D4,
                     members.size() <= firstWave
-                            || members(passed, step.version()).size() >= Math.max(1, waves.canaries()),
+                            || members(passedByVersion, step.version()).size() >= Math.max(1, waves.canaries()),
                     () -> members + " switched to v" + step.version() + " before its first wave of " + firstWave
                             + " had passed",
                     deploy,

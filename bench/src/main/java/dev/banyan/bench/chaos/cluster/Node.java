@@ -222,7 +222,7 @@ public final class Node {
         if (running == null) {
             return;
         }
-        String state = running.isAlive() ? " while it did not respond" : " with exit code " + running.exitValue();
+        String howItEnded = running.isAlive() ? " while it did not respond" : " with exit code " + running.exitValue();
         running.kill();
         if (!running.awaitExit(STOP_TIMEOUT)) {
             throw new BenchException(name + " did not end after SIGKILL");
@@ -232,7 +232,8 @@ public final class Node {
                 .add(
                         startTime,
                         name,
-                        new Incident.Stopped(cause, cause == Cause.UNEXPECTED ? state + running.logExcerpt() : ""));
+                        new Incident.Stopped(
+                                cause, cause == Cause.UNEXPECTED ? howItEnded + running.logExcerpt() : ""));
     }
 
     /** Sends a signal, such as STOP or CONT, if the process runs. */

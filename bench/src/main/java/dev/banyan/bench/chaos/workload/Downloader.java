@@ -135,7 +135,7 @@ final class Downloader extends Workload {
     @Override
     void finish() throws IOException {
         for (Node node : context.nodes()) {
-            if (holders.contains(node) && !mayBeEvicted()) {
+            if (holders.contains(node) && !mayHaveEvictedCachedFile()) {
                 fetchByApi(node, CACHED, Optional.of(digest(CACHED)), true);
             }
             fetchByApi(node, FILES.getFirst(), Optional.empty(), false);
@@ -143,7 +143,7 @@ final class Downloader extends Workload {
     }
 
     /** Whether all versions so far total more than half a node's cache, so {@link #CACHED} may have been evicted. */
-    private boolean mayBeEvicted() {
+    private boolean mayHaveEvictedCachedFile() {
         return versions.entrySet().stream()
                         .mapToLong(entry -> (long) entry.getKey().bytes() * entry.getValue())
                         .sum()

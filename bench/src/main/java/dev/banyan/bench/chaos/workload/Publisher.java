@@ -74,17 +74,17 @@ final class Publisher extends Workload {
         BatchOutcome outcome = viaCommand
                 ? byCommand(node, ack, batch)
                 : viaPost ? byPost(node, batch) : bySocket(node, ack, batch, count);
-        record(node, start, batch, count, ack, outcome);
+        recordBatch(node, start, batch, count, ack, outcome);
     }
 
     /** Stores one message by POST. Thread-safe. */
     void post(Node node) {
         long batch = batchCounter.incrementAndGet();
         long start = context.now();
-        record(node, start, batch, 1, Ack.STORED, byPost(node, batch));
+        recordBatch(node, start, batch, 1, Ack.STORED, byPost(node, batch));
     }
 
-    private void record(Node node, long start, long batch, int count, Ack ack, BatchOutcome outcome) {
+    private void recordBatch(Node node, long start, long batch, int count, Ack ack, BatchOutcome outcome) {
         List<Integer> members = ack == Ack.ALL
                 ? outcome.receipts().stream()
                         .map(receipt -> receipt.path("members").asInt())

@@ -30,7 +30,7 @@ final class ReplayOrderClient extends Workload {
     /** Outlasts the time for which the history checker excuses reordering after a node's slow first publication. */
     private static final Duration WARM_UP_PAUSE = Duration.ofSeconds(3);
 
-    private static final Duration CLOCK_RESET_DELAY = Duration.ofMillis(1100);
+    private static final Duration PAUSE_AFTER_CLOCK_RESET = Duration.ofMillis(1100);
     private static final Duration CONSUMER_PAUSE = Duration.ofMillis(40);
     private static final Duration REPLAY_WAIT_MAX = Duration.ofSeconds(30);
 
@@ -69,7 +69,7 @@ final class ReplayOrderClient extends Workload {
             for (Node node : nodes) {
                 node.setClockOffset(Duration.ZERO);
             }
-            Pause.of(CLOCK_RESET_DELAY);
+            Pause.of(PAUSE_AFTER_CLOCK_RESET);
             context.recorder().add(start, "", new Incident.Skewed());
         }
     }

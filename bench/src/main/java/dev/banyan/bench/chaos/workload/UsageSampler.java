@@ -59,11 +59,11 @@ final class UsageSampler extends Workload {
                 .forEach(bytes -> amounts.merge(Resource.DIRECT_BYTES, bytes, Math::max));
         countProcEntries(pid, "task").ifPresent(count -> amounts.put(Resource.THREADS, count));
         countProcEntries(pid, "fd").ifPresent(count -> amounts.put(Resource.DESCRIPTORS, count));
-        Map<Object, Long> sizes = StoredFiles.listRecursively(node.directory()).values().stream()
+        Map<Object, Long> sizesByFileKey = StoredFiles.listRecursively(node.directory()).values().stream()
                 .collect(Collectors.toMap(BasicFileAttributes::fileKey, BasicFileAttributes::size, Math::max));
         amounts.put(
                 Resource.DISK_BYTES,
-                sizes.values().stream().mapToLong(Long::longValue).sum());
+                sizesByFileKey.values().stream().mapToLong(Long::longValue).sum());
         context.recorder().add(start, node.name(), new Observation.Usage(amounts));
     }
 

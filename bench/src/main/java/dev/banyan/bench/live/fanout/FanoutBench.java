@@ -85,12 +85,12 @@ public final class FanoutBench {
 
     /** Returns whether a contestant can run, and otherwise reports why not. */
     private boolean checkAvailable(Contestant contestant) {
-        Optional<String> obstacle = contestant.unavailableReason();
-        obstacle.ifPresent(reason -> {
+        Optional<String> unavailableReason = contestant.unavailableReason();
+        unavailableReason.ifPresent(reason -> {
             watcher.note(contestant.label() + " is skipped: " + reason);
             failures.put(contestant, new ArrayList<>(List.of("skipped: " + reason)));
         });
-        return obstacle.isEmpty();
+        return unavailableReason.isEmpty();
     }
 
     private @Nullable FanoutTurn measureTurn(Contestant contestant, BenchHosts hosts) {

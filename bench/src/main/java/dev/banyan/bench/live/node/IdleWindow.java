@@ -18,7 +18,7 @@ record IdleWindow(double seconds, Map<Long, ThreadCounters> threads) {
     private static final int SHOWN_POOLS = 12;
     private static final int DIGITS = 3;
     private static final double NANOS_PER_PERCENT_OF_SECOND = 1e7;
-    private static final String UNKNOWN = "exited or unnamed";
+    private static final String UNKNOWN_THREAD_NAME = "exited or unnamed";
     private static final Pattern LAST_NUMBER = Pattern.compile("[-#]?\\d+(?=\\D*$)");
 
     static IdleWindow between(ProcessCounters begin, ProcessCounters end) {
@@ -45,7 +45,7 @@ record IdleWindow(double seconds, Map<Long, ThreadCounters> threads) {
     List<NodeCosts.Threads> busiestPools(Map<Long, String> names) {
         Map<String, List<ThreadCounters>> pools = new TreeMap<>();
         threads.forEach((thread, work) -> pools.computeIfAbsent(
-                        poolName(names.getOrDefault(thread, UNKNOWN)), _ -> new ArrayList<>())
+                        poolName(names.getOrDefault(thread, UNKNOWN_THREAD_NAME)), _ -> new ArrayList<>())
                 .add(work));
         return pools.entrySet().stream()
                 .map(pool -> summarizePool(pool.getKey(), pool.getValue()))

@@ -17,7 +17,7 @@ final class Arrivals {
     private long[] arrivalNanos = new long[INITIAL_CAPACITY];
 
     private boolean timingStalls;
-    private long lastNanos;
+    private long stallStartNanos;
     private long longestStallNanos;
     private long gaps;
 
@@ -54,7 +54,7 @@ final class Arrivals {
 
     synchronized void startStallTimer(long nowNanos) {
         timingStalls = true;
-        lastNanos = nowNanos;
+        stallStartNanos = nowNanos;
         longestStallNanos = 0;
     }
 
@@ -63,8 +63,8 @@ final class Arrivals {
             return; // a message of an earlier run
         }
         if (timingStalls) {
-            longestStallNanos = Math.max(longestStallNanos, nowNanos - lastNanos);
-            lastNanos = nowNanos;
+            longestStallNanos = Math.max(longestStallNanos, nowNanos - stallStartNanos);
+            stallStartNanos = nowNanos;
         }
         if (sequence.accept(number) && number - firstNumber < CAPACITY_MAX) {
             int index = (int) (number - firstNumber);
@@ -84,7 +84,7 @@ final class Arrivals {
     /** Counts the current silence as a stall, and stops measuring, so that the silence after the run does not count. */
     synchronized void stopStallTimer(long nowNanos) {
         if (timingStalls) {
-            longestStallNanos = Math.max(longestStallNanos, nowNanos - lastNanos);
+            longestStallNanos = Math.max(longestStallNanos, nowNanos - stallStartNanos);
             timingStalls = false;
         }
     }

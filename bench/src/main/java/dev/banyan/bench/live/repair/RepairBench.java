@@ -38,7 +38,7 @@ public final class RepairBench {
     /** The wait for the first counted message, which is published about one second after the subscribers have caught up. */
     private static final Duration RUN_START_DELAY = Duration.ofMillis(1500);
 
-    private static final Duration BEFORE_FAULT = Duration.ofMillis(200);
+    private static final Duration PAUSE_BEFORE_FAULT = Duration.ofMillis(200);
     private static final Duration TREE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     /**
@@ -48,7 +48,7 @@ public final class RepairBench {
     private static final Jvm JVM = Jvm.tuned(
             "-Xms160m", "-Xmn96m", "-Xmx384m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages");
 
-    private static final int RECEIPT_EVERY = 20;
+    private static final int MESSAGES_PER_RECEIPT = 20;
 
     /** The longest subscriber pause attributed to CPU contention; see {@link Arrivals#countFalseReceipts}. */
     private static final long PAUSE_MAX_NANOS = Duration.ofMillis(100).toNanos();
@@ -144,7 +144,7 @@ public final class RepairBench {
         int sizeBytes = options.sizeBytes();
         long perSecond = options.perSecond();
         beginRun(nextNumber);
-        publisher.run(host -> host.publisher().start(sizeBytes, perSecond, RECEIPT_EVERY));
+        publisher.run(host -> host.publisher().start(sizeBytes, perSecond, MESSAGES_PER_RECEIPT));
         WarmUp.awaitSettled(
                 Stream.concat(subscribers.stream(), Stream.of(publisher)).toList(), atMost);
         long first = awaitCaughtUp(publisher) + perSecond;
@@ -184,7 +184,7 @@ public final class RepairBench {
             subscribers.remove(victimWorker);
         }
         Worker.runAll(subscribers, host -> host.arrivals.startStallTimer(System.nanoTime()));
-        Pause.of(BEFORE_FAULT);
+        Pause.of(PAUSE_BEFORE_FAULT);
         Instant faultTime = Instant.ofEpochMilli(System.currentTimeMillis());
         long faultNanos = System.nanoTime();
         inject(victimWorker);

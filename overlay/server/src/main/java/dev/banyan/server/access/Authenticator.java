@@ -61,7 +61,7 @@ public final class Authenticator {
                         token.grant(), "this token has no secret; exchange an OIDC ID token for a session first"));
         return requireUnexpired(Caller.of(grant(token.grant())
                 .filter(grant -> grant.hasSecret(secret))
-                .orElseThrow(() -> grantRemoved(token.grant()))));
+                .orElseThrow(() -> invalidTokenError(token.grant()))));
     }
 
     /**
@@ -70,8 +70,9 @@ public final class Authenticator {
      */
     public CompletionStage<Session> openSession(String grantName, String jwt) {
         return CompletableFuture.completedStage(grantName).thenCompose(_ -> {
-            Grant grant =
-                    grant(grantName).filter(found -> found.oidc() != null).orElseThrow(() -> grantRemoved(grantName));
+            Grant grant = grant(grantName)
+                    .filter(found -> found.oidc() != null)
+                    .orElseThrow(() -> invalidTokenError(grantName));
             requireUnexpired(Caller.of(grant));
             return idTokens.verify(grant, jwt).thenApply(claims -> {
                 long sessionEndMillis = clock.millis() + SESSION_LIFETIME.toMillis();
@@ -94,7 +95,7 @@ public final class Authenticator {
     }
 
     private Grant grant(String name, String id) {
-        return grant(name).filter(grant -> grant.id().equals(id)).orElseThrow(() -> grantRemoved(name));
+        return grant(name).filter(grant -> grant.id().equals(id)).orElseThrow(() -> invalidTokenError(name));
     }
 
     private Caller requireUnexpired(Caller caller) {
@@ -108,7 +109,7 @@ public final class Authenticator {
         return caller;
     }
 
-    private static UnauthenticatedException grantRemoved(String grant) {
+    private static UnauthenticatedException invalidTokenError(String grant) {
         return new UnauthenticatedException(
                 grant,
                 "the token is not valid on this node: its grant '" + PlainText.of(grant)

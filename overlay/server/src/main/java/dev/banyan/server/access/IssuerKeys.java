@@ -146,22 +146,22 @@ public final class IssuerKeys {
 
     private JWKSet fetch(String issuer) throws IOException {
         URI discovery = URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration");
-        boolean isLoopbackHttp = !OidcTrust.isSecureUrl(discovery, false);
+        boolean issuerUsesLoopbackHttp = !OidcTrust.isSecureUrl(discovery, false);
         OriginResponse originResponse = client.get().sendToUri(discovery, FetchOptions.defaults(), "GET");
-        JsonNode configuration = readJson(discovery, originResponse, isLoopbackHttp);
+        JsonNode configuration = readJson(discovery, originResponse, issuerUsesLoopbackHttp);
         if (!configuration.path("issuer").asText().equals(issuer)) {
             throw new IOException(discovery + " names the issuer " + configuration.get("issuer")
                     + "; create the grant with exactly that value");
         }
         URI jwksUri = OriginClient.requireUri(configuration.path("jwks_uri").asText());
-        if (!OidcTrust.isSecureUrl(jwksUri, isLoopbackHttp)) {
+        if (!OidcTrust.isSecureUrl(jwksUri, issuerUsesLoopbackHttp)) {
             throw new IOException("its jwks_uri does not use HTTPS: " + jwksUri);
         }
         List<JWK> keys = new ArrayList<>();
         for (JsonNode key : readJson(
                         jwksUri,
                         client.get().getUriNamedBy(originResponse, jwksUri, FetchOptions.defaults()),
-                        isLoopbackHttp)
+                        issuerUsesLoopbackHttp)
                 .path("keys")) {
             try {
                 keys.add(JWK.parse(key.toString()));
@@ -177,11 +177,11 @@ public final class IssuerKeys {
     }
 
     /** Parses and closes a response. Requires HTTPS, but also accepts loopback HTTP if the issuer's URL uses it. */
-    private static JsonNode readJson(URI uri, OriginResponse originResponse, boolean isLoopbackHttp)
+    private static JsonNode readJson(URI uri, OriginResponse originResponse, boolean issuerUsesLoopbackHttp)
             throws IOException {
         try (originResponse) {
             if (!originResponse.responses().stream()
-                    .allMatch(response -> OidcTrust.isSecureUrl(response.url().toUri(), isLoopbackHttp))) {
+                    .allMatch(response -> OidcTrust.isSecureUrl(response.url().toUri(), issuerUsesLoopbackHttp))) {
                 throw new IOException(uri + " redirects to a URL without HTTPS");
             }
             if (originResponse.status() != OK) {

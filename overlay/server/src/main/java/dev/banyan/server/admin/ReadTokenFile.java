@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 final class ReadTokenFile {
     static final int LENGTH_MIN = 16;
-    private static final int LENGTH_MAX = 4096;
+    private static final int FILE_BYTES_MAX = 4096;
     /** The syntax of bearer tokens in RFC 6750. */
     private static final Pattern TOKEN_SYNTAX = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
 
@@ -34,13 +34,13 @@ final class ReadTokenFile {
     private static AdminToken readToken(Section section, String key, Path file) {
         String token;
         try {
-            if (Files.size(file) > LENGTH_MAX) {
+            if (Files.size(file) > FILE_BYTES_MAX) {
                 throw section.invalid(
                         key,
                         "must name a file that contains only a token; " + file + " has " + Files.size(file)
-                                + " bytes, more than " + LENGTH_MAX);
+                                + " bytes, more than " + FILE_BYTES_MAX);
             }
-            token = TextFile.read(file, LENGTH_MAX).strip();
+            token = TextFile.read(file, FILE_BYTES_MAX).strip();
         } catch (IOException e) {
             throw section.unavailable(key, "must name a file with a token; " + describeFailure(file, e));
         }

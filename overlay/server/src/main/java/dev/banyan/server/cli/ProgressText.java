@@ -57,11 +57,11 @@ final class ProgressText implements ProgressBarRenderer {
     String line(String task, long done, long total, Duration elapsed, String remark, int width) {
         String percentage = Format.progress(done, total);
         double seconds = elapsed.toMillis() / 1e3;
-        boolean moving = done > 0 && seconds > 0;
+        boolean hasRate = done > 0 && seconds > 0;
         List<Part> parts = List.of(
                 new Part(formatAmount.apply(done) + " of " + formatAmount.apply(total), 4),
-                new Part(moving ? formatAmount.apply(Math.round(done / seconds)) + "/s" : "", 3),
-                new Part(moving && done < total ? timeLeft(seconds * (total - done) / done) : "", 2),
+                new Part(hasRate ? formatAmount.apply(Math.round(done / seconds)) + "/s" : "", 3),
+                new Part(hasRate && done < total ? timeLeft(seconds * (total - done) / done) : "", 2),
                 new Part(remark, 1));
         String name = Wrapping.shorten(task, width - widthWithGap(percentage) - widthWithGap(remark));
         int room = width - name.length() - widthWithGap(percentage);

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Collects the facts from which {@link Readiness} decides a node's health. Thread-safe. */
 final class HealthProbe {
-    private static final int POLL_SECONDS = 2;
+    private static final int POLL_INTERVAL_SECONDS = 2;
 
     private final OverlayNode node;
     private final GroupMember group;
@@ -40,7 +40,8 @@ final class HealthProbe {
                     var _ = check();
                 }
             }
-            CompletableFuture.delayedExecutor(POLL_SECONDS, TimeUnit.SECONDS).execute(this::pollUntilStopped);
+            CompletableFuture.delayedExecutor(POLL_INTERVAL_SECONDS, TimeUnit.SECONDS)
+                    .execute(this::pollUntilStopped);
         });
     }
 

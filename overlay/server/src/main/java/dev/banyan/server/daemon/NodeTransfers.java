@@ -143,7 +143,7 @@ final class NodeTransfers implements TransferBackend {
     }
 
     /** Registers the transfer of an upload, which has just started. */
-    SendReport track(Transfer transfer, String name, SendOptions options) {
+    SendReport registerUpload(Transfer transfer, String name, SendOptions options) {
         return submitted.register(transfer, "the upload of " + name, name, options);
     }
 

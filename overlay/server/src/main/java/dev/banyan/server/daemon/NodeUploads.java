@@ -60,7 +60,8 @@ record NodeUploads(
             Optional<DirectoryHeader> directory,
             List<String> notes,
             SendOptions options) {
-        return transfers.track(group.sender().sendUploaded(name, content, directory, notes, options), name, options);
+        return transfers.registerUpload(
+                group.sender().sendUploaded(name, content, directory, notes, options), name, options);
     }
 
     @Override

@@ -154,7 +154,7 @@ public final class StandaloneNode implements AutoCloseable {
             node.followActorSystem(standalone::serveAdmin);
             standalone.group.history().onReceived(StandaloneNode::logReceived);
             standalone.group.history().onTransferEnd(StandaloneNode::logIncomplete);
-            standalone.group.eventLog().onEvent(StandaloneNode::logTreeChange);
+            standalone.group.eventLog().addSynchronousListener(StandaloneNode::logTreeChange);
             return standalone;
         } catch (RuntimeException e) {
             node.crash();

@@ -17,7 +17,7 @@ final class ConnectionLimit {
     /** The time a client has to send its request before its connection can be evicted. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
-    private final int max;
+    private final int connectionsMax;
     private final EventLoop loop;
     private final List<Channel> serverChannels = new ArrayList<>();
     /** For each connection that is waiting for a complete request, when the wait began; oldest first. */
@@ -27,8 +27,8 @@ final class ConnectionLimit {
     private volatile boolean isFull;
     private boolean isCheckScheduled;
 
-    ConnectionLimit(int max, EventLoop loop) {
-        this.max = max;
+    ConnectionLimit(int connectionsMax, EventLoop loop) {
+        this.connectionsMax = connectionsMax;
         this.loop = loop;
     }
 
@@ -44,7 +44,7 @@ final class ConnectionLimit {
     void onOpened(Channel connection) {
         openCount++;
         markIdle(connection);
-        enforce();
+        enforceLimit();
     }
 
     void markIdle(Channel connection) {
@@ -58,12 +58,12 @@ final class ConnectionLimit {
     void onClosed(Channel connection) {
         openCount--;
         idleSinceNanos.remove(connection);
-        enforce();
+        enforceLimit();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // onClosed reports every close, and checkAgain cannot fail
-    private void enforce() {
-        boolean hasRoom = openCount < max;
+    private void enforceLimit() {
+        boolean hasRoom = openCount < connectionsMax;
         isFull = !hasRoom;
         serverChannels.forEach(serverChannel -> serverChannel.config().setAutoRead(hasRoom));
         if (hasRoom) {
@@ -81,6 +81,6 @@ final class ConnectionLimit {
 
     private void checkAgain() {
         isCheckScheduled = false;
-        enforce();
+        enforceLimit();
     }
 }

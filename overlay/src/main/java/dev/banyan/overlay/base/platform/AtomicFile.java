@@ -40,10 +40,10 @@ public final class AtomicFile {
     private static final Set<StandardOpenOption> CREATE_OPTIONS =
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
-    /** Bounds {@link #UNSYNCABLE_DIRECTORIES}. The set is cleared when it is full, so warnings may repeat. */
-    private static final int UNSYNCABLE_MAX = 1000;
+    /** Bounds {@link #WARNED_DIRECTORIES}. The set is cleared when it is full, so warnings may repeat. */
+    private static final int WARNED_DIRECTORIES_MAX = 1000;
 
-    private static final Set<Path> UNSYNCABLE_DIRECTORIES = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> WARNED_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
     /** Opens files and directories. Tests inject storage faults here. */
     @FunctionalInterface
@@ -266,10 +266,10 @@ public final class AtomicFile {
         try (FileChannel handle = opener.open(directory, READ_OPTIONS)) {
             handle.force(true);
         } catch (IOException e) {
-            if (UNSYNCABLE_DIRECTORIES.size() >= UNSYNCABLE_MAX) {
-                UNSYNCABLE_DIRECTORIES.clear();
+            if (WARNED_DIRECTORIES.size() >= WARNED_DIRECTORIES_MAX) {
+                WARNED_DIRECTORIES.clear();
             }
-            if (UNSYNCABLE_DIRECTORIES.add(directory)) {
+            if (WARNED_DIRECTORIES.add(directory)) {
                 LOG.warn(
                         "cannot fsync the directory {} ({}); its files are complete, but recent changes may be lost"
                                 + " if power fails",

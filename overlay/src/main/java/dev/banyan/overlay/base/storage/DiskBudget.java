@@ -158,10 +158,10 @@ public final class DiskBudget {
 
     private synchronized boolean tryGrant(SpaceClaim claim, long bytes) {
         long moreBytes = bytes - (claims.containsKey(claim.file) ? claim.remainingBytes() : 0);
-        boolean isBelowLimit = settings.limitBytes() == 0
+        boolean isKnownToFitLimit = settings.limitBytes() == 0
                 || (moreBytes <= bytesLeftBelowLimit && System.nanoTime() - measuredAtNanos < MEASUREMENT_VALID_NANOS);
         if (moreBytes > 0
-                && !(isBelowLimit && bytes <= spareBytes(FileSystemSpace.of(claim.directory), otherThan(claim)))) {
+                && !(isKnownToFitLimit && bytes <= spareBytes(FileSystemSpace.of(claim.directory), otherThan(claim)))) {
             return false;
         }
         bytesLeftBelowLimit -= Math.max(0, moreBytes);

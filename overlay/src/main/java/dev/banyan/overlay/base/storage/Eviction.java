@@ -46,8 +46,8 @@ final class Eviction {
     }
 
     /** Removes candidates while a condition holds. */
-    void removeWhile(BooleanSupplier isNeeded, boolean dryRun) {
-        while (remaining.hasNext() && isNeeded.getAsBoolean()) {
+    void removeWhile(BooleanSupplier needsMoreSpace, boolean dryRun) {
+        while (remaining.hasNext() && needsMoreSpace.getAsBoolean()) {
             StoredItem item = remaining.next();
             try {
                 if (dryRun || item.removal().orElseThrow().run()) {

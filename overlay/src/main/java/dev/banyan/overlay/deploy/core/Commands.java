@@ -75,7 +75,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         }
         // A cut-off node is allowed only one new generation. A second generation would have a higher number than a
         // rollback on the other side of the partition, and would override it.
-        if (!gate.isReachable(responding, known)
+        if (!gate.enoughRespond(responding, known)
                 && !ledger.head().map(Commands::isKnownToBeReplicated).orElse(true)) {
             throw new CommandRefusedException("cannot deploy " + name + ": only " + responding + " of " + known
                     + " known targets respond; restore the connection, or lower --min-reachable");
@@ -242,16 +242,16 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         if (idPrefix.isPresent()) {
             return Rollback.findByIdPrefix(name, ledger, idPrefix.get()).getFirst();
         }
-        Optional<String> untestedReason = untestedReason(head);
-        if (untestedReason.isPresent()) {
+        Optional<String> reasonNotToPromote = reasonNotToPromote(head);
+        if (reasonNotToPromote.isPresent()) {
             throw new CommandRefusedException(
-                    "cannot promote " + name + ": " + untestedReason.get()
+                    "cannot promote " + name + ": " + reasonNotToPromote.get()
                             + "; to promote a stable version regardless, choose it from 'banyan deployment history' with --version-id");
         }
         return head.intent().assignment();
     }
 
-    private Optional<String> untestedReason(Generation head) {
+    private Optional<String> reasonNotToPromote(Generation head) {
         if (head.phase() != Progress.Phase.COMPLETE) {
             return Optional.of(
                     head.phase().needsDriver() ? "its rollout has not ended" : "its last rollout has failed");

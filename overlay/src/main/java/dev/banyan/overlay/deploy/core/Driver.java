@@ -97,7 +97,7 @@ public final class Driver {
         Targets targets = progress.targets().updated(survey).withSwitched(switched);
         rememberTargets(progress.targets().countedNames());
         // A successor might compute its quorum from any earlier set of targets, so enough of every set must respond.
-        boolean lacksQuorum = isDeployerSilent(survey)
+        boolean lacksQuorum = isAnyDeployerSilent(survey)
                 && !targetSets.stream().allMatch(set -> Quorum.haveEnoughResponded(gate, set, survey));
         if (isDriverCutOff(gate, targets, survey) || lacksQuorum || mayHaveSuccessor(quorum, survey)) {
             silences.clear();
@@ -120,7 +120,7 @@ public final class Driver {
             return awaitMigration(nowNanos, head, survey, failures);
         }
         boolean reachesEnoughTargets = !survey.targets().isEmpty()
-                && gate.isReachable(survey.targets().size(), targets.knownCount())
+                && gate.enoughRespond(survey.targets().size(), targets.knownCount())
                 && !lacksQuorum
                 && (hasFencedFormerDriver || quorum.mayTakeOver());
         if (reachesEnoughTargets && hasFencedFormerDriver && unfinishedInWave.isEmpty()) {
@@ -259,7 +259,7 @@ public final class Driver {
         int responding = (int) survey.targets().keySet().stream()
                 .filter(member -> !unfinishedInWave.contains(member))
                 .count();
-        return !gate.isReachable(responding, targets.knownCount() - unfinishedInWave.size());
+        return !gate.enoughRespond(responding, targets.knownCount() - unfinishedInWave.size());
     }
 
     /**
@@ -267,10 +267,10 @@ public final class Driver {
      * not count as a failure, because an abort would undo that deployer's rollout.
      */
     private boolean mayHaveSuccessor(Quorum quorum, Survey survey) {
-        return isDeployerSilent(survey) && quorum.ofOtherPartition().mayTakeOver();
+        return isAnyDeployerSilent(survey) && quorum.ofOtherPartition().mayTakeOver();
     }
 
-    private boolean isDeployerSilent(Survey survey) {
+    private boolean isAnyDeployerSilent(Survey survey) {
         return deployers.stream()
                 .anyMatch(deployer -> survey.reports().keySet().stream().noneMatch(deployer::equalsIgnoreCase));
     }

@@ -300,7 +300,7 @@ public final class Follower {
                 .filter(currentGoal -> environments.selecting().size() < 2
                         || (currentGoal.head().reverts()
                                 && installed
-                                        .filter(last -> currentGoal.undoes(ledger(), last, environments.matches()))
+                                        .filter(last -> currentGoal.mustUndo(ledger(), last, environments.matches()))
                                         .isPresent()));
         isTarget = next.isPresent();
         goal = next.filter(_ -> reasonNotToFollow().isEmpty()).orElse(null);

@@ -7,8 +7,9 @@ import java.util.TreeSet;
 /** Derives a member's {@link Report} from the state of its {@link Follower}. */
 record FollowerReporter(long nowNanos, Ledger ledger, Switcher switcher, Staging staging) {
     /** The report of a member that does not follow the ledger's head: FAILED if a reason is given, else BEHIND. */
-    Report reportWithoutGoal(Optional<String> obstacle) {
-        return obstacle.map(cause -> report(Report.State.FAILED, cause))
+    Report reportWithoutGoal(Optional<String> reasonNotToFollow) {
+        return reasonNotToFollow
+                .map(cause -> report(Report.State.FAILED, cause))
                 .orElseGet(() -> report(Report.State.BEHIND, ""));
     }
 

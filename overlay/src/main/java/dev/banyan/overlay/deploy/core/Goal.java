@@ -74,7 +74,7 @@ record Goal(
     }
 
     /** Whether the member must switch away from a version of this ledger, because of an abort or a rollback. */
-    boolean undoes(Ledger ledger, Installed current, Predicate<String> matchesSelector) {
+    boolean mustUndo(Ledger ledger, Installed current, Predicate<String> matchesSelector) {
         return ledger.find(current.generation()).isPresent() && isUndoing(ledger, current, run, matchesSelector);
     }
 

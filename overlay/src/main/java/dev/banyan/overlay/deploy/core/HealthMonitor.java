@@ -84,7 +84,7 @@ final class HealthMonitor {
         return consecutiveFailures >= programs.checkThreshold() ? Optional.of(lastResult) : Optional.empty();
     }
 
-    boolean isOneFailureFromOutage() {
+    boolean isAtMostOneFailureFromOutage() {
         return consecutiveFailures + 1 >= programs.checkThreshold();
     }
 

@@ -65,7 +65,7 @@ public final class ImageCatalog {
     }
 
     /** The entries that have the digest of an image, one for each tag and push, the newest first. */
-    public List<PushedImage> pushesOf(Application.Image image) {
+    public List<PushedImage> entriesWithDigestOf(Application.Image image) {
         return withAuxiliary(image.repository()).stream()
                 .filter(one -> one.digest().equals(image.digest()))
                 .toList();
@@ -133,13 +133,15 @@ public final class ImageCatalog {
         images.removeAll(repeatedBy(added));
         images.addAll(added);
         ImageCatalog next = new ImageCatalog(images);
-        List<PushedImage> kept =
-                needed.stream().flatMap(image -> pushesOf(image).stream()).toList();
+        List<PushedImage> neededEntries = needed.stream()
+                .flatMap(image -> entriesWithDigestOf(image).stream())
+                .toList();
         return new ImageCatalog(added)
                 .repositories.values().stream()
                         .flatMap(repositoryImages -> next.beyondKeepLimit(repositoryImages.getFirst(), retention))
-                        .filter(image -> !kept.contains(image))
-                        .filter(image -> next.isReplaced(image) || kept.stream().noneMatch(image::isLaterPushOf))
+                        .filter(image -> !neededEntries.contains(image))
+                        .filter(image ->
+                                next.isReplaced(image) || neededEntries.stream().noneMatch(image::isLaterPushOf))
                         .toList();
     }
 

@@ -30,7 +30,7 @@ record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int r
 
     /** Whether enough of these targets respond for a driver to continue. */
     static boolean haveEnoughResponded(Strategy.Gate gate, Set<String> targets, Survey survey) {
-        return gate.isReachable(responding(targets, survey), targets.size());
+        return gate.enoughRespond(responding(targets, survey), targets.size());
     }
 
     private static int responding(Set<String> targets, Survey survey) {
@@ -41,7 +41,7 @@ record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int r
 
     /** Whether a driver may start waves. */
     boolean mayDrive() {
-        return responding > 0 && gate.isReachable(responding, known);
+        return responding > 0 && gate.enoughRespond(responding, known);
     }
 
     /** Whether the node may start waves, and the former driver cannot do so with the other targets. */
@@ -49,7 +49,7 @@ record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int r
         return mayDrive()
                 && refusing <= gate.maxFailures()
                 && !ofOtherPartition().mayDrive()
-                && (recordedSilent == 0 || !gate.isReachable(recordedSilent, recorded));
+                && (recordedSilent == 0 || !gate.enoughRespond(recordedSilent, recorded));
     }
 
     /** The largest quorum that a node in another partition can have. */

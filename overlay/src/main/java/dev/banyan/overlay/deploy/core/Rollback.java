@@ -99,7 +99,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
         Collection<Report> reports = survey.targets().values();
         int knownTargetCount = head.progress().targets().updated(survey).knownCount();
         return reports.isEmpty()
-                || !head.intent().strategy().gate().isReachable(reports.size(), knownTargetCount)
+                || !head.intent().strategy().gate().enoughRespond(reports.size(), knownTargetCount)
                 || reports.stream()
                         // Ignore members that know the head but do not follow it: they are surveyed, but have nothing
                         // to revert.
@@ -169,13 +169,14 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                 .filter(assignment ->
                         !prefix.isEmpty() && assignment.content().version().startsWith(prefix))
                 .toList();
-        long versions = matching.stream()
+        long versionCount = matching.stream()
                 .map(assignment -> assignment.content().version())
                 .distinct()
                 .count();
-        if (versions != 1) {
-            throw new CommandRefusedException((versions == 0 ? "no stable version" : "more than one version") + " of "
-                    + name + " starts with '" + idPrefix + "'; 'banyan deployment history' lists the versions");
+        if (versionCount != 1) {
+            throw new CommandRefusedException(
+                    (versionCount == 0 ? "no stable version" : "more than one version") + " of " + name
+                            + " starts with '" + idPrefix + "'; 'banyan deployment history' lists the versions");
         }
         return matching;
     }

@@ -103,7 +103,7 @@ public record Strategy(
     public record Gate(
             Duration minHealthy, Duration healthTimeout, int maxFailures, boolean rollsBack, int minReachable) {
         /** Whether enough of the known targets respond. */
-        public boolean isReachable(int responding, int known) {
+        public boolean enoughRespond(int responding, int known) {
             return 100L * responding >= (long) minReachable * known;
         }
     }

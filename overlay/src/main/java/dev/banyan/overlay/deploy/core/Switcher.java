@@ -115,7 +115,9 @@ final class Switcher {
     }
 
     boolean wouldReportCheckFailure(long nowNanos) {
-        return activation == null ? health.isOneFailureFromOutage() : activation.wouldCheckFailureBeFatal(nowNanos);
+        return activation == null
+                ? health.isAtMostOneFailureFromOutage()
+                : activation.wouldCheckFailureBeFatal(nowNanos);
     }
 
     void forgetInstalled() {

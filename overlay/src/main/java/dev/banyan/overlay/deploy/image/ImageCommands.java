@@ -407,7 +407,7 @@ public final class ImageCommands {
         Map<Application.Image, DeploymentKey> needed = context.neededImages();
         for (PushedImage image : images) {
             Application.Image applicationImage = Application.Image.of(image);
-            boolean remains = catalog().pushesOf(applicationImage).stream()
+            boolean remains = catalog().entriesWithDigestOf(applicationImage).stream()
                     .anyMatch(other -> !images.contains(other)
                             && (other.selector().isEmpty() || other.selector().equals(image.selector())));
             if (needed.containsKey(applicationImage) && !remains) {

@@ -108,11 +108,11 @@ final class ImageVersions {
         if (!deployed.state().equals(Optional.of(state))) {
             deployed.storeState(state);
         }
-        StoredVersion newest = intact.values().iterator().next();
+        StoredVersion firstIntact = intact.values().iterator().next();
         if (versions.current()
-                .filter(current -> current.number() == newest.number())
+                .filter(current -> current.number() == firstIntact.number())
                 .isEmpty()) {
-            deployed.activate(newest, 0, "image/" + UUID.randomUUID());
+            deployed.activate(firstIntact, 0, "image/" + UUID.randomUUID());
         }
     }
 

@@ -38,7 +38,7 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
      * The values of {@code keep} that mean "keep all" in a body from release 0.3.0, which lacks the bits: that
      * release's default, and the maximum that later releases write for "keep all".
      */
-    private static final Set<Integer> DEFAULT_KEEP_VALUES = Set.of(10, ImageCatalog.KEEP_MAX);
+    private static final Set<Integer> LEGACY_KEEP_ALL_VALUES = Set.of(10, ImageCatalog.KEEP_MAX);
 
     private static final HexFormat HEX = HexFormat.of();
 
@@ -89,7 +89,7 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
         List<Long> removed = in.list(BYTES_MAX, FieldReader::number);
         IntPredicate expires = in.hasMore()
                 ? BitSet.valueOf(in.bytes())::get
-                : i -> !DEFAULT_KEEP_VALUES.contains(images.get(i).keep());
+                : i -> !LEGACY_KEEP_ALL_VALUES.contains(images.get(i).keep());
         for (int i = 0; i < images.size(); i++) {
             if (!expires.test(i)) {
                 images.set(i, images.get(i).withKeepAll());

@@ -107,11 +107,11 @@ public final class LedgerCodec {
     }
 
     private static String formatTagFor(List<Generation> generations) {
-        boolean isExtended = generations.stream()
+        boolean needsApplicationFormat = generations.stream()
                 .anyMatch(one -> one.intent().hasApplication()
                         || one.progress().failures().stream()
                                 .anyMatch(failure -> failure.output().size() > HookRun.LINES_MAX));
-        return isExtended ? APPLICATION_FORMAT : FORMAT;
+        return needsApplicationFormat ? APPLICATION_FORMAT : FORMAT;
     }
 
     static boolean hasRoomForTombstones(List<Tombstone> tombstones) {

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  */
 final class AdoptedFilesSource extends InPlaceSource {
     /** The interval at which the hold-back is renewed; well below its default timeout ({@code compare-patience}). */
-    private static final long RENEWAL_NANOS = 500_000_000;
+    private static final long RENEWAL_INTERVAL_NANOS = 500_000_000;
 
     private enum Stage {
         IDLE,
@@ -58,7 +58,7 @@ final class AdoptedFilesSource extends InPlaceSource {
     private void renewHoldBack() {
         if (!isCancelled() && (stage == Stage.AWAITING_MANIFEST || stage == Stage.WORKING)) {
             holdBackChunksAfterManifest();
-            renewalAlarm.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
+            renewalAlarm.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_INTERVAL_NANOS);
         }
     }
 

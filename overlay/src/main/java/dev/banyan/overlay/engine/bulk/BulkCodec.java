@@ -54,7 +54,7 @@ final class BulkCodec {
     static final int INDEX_BYTES = 4;
 
     /** The length of a page's trailer: a CRC32C of the preceding payload, index included, computed by the source. */
-    static final int PAGE_CHECKSUM_BYTES = 4;
+    static final int PAGE_TRAILER_BYTES = 4;
 
     /** The maximum number of indexes in one frame. */
     static final int INDEXES_MAX = 4096;
@@ -194,7 +194,7 @@ final class BulkCodec {
 
     private DecodedFrame page(ByteBuf in) throws MalformedFrameException {
         int page = readIndex(in, "page", header.pageCount());
-        int bytes = in.readableBytes() - PAGE_CHECKSUM_BYTES;
+        int bytes = in.readableBytes() - PAGE_TRAILER_BYTES;
         int expected = header.pageBytes(page) + header.pageChecksumBytes(page);
         if (bytes != expected) {
             throw new MalformedFrameException("page " + page + " has " + bytes + " instead of " + expected + " bytes");

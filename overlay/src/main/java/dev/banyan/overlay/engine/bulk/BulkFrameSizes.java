@@ -24,7 +24,7 @@ public final class BulkFrameSizes {
 
     /** The payload size of a digest page that has {@code contentBytes} of digests and checksums. */
     public static int pageFrameBytes(int contentBytes) {
-        return BulkCodec.INDEX_BYTES + contentBytes + BulkCodec.PAGE_CHECKSUM_BYTES;
+        return BulkCodec.INDEX_BYTES + contentBytes + BulkCodec.PAGE_TRAILER_BYTES;
     }
 
     /** The payload size of a chunk with {@code chunkBytes} of content. */

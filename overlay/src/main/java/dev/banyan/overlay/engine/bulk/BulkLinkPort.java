@@ -89,7 +89,7 @@ final class BulkLinkPort implements LinkListener {
         this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkBytes());
         this.compression = new CompressionHandshake(wiring.settings().patch(), parts.disk());
         Stream<Pacer> limits =
-                parts.file().isOriginal() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
+                parts.file().isAtSource() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
         this.pacers = Stream.concat(limits, crossSitePeer.map(CrossSitePeer::limit).stream())
                 .toList();
     }
@@ -232,7 +232,7 @@ final class BulkLinkPort implements LinkListener {
         return peer;
     }
 
-    boolean isRemote() {
+    boolean isCrossSite() {
         return crossSitePeer.isPresent();
     }
 

@@ -43,8 +43,8 @@ final class BulkLinkPorts {
     }
 
     /** Creates the port for one link, which serves as the link's listener. May be called on any thread. */
-    BulkLinkPort newPort(NodeId peer, LinkRole role, Optional<BulkLinkPort.CrossSitePeer> remote) {
-        return new BulkLinkPort(this, parts, peer, role, remote);
+    BulkLinkPort newPort(NodeId peer, LinkRole role, Optional<BulkLinkPort.CrossSitePeer> crossSitePeer) {
+        return new BulkLinkPort(this, parts, peer, role, crossSitePeer);
     }
 
     BulkCodec codec() {
@@ -79,7 +79,7 @@ final class BulkLinkPorts {
         ports.put(port.number(), port);
         parts.wiring().listener().linkOpened(port.peer());
         driver.handleInput(
-                (core, now) -> core.linkOpened(now, port.number(), port.peer(), port.role(), port.isRemote()));
+                (core, now) -> core.linkOpened(now, port.number(), port.peer(), port.role(), port.isCrossSite()));
     }
 
     void closed(BulkLinkPort port, LinkEnd end) {

@@ -176,7 +176,8 @@ final class ChunkSender {
         if (cached != null) {
             outgoing.compressionDecided = true;
             outgoing.compressed = cached.retain();
-        } else if (compressionPolicy.isWorthCompressing(outgoing.port.isRemote(), outgoing.port.limitBitsPerSecond())) {
+        } else if (compressionPolicy.isWorthCompressing(
+                outgoing.port.isCrossSite(), outgoing.port.limitBitsPerSecond())) {
             outgoing.compressionDecided = true;
             compress(outgoing, plain);
         }

@@ -30,8 +30,8 @@ final class CompressionPolicy {
     private final PatchMode mode;
     private final Set<Integer> fullLinks = new HashSet<>();
     private long updatedNanos;
-    private long waitedNanos;
-    private long sentBytes;
+    private long sampleWaitNanos;
+    private long sampleSentBytes;
     private boolean slow;
     private long incompressibleBytes;
     private int skippedChunks;
@@ -59,14 +59,14 @@ final class CompressionPolicy {
 
     /** Records whether the link is now full: it is not writable, and chunks are waiting for it. */
     void setLinkFull(long nowNanos, int link, boolean full) {
-        waitedNanos += fullLinks.isEmpty() ? 0 : nowNanos - updatedNanos;
+        sampleWaitNanos += fullLinks.isEmpty() ? 0 : nowNanos - updatedNanos;
         updatedNanos = nowNanos;
         if (full) {
             fullLinks.add(link);
         } else {
             fullLinks.remove(link);
         }
-        if (waitedNanos >= SAMPLE_NANOS) {
+        if (sampleWaitNanos >= SAMPLE_NANOS) {
             endSample(true);
         }
     }
@@ -76,16 +76,16 @@ final class CompressionPolicy {
      * chunk is accepted, so that it includes the time spent waiting for its last chunk to leave.
      */
     void recordSent(int wireBytes) {
-        if (sentBytes >= SAMPLE_BYTES) {
+        if (sampleSentBytes >= SAMPLE_BYTES) {
             endSample(false);
         }
-        sentBytes += wireBytes;
+        sampleSentBytes += wireBytes;
     }
 
     private void endSample(boolean wasSlow) {
         slow = wasSlow;
-        waitedNanos = 0;
-        sentBytes = 0;
+        sampleWaitNanos = 0;
+        sampleSentBytes = 0;
     }
 
     /** Returns true to try compressing the next chunk, or counts it as skipped. Backs off after failed attempts. */

@@ -70,7 +70,7 @@ final class GrowingContent {
     StreamedFile.Listener pipedInputListener() {
         return new StreamedFile.Listener() {
             @Override
-            public void chunk(int index, byte[] digest) {
+            public void chunkCompleted(int index, byte[] digest) {
                 driver.execute(() -> {
                     if (!driver.isOver()) {
                         addPage(index, digest);

@@ -36,7 +36,7 @@ final class Pages {
     private volatile byte[] @Nullable [] frames;
     private int heldCount;
     /** The file's digest for piped input; null until the input has ended. */
-    private byte @Nullable [] streamDigest;
+    private byte @Nullable [] pipedInputDigest;
 
     Pages(TransferHeader header) {
         this.header = header;
@@ -46,7 +46,7 @@ final class Pages {
     /** Records the final header and the file's digest when piped input has ended. */
     void pipedInputEnded(TransferHeader finalHeader, BulkFrame.End end) {
         header = finalHeader;
-        streamDigest = HexFormat.of().parseHex(end.digest());
+        pipedInputDigest = HexFormat.of().parseHex(end.digest());
     }
 
     /** Stores a page from {@link #encodeFromFingerprints} or {@link #encode}. */
@@ -90,7 +90,7 @@ final class Pages {
     }
 
     private static byte[] encode(int page, byte[] digests, byte[] sums) {
-        int bytes = BulkCodec.INDEX_BYTES + digests.length + sums.length + BulkCodec.PAGE_CHECKSUM_BYTES;
+        int bytes = BulkCodec.INDEX_BYTES + digests.length + sums.length + BulkCodec.PAGE_TRAILER_BYTES;
         ByteBuffer frame = ByteBuffer.allocate(bytes).putInt(page).put(digests).put(sums);
         return frame.putInt(BulkCodec.pageChecksum(frame.duplicate().flip())).array();
     }
@@ -127,7 +127,7 @@ final class Pages {
         Pages copy = new Pages(header);
         copy.frames = frames.clone();
         copy.heldCount = heldCount;
-        copy.streamDigest = streamDigest;
+        copy.pipedInputDigest = pipedInputDigest;
         return copy;
     }
 
@@ -201,7 +201,7 @@ final class Pages {
 
     /** The file's digest as stated by the last page, or by the end-of-stream frame for piped input. */
     byte[] claimedFileDigest() {
-        byte[] stated = streamDigest;
+        byte[] stated = pipedInputDigest;
         if (stated != null) {
             return stated;
         }

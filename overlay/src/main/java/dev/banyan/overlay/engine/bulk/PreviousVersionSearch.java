@@ -45,7 +45,7 @@ final class PreviousVersionSearch {
     private record Duplicate(int found, int missing) {}
 
     private final TransferHeader header;
-    private final SourceContent file;
+    private final SourceContent previousVersion;
 
     private final TransferFile copy;
     private final Pages pages;
@@ -59,14 +59,18 @@ final class PreviousVersionSearch {
     private boolean hasSearchEnded;
 
     private PreviousVersionSearch(
-            TransferHeader header, SourceContent file, TransferFile copy, Pages pages, BitSet missingChunks) {
+            TransferHeader header,
+            SourceContent previousVersion,
+            TransferFile copy,
+            Pages pages,
+            BitSet missingChunks) {
         this.header = header;
-        this.file = file;
+        this.previousVersion = previousVersion;
         this.copy = copy;
         this.pages = pages;
         int last = header.chunkCount() - 1;
         shortLastChunk = missingChunks.get(last) && header.chunkLength(last) < header.chunkBytes() ? last : -1;
-        search = newChunkSearch(missingChunks, header, pages, file.sizeBytes());
+        search = newChunkSearch(missingChunks, header, pages, previousVersion.sizeBytes());
     }
 
     /** Creates a search for the missing full-size chunks in a version of {@code versionBytes} bytes. */
@@ -143,7 +147,7 @@ final class PreviousVersionSearch {
                 duplicates.add(new Duplicate(verified, missing));
             }
         });
-        boolean givesUp = !areVersionsRelated && shouldGiveUp(search.searchedBytes(), file.sizeBytes());
+        boolean givesUp = !areVersionsRelated && shouldGiveUp(search.searchedBytes(), previousVersion.sizeBytes());
         hasSearchEnded = !more || givesUp || consecutiveReadFailures >= READ_FAILURES_MAX;
         if (hasSearchEnded && areVersionsRelated && shortLastChunk >= 0) {
             compareLastChunk(found);
@@ -181,9 +185,9 @@ final class PreviousVersionSearch {
      */
     private void compareLastChunk(BitSet found) throws StoreException {
         int length = header.chunkLength(shortLastChunk);
-        if (length <= file.sizeBytes()) {
+        if (length <= previousVersion.sizeBytes()) {
             ByteBuf content = Unpooled.buffer(length, length);
-            file.read(file.sizeBytes() - length, length, content);
+            previousVersion.read(previousVersion.sizeBytes() - length, length, content);
             found.set(shortLastChunk, storeIfValid(shortLastChunk, content));
         }
     }
@@ -194,7 +198,7 @@ final class PreviousVersionSearch {
      */
     private void read(long position, byte[] into, int from, int length) {
         try {
-            file.read(
+            previousVersion.read(
                     position, length, Unpooled.wrappedBuffer(into, from, length).clear());
             consecutiveReadFailures = 0;
         } catch (StoreException e) {
@@ -210,6 +214,6 @@ final class PreviousVersionSearch {
     }
 
     void close() throws StoreException {
-        file.close();
+        previousVersion.close();
     }
 }

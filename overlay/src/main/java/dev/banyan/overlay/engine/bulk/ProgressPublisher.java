@@ -38,7 +38,7 @@ final class ProgressPublisher {
         this.knownBytes = knownBytes;
         this.verifiedFile = parts.file().verifyingView(parts.pages()::digestOf);
         this.snapshotAlarm = new Alarm(wiring.loop(), wiring.nanoClock(), this::trimCacheAndPublish);
-        this.feedsSink = !parts.file().isOriginal() && !wiring.listener().sink().equals(ContentSink.NONE);
+        this.feedsSink = !parts.file().isAtSource() && !wiring.listener().sink().equals(ContentSink.NONE);
         this.lastSnapshot = snapshot();
     }
 

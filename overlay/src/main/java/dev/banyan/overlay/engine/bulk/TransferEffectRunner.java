@@ -192,7 +192,7 @@ final class TransferEffectRunner {
         file.pipedInputEnded(finalHeader);
         pages.pipedInputEnded(finalHeader, effect.end());
         recovery.pipedInputEnded(finalHeader);
-        if (file.isOriginal()) {
+        if (file.isAtSource()) {
             wiring.listener().contentDigestKnown(finalHeader, pages.claimedFileDigest());
         }
         progress.publishSnapshot();

@@ -184,7 +184,7 @@ final class TransferFile {
     }
 
     /** Whether this node is the transfer's source. True also for a download, although that is written to a copy. */
-    boolean isOriginal() {
+    boolean isAtSource() {
         return source != null || isGrowingSource;
     }
 

@@ -68,7 +68,7 @@ final class TransferMeter {
     synchronized void countSent(BulkLinkPort port, int bytes, int wireBytes) {
         sentBytes += bytes;
         sentBytesPerPeer.merge(port.peer(), (long) bytes, Long::sum);
-        crossSiteSentBytes += port.isRemote() ? wireBytes : 0;
+        crossSiteSentBytes += port.isCrossSite() ? wireBytes : 0;
         port.remoteSite()
                 .ifPresent(site -> crossSiteSentPerPeer.merge(
                         port.peer(), new TransferSnapshot.Exported(wireBytes, site), TransferSnapshot.Exported::plus));
@@ -77,8 +77,8 @@ final class TransferMeter {
     synchronized void countReceived(BulkLinkPort port, int wireBytes) {
         Inflow inflow = inflows.computeIfAbsent(port.peer(), _ -> new Inflow());
         inflow.bytes += wireBytes;
-        inflow.crossSite |= port.isRemote();
-        crossSiteReceivedBytes += port.isRemote() ? wireBytes : 0;
+        inflow.crossSite |= port.isCrossSite();
+        crossSiteReceivedBytes += port.isCrossSite() ? wireBytes : 0;
     }
 
     synchronized long peakSentBytesPerSecond() {

@@ -144,14 +144,14 @@ final class TransferSampler {
         private void pollLink(BulkLinkPort port) {
             Link link = port.link();
             boolean hasBacklog = link != null && link.isPathLimited();
-            boolean isSlotLimited = port.isRemote() && nowNanos() < outboundSlotEndNanos;
+            boolean isSlotLimited = port.isCrossSite() && nowNanos() < outboundSlotEndNanos;
             backlogs.count(port.peer().name(), hasBacklog || isSlotLimited);
             ConditionCounts limits = sendLimits.computeIfAbsent(port.peer(), _ -> new ConditionCounts());
             limits.count("--limit", hasBacklog && parts.wiring().limit().isThrottling());
             limits.count(
                     "banyan.bulk.source-limit",
                     hasBacklog
-                            && parts.file().isOriginal()
+                            && parts.file().isAtSource()
                             && parts.wiring().sourceLimit().isThrottling());
             limits.count("banyan.link.up-limit", hasBacklog && links.isUpLimitReached());
             limits.count(CROSS_SITE_LIMIT, isSlotLimited);
@@ -183,7 +183,7 @@ final class TransferSampler {
                     .thenComparing(TransferSample.Peer::backlogged)
                     .reversed());
             // The source holds the whole file, except in a download, where only the verified chunks count.
-            boolean holdsAll = parts.file().isOriginal()
+            boolean holdsAll = parts.file().isAtSource()
                     && !(parts.driver().header().isOpen() && parts.file().isGrowingSource());
             return new TransferSample(
                     holdsAll ? after.fileBytes() : after.verifiedBytes(),

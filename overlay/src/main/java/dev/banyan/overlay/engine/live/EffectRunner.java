@@ -80,7 +80,7 @@ final class EffectRunner implements StreamHost {
                     LiveEffect.BlockedByReceiver _,
                     LiveEffect.DemotedByNeighbour _ -> events.accept(effect);
             case LiveEffect.LimitReached limit -> {
-                shell.logRefusal(limit);
+                shell.logLimitReached(limit);
                 events.accept(limit);
             }
             case LiveEffect.FailLink fail -> failLink(fail);

@@ -111,7 +111,7 @@ final class LiveLogs {
 
     /** Frees the copy buffer of a log that will rarely be read again. The log keeps its bytes. */
     void retire(StreamId stream) {
-        log(stream).bytes.retire();
+        log(stream).bytes.stopReusingCopyBuffer();
     }
 
     void discardAll() {

@@ -76,7 +76,7 @@ public final class LiveShell implements LiveStreams {
     private static final long CLOCK_JUMP_MILLIS = 2000;
 
     /** For each configured limit, throttles the warnings that the limit was reached. */
-    private final Map<String, WarningBackoff> refusalWarnings = new HashMap<>();
+    private final Map<String, WarningBackoff> warningsByLimit = new HashMap<>();
 
     private long clockOffsetMillis;
     private final Wiring wiring;
@@ -186,8 +186,8 @@ public final class LiveShell implements LiveStreams {
         }
     }
 
-    void logRefusal(LiveEffect.LimitReached refusal) {
-        WarningBackoff warnings = refusalWarnings.computeIfAbsent(refusal.setting(), _ -> new WarningBackoff());
+    void logLimitReached(LiveEffect.LimitReached refusal) {
+        WarningBackoff warnings = warningsByLimit.computeIfAbsent(refusal.setting(), _ -> new WarningBackoff());
         if (warnings.shouldLog(wiring.nanoClock().getAsLong())) {
             LOG.warn("no room for {}; raise banyan.live.{}", refusal.what(), refusal.setting());
         }

@@ -96,7 +96,7 @@ final class StreamLog {
      */
     private @Nullable ByteBuf reusable;
 
-    private boolean retired;
+    private boolean isBufferReuseStopped;
 
     StreamLog(ByteBufAllocator allocator, long begin) {
         this.allocator = allocator;
@@ -260,13 +260,13 @@ final class StreamLog {
     }
 
     /** Stops keeping a reusable buffer for copies, because the log will rarely be read again. */
-    void retire() {
-        retired = true;
+    void stopReusingCopyBuffer() {
+        isBufferReuseStopped = true;
         reusable = null;
     }
 
     private ByteBuf smallBuffer(int bytes) {
-        if (retired) {
+        if (isBufferReuseStopped) {
             return Unpooled.wrappedBuffer(new byte[bytes]).clear();
         }
         ByteBuf buffer = reusable;

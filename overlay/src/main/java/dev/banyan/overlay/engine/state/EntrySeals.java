@@ -67,7 +67,7 @@ public final class EntrySeals {
     private Verdict verify(OwnerAndSeal signed) {
         Seal seal = signed.seal();
         try {
-            Proof proof = proof(seal.certificates(), seal.signature().bytes());
+            Proof proof = decodeProof(seal.certificates(), seal.signature().bytes());
             return signatures.verify(
                     Kind.STATE, group, signed.owner(), signedContent(seal.certificates(), seal.digests()), proof);
         } catch (IllegalArgumentException e) {
@@ -86,11 +86,11 @@ public final class EntrySeals {
         if (!wasCaRemoved && trust.revocationsOf(author.owner()).isEmpty()) {
             return false;
         }
-        Proof proof = proof(author.certificates(), new byte[0]);
+        Proof proof = decodeProof(author.certificates(), new byte[0]);
         return !trust.revocationsCovering(proof.signer()).isEmpty() || !trust.isAnchored(proof.chain());
     }
 
-    private static Proof proof(Value certificates, byte[] signature) {
+    private static Proof decodeProof(Value certificates, byte[] signature) {
         byte[] tail = new FieldWriter().bytes(signature).toBytes();
         return Proof.decode(ByteBuffer.allocate(certificates.bytes().length + tail.length)
                 .put(certificates.bytes())

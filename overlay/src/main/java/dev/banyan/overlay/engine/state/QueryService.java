@@ -105,7 +105,7 @@ public final class QueryService {
 
     private static final int FAILURE_CHARS_MAX = 300;
 
-    private static final int THREADS = 8;
+    private static final int RESPONDER_THREADS = 8;
     private static final int QUEUED_QUERIES_MAX = 1000;
     private static final int IDLE_SECONDS = 10;
 
@@ -115,8 +115,8 @@ public final class QueryService {
 
         private static ThreadPoolExecutor pool() {
             ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                    THREADS,
-                    THREADS,
+                    RESPONDER_THREADS,
+                    RESPONDER_THREADS,
                     IDLE_SECONDS,
                     TimeUnit.SECONDS,
                     new LinkedBlockingQueue<>(QUEUED_QUERIES_MAX),
@@ -493,7 +493,7 @@ public final class QueryService {
     }
 
     /** Passes responses to the listener of one of this node's queries. If {@code last} is true, the query ends. */
-    public void answers(long id, List<StateMessage.Answer> answers, boolean last) {
+    public void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last) {
         OpenQuery openQuery = openQueries.get(id);
         if (openQuery == null) {
             return;

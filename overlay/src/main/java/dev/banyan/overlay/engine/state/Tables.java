@@ -167,7 +167,7 @@ public final class Tables {
         if (entry.value().isPresent()) {
             tables.computeIfAbsent(entry.table(), _ -> new ConcurrentSkipListMap<>())
                     .put(entry.owner(), new Row(entry, alive));
-            notifyWatches(entry);
+            advanceRevisionAndNotify(entry);
             Lazy<?> feature = featuresByTable.get(entry.table());
             if (feature != null) {
                 feature.start();
@@ -183,11 +183,11 @@ public final class Tables {
             if (table.isEmpty()) {
                 tables.remove(entry.table());
             }
-            notifyWatches(entry);
+            advanceRevisionAndNotify(entry);
         }
     }
 
-    private void notifyWatches(Entry entry) {
+    private void advanceRevisionAndNotify(Entry entry) {
         AtomicLong revision = revisions.get(entry.table());
         if (revision != null) {
             revision.incrementAndGet();

@@ -94,12 +94,13 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     private QueryService.Responder blockingResponder(Function<Q, A> function) {
         return question -> CompletableFuture.supplyAsync(
-                () -> encode(function.apply(questionCodec.decode(question, label()))), service.responderExecutor());
+                () -> encodeAnswer(function.apply(questionCodec.decode(question, label()))),
+                service.responderExecutor());
     }
 
     private QueryService.Responder asynchronousResponder(Function<Q, CompletionStage<A>> function) {
         return question -> function.apply(questionCodec.decode(question, label()))
-                .thenApply(this::encode)
+                .thenApply(this::encodeAnswer)
                 .toCompletableFuture();
     }
 
@@ -108,7 +109,7 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
         return () -> service.unregister(topic, responder);
     }
 
-    private Optional<Value> encode(A answer) {
+    private Optional<Value> encodeAnswer(A answer) {
         return Optional.of(
                 service.requireWithinSizeLimit(answerCodec.encode(answer, "the response to " + label()), "response"));
     }

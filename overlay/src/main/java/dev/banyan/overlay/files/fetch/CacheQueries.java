@@ -84,10 +84,10 @@ final class CacheQueries {
     /**
      * Starts the download of a query, now that this node has the lease.
      *
-     * @param offer announces the cached content; runs on the download's thread
+     * @param announceCached announces the cached content; runs on the download's thread
      * @return false if there is no download to start
      */
-    boolean startDownload(String key, Executor threads, Runnable offer) {
+    boolean startDownload(String key, Executor threads, Runnable announceCached) {
         UnsizedDownload download = pendingDownloads.remove(key);
         CompletableFuture<Optional<SharedCopy>> answer = openQueries.get(key);
         if (download == null || answer == null) {
@@ -104,7 +104,7 @@ final class CacheQueries {
             threads.execute(() -> {
                 try {
                     download.run();
-                    offer.run();
+                    announceCached.run();
                     wiring.group().runOnLoop(() -> {
                         openQueries.remove(key, answer);
                         wiring.tellCoordinator((coordinator, now) -> coordinator.unwant(now, key));
@@ -142,7 +142,7 @@ final class CacheQueries {
     }
 
     /** Fails the open query, if any, because this node cannot store the content that another member offers. */
-    void cannotStore(String key) {
+    void onCannotStore(String key) {
         Optional.ofNullable(openQueries.get(key))
                 .ifPresent(answer -> wiring.group().runOnLoop(() -> {
                     failAsNotCached(key, answer);

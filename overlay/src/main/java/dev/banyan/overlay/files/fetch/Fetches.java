@@ -138,7 +138,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 ? Optional.of(new FetchCore.Rejection(GroupContext.LEFT, Fallback.NONE))
                 : core.findRejection(wiring.nowNanos(), request);
         if (mustLookAgain(lookup) || (rejection.isPresent() && findPending(key) == null)) {
-            store().space().release(key);
+            requireCache().space().release(key);
         }
         if (mustLookAgain(lookup)) {
             return Optional.empty();
@@ -246,7 +246,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
         CacheLookups.Lookup lookup = lookups.begin(key);
         Runnable search = () -> {
-            boolean found = (store().has(key) && !UnsizedDownload.hasFailed(store(), key))
+            boolean found = (requireCache().has(key) && !UnsizedDownload.hasFailed(requireCache(), key))
                     || outputs.find(key).isPresent()
                     || resources.blobs().find(key, isAuthorized).isPresent();
             group.runOnLoop(() -> onLookupFinished(lookup, isAuthorized, found));
@@ -284,7 +284,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         apply(core.onTransferStarted(header, whyNotStored(header).isEmpty()));
         if (core.roleIn(header) == FetchCore.Role.PASS_ON) {
             if (!header.source().equals(wiring.self())) {
-                queries.cannotStore(FetchCore.keyOf(header));
+                queries.onCannotStore(FetchCore.keyOf(header));
             }
             return ContentSink.NONE;
         }
@@ -320,13 +320,13 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         if (role == FetchCore.Role.DOWNLOAD) {
             Download download = Objects.requireNonNull(pending.download);
             return TransferRunner.fetch(
-                    runnerWiring, transfer, store().directory(), predecessorsClosed, download::begin);
+                    runnerWiring, transfer, requireCache().directory(), predecessorsClosed, download::begin);
         }
         pending.copy.setFrom(From.GROUP);
         // The transfer starts even if no room could be reserved, and fails only if the disk really is full.
         CompletableFuture<Void> ready =
                 CompletableFuture.allOf(predecessorsClosed, pending.roomReserved.exceptionally(_ -> null));
-        return TransferRunner.receive(runnerWiring, transfer, store().directory(), Optional.empty(), ready);
+        return TransferRunner.receive(runnerWiring, transfer, requireCache().directory(), Optional.empty(), ready);
     }
 
     private Optional<String> whyNotStored(TransferHeader header) {
@@ -336,8 +336,8 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         String key = FetchCore.keyOf(header);
         // Room for requested content is already reserved.
         return (findPending(key) != null
-                        ? store().space().fitsLimit(header.fileBytes())
-                        : store().space().fitsLimit(key, header.fileBytes()))
+                        ? requireCache().space().fitsLimit(header.fileBytes())
+                        : requireCache().space().fitsLimit(key, header.fileBytes()))
                 ? Optional.empty()
                 : Optional.of("its " + header.fileBytes() + " bytes exceed banyan.origin.limit, less pinned content");
     }
@@ -356,7 +356,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         String key = FetchCore.keyOf(header);
         apply(core.onMemberStateChanged(header, state));
         if (core.isCached(key)) {
-            store().space().release(key);
+            requireCache().space().release(key);
             requirePending(key).copy.markWriteFinished();
         }
     }
@@ -380,7 +380,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     /** Returns the keys of the download's earlier versions. First waits for fully received manifests to be cached. */
     List<String> earlierVersionsOf(TransferHeader header) {
-        DownloadHistory history = store().history();
+        DownloadHistory history = requireCache().history();
         for (PendingFetch pending : pendingByName.values()) {
             // The history needs the manifest, which may not be synced to disk yet when a client requests its layers.
             if (pending.copy.isComplete() && pending.copy.isInUse() && history.isManifest(pending.copy.key())) {
@@ -426,7 +426,8 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     private PendingFetch addPending(String key, String name, long bytes) {
-        PendingFetch pending = new PendingFetch(name, new IncomingCopy(store(), key, bytes, this::applyLaterIfTracked));
+        PendingFetch pending =
+                new PendingFetch(name, new IncomingCopy(requireCache(), key, bytes, this::applyLaterIfTracked));
         pendingByName.put(StoredName.of(key), pending);
         queries.transferStarted(key, pending.copy);
         bundles.transferStarted(key, pending.copy);
@@ -453,7 +454,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         apply(core.onDownloadFailed(wiring.nowNanos(), header, failure, String.valueOf(cause.getMessage())), cause);
     }
 
-    private ContentCache store() {
+    private ContentCache requireCache() {
         return resources.contentCache().orElseThrow();
     }
 
@@ -505,7 +506,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 pending.name,
                 content.bytes(),
                 preload == null ? RecipientSet.ALL : preload.recipients(),
-                new OriginFetch(effect.key(), effect.grant(), preload != null));
+                new OriginFetch(effect.key(), effect.leaseEpoch(), preload != null));
         pending.copy.setFrom(From.ORIGIN);
         pending.download = new Download(
                 header,
@@ -562,7 +563,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     private void releaseIfUnused(String key) {
         if (findPending(key) == null) {
-            store().space().release(key);
+            requireCache().space().release(key);
         }
     }
 
@@ -574,14 +575,14 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             file = open(store, key);
         } catch (StoreException e) {
             LOG.debug("{} is no longer cached", key, e);
-            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.declineLease(now, key, effect.grant()));
+            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.declineLease(now, key, effect.leaseEpoch()));
             return;
         }
         TransferHeader header = newHeader(
                 Bundle.isBundleKey(key) ? "image layers" : "cached content",
                 file.sizeBytes(),
                 RecipientSet.ALL,
-                new OriginFetch(key, effect.grant()));
+                new OriginFetch(key, effect.leaseEpoch()));
         offerPatchesThen(header, 0, () -> announce(key, header, file));
     }
 

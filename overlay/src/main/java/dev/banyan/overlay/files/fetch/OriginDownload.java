@@ -23,7 +23,7 @@ public final class OriginDownload {
     private static final int BUFFER_BYTES = 256 * 1024;
 
     /** A failure of parallel ranges after this many bytes counts as sporadic. An earlier one ends their use. */
-    private static final long SPORADIC_AFTER_BYTES = 1L << 30;
+    private static final long SPORADIC_FAILURE_AFTER_BYTES = 1L << 30;
 
     /** The pause after parallel ranges fail, so that an origin with a connection limit notices they are closed. */
     private static final Duration FALLBACK_PAUSE = Duration.ofMillis(500);
@@ -96,7 +96,7 @@ public final class OriginDownload {
         try {
             drain(ranges, sink, true);
         } catch (OriginException e) {
-            usesParallelRanges = position - start >= SPORADIC_AFTER_BYTES;
+            usesParallelRanges = position - start >= SPORADIC_FAILURE_AFTER_BYTES;
             if (e.isWorthRetrying() && e.retryAfter().isPresent()) {
                 throw e;
             }

@@ -195,7 +195,7 @@ final class SegmentReader extends BlockInputStream {
         if (segment == null) {
             OriginContent content = segments.segmentAt(
                     segmentStart, result.from() == FetchedContent.From.ORIGIN ? Duration.ZERO : PEER_WAIT);
-            SharedCopy copy = segments.join(content);
+            SharedCopy copy = segments.obtainCopy(content);
             if (copy.bytes() != content.bytes()) {
                 throw new SharedCopy.Failure("a cached segment has the wrong length", Fallback.BYPASS, null);
             }

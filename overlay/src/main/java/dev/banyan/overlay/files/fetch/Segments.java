@@ -30,7 +30,7 @@ record Segments(
     }
 
     /** Finds a segment in the cache, or requests it from the group. Blocking. */
-    SharedCopy join(OriginContent segment) throws SharedCopy.Failure {
+    SharedCopy obtainCopy(OriginContent segment) throws SharedCopy.Failure {
         return requests.obtainSharedCopy(segment, options, null);
     }
 

@@ -107,9 +107,9 @@ final class HookQueue {
 
     /**
      * Reports the run for an earlier transfer, without starting another. If no result is recorded or awaited, reports
-     * {@code last} if that has ended, and otherwise a failure.
+     * {@code fallback} if that has ended, and otherwise a failure.
      */
-    void reportEarlierRun(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
+    void reportEarlierRun(String target, String transfer, HookRun fallback, Consumer<HookRun> listener) {
         Optional<HookRecord> record = records.find(target, transfer);
         Slot slot = slots.get(target);
         Job listeningJob = record.map(known -> new Job(known, listener)).orElse(null);
@@ -123,7 +123,7 @@ final class HookQueue {
         } else {
             HookRun unfinished =
                     HookRun.failed("the node stopped before the hook finished; send the file again", List.of());
-            listener.accept(record.flatMap(HookRecord::result).orElse(last.over() ? last : unfinished));
+            listener.accept(record.flatMap(HookRecord::result).orElse(fallback.over() ? fallback : unfinished));
         }
     }
 

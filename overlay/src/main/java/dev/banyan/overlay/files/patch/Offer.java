@@ -52,7 +52,7 @@ record Offer(TransferId transfer, String name, String target, PatchPolicy.Source
         return header.kind()
                 .cacheKey()
                 .map(key -> name.isEmpty() && target.equals(key))
-                .orElseGet(() -> header.kind().isRequestedCopy()
+                .orElseGet(() -> header.kind().isSupply()
                         ? header.fileName().startsWith(name + "@")
                         : header.fileName().equals(name));
     }

@@ -51,7 +51,8 @@ final class PatchMaker {
         final CompletableFuture<Void> targetAvailable = new CompletableFuture<>();
         /** Completes when a member has chosen a patch. */
         final CompletableFuture<Void> patchChosen = new CompletableFuture<>();
-        private final Set<String> wantedPatchKeys = new HashSet<>();
+
+        private final Set<String> chosenPatchKeys = new HashSet<>();
 
         private Offer offer;
         private List<Base> bases;
@@ -124,7 +125,7 @@ final class PatchMaker {
                                     .map(Value::bytes)
                                     .filter(index -> index.length == 1)
                                     .ifPresent(index ->
-                                            group.runOnLoop(() -> patchChosen(job, response.member(), index[0]))));
+                                            group.runOnLoop(() -> onPatchChosen(job, response.member(), index[0]))));
         } catch (OverlayException e) {
             LOG.debug("cannot offer patches for {}", job.header.id(), e);
         }
@@ -161,7 +162,7 @@ final class PatchMaker {
         return !job.bases.isEmpty();
     }
 
-    private void patchChosen(Job job, String member, int index) {
+    private void onPatchChosen(Job job, String member, int index) {
         if (job.transferEnded
                 || index < 0
                 || index >= job.bases.size()
@@ -170,7 +171,7 @@ final class PatchMaker {
         }
         job.patchChosen.complete(null);
         String key = job.offer.choices().get(index).key();
-        if (!job.wantedPatchKeys.add(key) || patchTransfers.containsKey(key)) {
+        if (!job.chosenPatchKeys.add(key) || patchTransfers.containsKey(key)) {
             return;
         }
         if (job.patchesInProgress++ == 0) {
@@ -276,7 +277,7 @@ final class PatchMaker {
         Job job = jobs.get(id);
         if (job != null) {
             job.limitBitsPerSecond = bitsPerSecond;
-            job.wantedPatchKeys.stream()
+            job.chosenPatchKeys.stream()
                     .flatMap(key -> Stream.ofNullable(patchTransfers.get(key)))
                     .forEach(patch -> wiring.transfers()
                             .tellCoordinator(
@@ -295,7 +296,7 @@ final class PatchMaker {
         if (job != null) {
             job.transferEnded = true;
             if (!isReusable(job.header)) {
-                job.wantedPatchKeys.stream()
+                job.chosenPatchKeys.stream()
                         .flatMap(key -> Stream.ofNullable(patchTransfers.remove(key)))
                         .forEach(patch -> wiring.transfers()
                                 .tellCoordinator((coordinator, now) -> coordinator.end(now, patch, "finished")));
@@ -305,7 +306,7 @@ final class PatchMaker {
             if (patch.equals(id)) {
                 patchTransfers.remove(key);
                 jobs.values().stream()
-                        .filter(other -> other.wantedPatchKeys.contains(key))
+                        .filter(other -> other.chosenPatchKeys.contains(key))
                         .forEach(other -> refuse(other, key, "the source no longer offers it"));
             }
         });
@@ -326,6 +327,6 @@ final class PatchMaker {
 
     /** Whether the header identifies the content, so that later transfers of it can use the same patch. */
     private static boolean isReusable(TransferHeader header) {
-        return header.isOpen() || header.kind().isRequestedCopy();
+        return header.isOpen() || header.kind().isSupply();
     }
 }

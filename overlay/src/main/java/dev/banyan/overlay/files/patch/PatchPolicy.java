@@ -13,7 +13,7 @@ final class PatchPolicy {
     /** The approximate rate at which an image layer is diffed and then restored. A faster link gains nothing from a patch. */
     static final long FAST_BITS_PER_SECOND = 400_000_000;
 
-    private static final long RATE_VALID_NANOS = Duration.ofDays(1).toNanos();
+    private static final long FAST_RATE_EXPIRY_NANOS = Duration.ofDays(1).toNanos();
 
     /**
      * The patch mode and link conditions of the member that sends the content.
@@ -55,8 +55,8 @@ final class PatchPolicy {
         if (mode == PatchMode.ALWAYS || source.ignoresRates() || crossesSites || isLowLimit(downLimit)) {
             return Optional.empty();
         }
-        boolean isFast =
-                lastFastDownloadNanos.isPresent() && nowNanos - lastFastDownloadNanos.getAsLong() < RATE_VALID_NANOS;
+        boolean isFast = lastFastDownloadNanos.isPresent()
+                && nowNanos - lastFastDownloadNanos.getAsLong() < FAST_RATE_EXPIRY_NANOS;
         return isFast || source.onLoopback()
                 ? Optional.of("the link is faster than a patch (banyan.bulk.patch = auto)")
                 : Optional.empty();

@@ -91,7 +91,7 @@ final class PatchReceiver {
     boolean mayStore(TransferHeader patch) {
         return patch.fileBytes() <= UNREQUESTED_BYTES_MAX
                 || requests.stream()
-                        .anyMatch(request -> patch.kind().cacheKey().equals(Optional.ofNullable(request.key))
+                        .anyMatch(request -> patch.kind().cacheKey().equals(Optional.ofNullable(request.patchKey))
                                 && patch.fileBytes() <= PatchCodecRunner.patchBytesMax(request.header.fileBytes()));
     }
 
@@ -123,7 +123,7 @@ final class PatchReceiver {
         /** Null before the request starts, and once the listener has received the outcome. */
         private @Nullable Listener waitingListener;
         /** The cache key of the patch that this request has asked the coordinator for; null until then. */
-        private @Nullable String key;
+        private @Nullable String patchKey;
 
         private long startNanos;
         private volatile boolean released;
@@ -191,8 +191,8 @@ final class PatchReceiver {
                 decline(refusal.get());
                 return;
             }
-            if (key == null) {
-                key = chosenKey;
+            if (patchKey == null) {
+                patchKey = chosenKey;
                 listener.patchExpected();
                 transfers.tellCoordinator((coordinator, now) -> coordinator.want(now, chosenKey, false));
             }
@@ -246,8 +246,8 @@ final class PatchReceiver {
             released = true;
             group.runOnLoop(() -> {
                 requests.remove(this);
-                String releasedKey = key;
-                if (releasedKey != null && requests.stream().noneMatch(other -> releasedKey.equals(other.key))) {
+                String releasedKey = patchKey;
+                if (releasedKey != null && requests.stream().noneMatch(other -> releasedKey.equals(other.patchKey))) {
                     transfers.tellCoordinator((coordinator, now) -> coordinator.unwant(now, releasedKey));
                     IncomingPatch incoming = incomingPatches.get(releasedKey);
                     if (incoming != null && incoming.file == null) {

@@ -150,12 +150,12 @@ public final class Patches implements PatchHandler {
     }
 
     @Override
-    public void limited(TransferId id, long bitsPerSecond) {
+    public void rateLimitChanged(TransferId id, long bitsPerSecond) {
         workers.ifStarted().ifPresent(started -> started.maker.setRateLimit(id, bitsPerSecond));
     }
 
     @Override
-    public void measured(AccessRate rate) {
+    public void ratesMeasured(AccessRate rate) {
         policy.recordDownloadRate(transfers.nowNanos(), rate.down());
     }
 

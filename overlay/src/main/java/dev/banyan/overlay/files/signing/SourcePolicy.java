@@ -228,7 +228,7 @@ public final class SourcePolicy {
             ReplayGuard.Verified verified = accepted.verified();
             releaseSignature = Optional.of(accepted.signature())
                     .filter(_ -> verified.statement().isRelease());
-            if (header.kind().isRequestedCopy()) {
+            if (header.kind().isSupply()) {
                 step.run();
             } else {
                 replayGuard.runUnlessReplay(
@@ -274,7 +274,7 @@ public final class SourcePolicy {
             Instant expiry = Collections.min(List.of(Instant.ofEpochMilli(signed.validUntilMillis()), proof.expiry()));
             TransferStatement actual = TransferStatement.of(cluster, group, finalHeader, digest, expiry);
             Instant acceptedUntil = expiry.plus(EXPIRY_GRACE);
-            boolean isSupply = header.kind().isRequestedCopy();
+            boolean isSupply = header.kind().isSupply();
             // A supplied copy of a stored version may carry its original release's signature, even an expired one.
             if (!isSupply || !signed.isReleaseOf(actual)) {
                 Optional<String> difference = signed.firstDifference(actual);

@@ -101,7 +101,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     /** Called when the last transfer has closed; null until {@link #close}. */
     private @Nullable Runnable onAllClosed;
 
-    private String endReason = "";
+    private String localCloseReason = "";
 
     /** The constructor must not call {@code fetches} or {@code patches}, because they send through this object. */
     public GroupTransfers(
@@ -123,7 +123,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     @Override
     public void send(Sending send, Optional<InlineContent> content, long limitBitsPerSecond) {
         if (onAllClosed != null) {
-            abandon(send, endReason);
+            abandon(send, localCloseReason);
             return;
         }
         TransferHeader header = send.transfer().header();
@@ -349,7 +349,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         if (run != null) {
             run.runner().limit(effect.bitsPerSecond());
             history.recordLimit(effect.id(), effect.bitsPerSecond());
-            patches.limited(effect.id(), effect.bitsPerSecond());
+            patches.rateLimitChanged(effect.id(), effect.bitsPerSecond());
         }
     }
 
@@ -421,7 +421,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     public void close(String peerReason, String localReason, boolean keepPartial, Runnable done) {
         onAllClosed = done;
         fetches.whenStarted(started -> started.close(localReason));
-        endReason = localReason;
+        localCloseReason = localReason;
         for (Run run : running.values()) {
             if (keepPartial) {
                 run.runner().suspend(peerReason);
@@ -505,7 +505,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             boolean wasCpuStarved = cpuWait.wasStarved();
             wiring.factory().smallFiles().recordRate(rate, wasCpuStarved);
             wiring.tellCoordinatorLater((coordinator, now) -> coordinator.ratesMeasured(now, id, rate, wasCpuStarved));
-            group.runOnLoop(() -> patches.measured(rate));
+            group.runOnLoop(() -> patches.ratesMeasured(rate));
         }
 
         @Override

@@ -69,10 +69,10 @@ public interface PatchHandler {
     TransferRunner receive(TransferRunner.Wiring parts, TransferCore core);
 
     /** Called for every transfer whose rate limit changes. */
-    void limited(TransferId id, long bitsPerSecond);
+    void rateLimitChanged(TransferId id, long bitsPerSecond);
 
     /** Reports the network rates that this node has measured during a transfer. */
-    void measured(AccessRate rate);
+    void ratesMeasured(AccessRate rate);
 
     /** Called for every transfer in which this node's state changes. */
     void stateChanged(TransferHeader header, MemberState state);

@@ -19,7 +19,7 @@ final class SmallFilePolicy {
 
     private static final int CHUNK_BYTES_MAX = 256 * 1024;
     private static final int CHUNKS_MIN = 2;
-    private static final long SLOW_BITS_PER_SECOND = 500_000_000;
+    private static final long FAST_BITS_PER_SECOND_MIN = 500_000_000;
     private static final Duration SLOW_VERDICT_DURATION = Duration.ofHours(1);
 
     private final LongSupplier nanoClock;
@@ -33,7 +33,7 @@ final class SmallFilePolicy {
 
     /** Records the rates that this node has measured during any transfer. A low rate proves nothing if the node was waiting for a CPU. */
     void recordRate(AccessRate rate, boolean wasCpuStarved) {
-        if (rate.up() >= SLOW_BITS_PER_SECOND) {
+        if (rate.up() >= FAST_BITS_PER_SECOND_MIN) {
             wasFast = true;
             slowUntilNanos = nanoClock.getAsLong();
         } else if (rate.upFull() && !wasCpuStarved) {

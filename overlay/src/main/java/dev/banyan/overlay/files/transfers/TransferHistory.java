@@ -291,7 +291,7 @@ public final class TransferHistory {
      *
      * @param reason why the outgoing transfers end
      */
-    public synchronized void interrupted(String reason) {
+    public synchronized void sessionFailed(String reason) {
         endUnresumedTransfers();
         for (TransferEntry entry : List.copyOf(entries.values())) {
             if (entry.source()) {

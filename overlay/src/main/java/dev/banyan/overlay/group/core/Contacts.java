@@ -87,10 +87,10 @@ final class Contacts {
                 .toList();
     }
 
-    void introduced(List<NodeId> named, long nowNanos) {
+    void introduced(List<NodeId> introducedMembers, long nowNanos) {
         seedAnswered = true;
-        edgeKnown |= named.stream().anyMatch(NodeId::isEdge);
-        introductions.add(named, nowNanos);
+        edgeKnown |= introducedMembers.stream().anyMatch(NodeId::isEdge);
+        introductions.add(introducedMembers, nowNanos);
     }
 
     void entryChanged(Entry entry, boolean alive, long nowNanos) {

@@ -23,15 +23,15 @@ final class Departure {
 
     private final GroupCore group;
     private final GroupActions actions;
-    private final long ackTimeoutNanos;
+    private final long streamsTimeoutNanos;
     private Step step = Step.NOT_LEAVING;
     private long deadlineNanos = TreeProtocol.NEVER;
 
-    /** @param ackTimeoutNanos the total time allowed for publishers to close and their messages to be acknowledged */
-    Departure(GroupCore group, GroupActions actions, long ackTimeoutNanos) {
+    /** @param streamsTimeoutNanos the total time allowed for publishers to close and their messages to be acknowledged */
+    Departure(GroupCore group, GroupActions actions, long streamsTimeoutNanos) {
         this.group = group;
         this.actions = actions;
-        this.ackTimeoutNanos = ackTimeoutNanos;
+        this.streamsTimeoutNanos = streamsTimeoutNanos;
     }
 
     void begin(long nowNanos) {
@@ -41,7 +41,7 @@ final class Departure {
         actions.closePublishers();
         if (group.hasStreams()) {
             step = Step.PUBLISHERS;
-            deadlineNanos = nowNanos + ackTimeoutNanos;
+            deadlineNanos = nowNanos + streamsTimeoutNanos;
         } else {
             leaveTransfers();
         }

@@ -535,7 +535,7 @@ public final class GroupCore {
 
     /** Removes this node's entry from the member table while its tree links are still open. */
     void deregister() {
-        ownEntry.remove();
+        ownEntry.markRemoved();
         tellStateIfCreated(core -> {
             core.put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.empty());
             core.flushNow(nowNanos);

@@ -44,7 +44,7 @@ final class OwnEntry {
         return state == State.LISTED && !entry.equals(before) ? Optional.of(entry.encode()) : Optional.empty();
     }
 
-    void remove() {
+    void markRemoved() {
         state = State.REMOVED;
     }
 }

@@ -21,7 +21,7 @@ final class Pacing {
     private long reportDueNanos = TreeProtocol.NEVER;
     private long nextTrafficReportNanos = Long.MIN_VALUE;
     private boolean transferring;
-    private boolean idle;
+    private boolean treeSettled;
 
     Pacing(GroupActions actions) {
         this.actions = actions;
@@ -62,10 +62,10 @@ final class Pacing {
     }
 
     /** Notifies the builder when the tree has settled, or has started to change. */
-    void setTreeSettled(boolean nowIdle) {
-        if (nowIdle != idle) {
-            idle = nowIdle;
-            actions.tellBuilder(new Input.IdleChanged(nowIdle));
+    void setTreeSettled(boolean isSettled) {
+        if (isSettled != treeSettled) {
+            treeSettled = isSettled;
+            actions.tellBuilder(new Input.IdleChanged(isSettled));
         }
     }
 }

@@ -145,15 +145,15 @@ public final class IssuerClient {
                         + (pin.mismatched ? "the server does not have the issuer's key" : describe(e)));
             }
         }
-        String all = String.join("; ", failures);
+        String allFailures = String.join("; ", failures);
         throw onlyKeyMismatches
                 ? new EnrolException(
                         Cause.DENIED,
-                        "no issuer found, and no secret was sent: " + all
+                        "no issuer found, and no secret was sent: " + allFailures
                                 + "; if the issuer has moved or was set up again, create a new token there")
                 : new EnrolException(
                         Cause.RETRY,
-                        "cannot reach the issuer: " + all
+                        "cannot reach the issuer: " + allFailures
                                 + (onlyProxyFailures
                                         ? ""
                                         : "; check that its node is running and that firewalls allow this port"),

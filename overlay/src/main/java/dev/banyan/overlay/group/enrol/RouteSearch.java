@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 /** Finds the first route, direct or through a proxy, on which the issuer completes a handshake. Sends no token. Not thread-safe. */
 public final class RouteSearch {
     /** The minimum wait for a probe before the next route is tried. A JVM's first TLS handshake can take this long. */
-    private static final long TURN_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+    private static final long PROBE_WAIT_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+    private static final long PROBE_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
     private final IssuerLocation issuer;
     private final List<ProxySettings> routes;
@@ -47,14 +47,15 @@ public final class RouteSearch {
      */
     public ProxySettings run(Duration timeout, Consumer<String> onFirstRetry) throws EnrolException {
         // One share of the timeout is reserved for the enrolment request that follows.
-        long turnNanos = Math.clamp(timeout.toNanos() / (routes.size() + 1), TURN_NANOS_MIN, TURN_NANOS_MAX);
-        long endNanos = System.nanoTime() + Math.max(timeout.toNanos(), routes.size() * TURN_NANOS_MIN);
-        return IssuerClient.retrying(() -> tryEachRoute(turnNanos, endNanos), timeout, onFirstRetry);
+        long probeWaitNanos =
+                Math.clamp(timeout.toNanos() / (routes.size() + 1), PROBE_WAIT_NANOS_MIN, PROBE_WAIT_NANOS_MAX);
+        long endNanos = System.nanoTime() + Math.max(timeout.toNanos(), routes.size() * PROBE_WAIT_NANOS_MIN);
+        return IssuerClient.retrying(() -> tryEachRoute(probeWaitNanos, endNanos), timeout, onFirstRetry);
     }
 
-    private ProxySettings tryEachRoute(long turnNanos, long endNanos) throws EnrolException {
+    private ProxySettings tryEachRoute(long probeWaitNanos, long endNanos) throws EnrolException {
         for (ProxySettings route : routes) {
-            long waitNanos = Math.min(turnNanos, endNanos - System.nanoTime());
+            long waitNanos = Math.min(probeWaitNanos, endNanos - System.nanoTime());
             CompletableFuture<Optional<EnrolException>> probe = probes.get(route);
             // Do not retry a permanent failure: repeating a wrong proxy password could lock the account.
             if (probe == null || (waitNanos > 0 && mayRetry(probe))) {
@@ -71,7 +72,7 @@ public final class RouteSearch {
                 }
             }
         }
-        throw combinedFailure(Duration.ofNanos(turnNanos));
+        throw combinedFailure(Duration.ofNanos(probeWaitNanos));
     }
 
     private static boolean mayRetry(CompletableFuture<Optional<EnrolException>> probe) {
@@ -94,7 +95,7 @@ public final class RouteSearch {
         }
     }
 
-    private EnrolException combinedFailure(Duration turn) {
+    private EnrolException combinedFailure(Duration probeWait) {
         List<EnrolException> failures = new ArrayList<>();
         probes.forEach((route, probe) -> failures.add(probe.getNow(Optional.empty())
                 .orElseGet(() -> new EnrolException(
@@ -103,7 +104,7 @@ public final class RouteSearch {
                                 + route.proxy()
                                         .map(proxy -> " through the proxy " + proxy)
                                         .orElse("")
-                                + ": no response within " + Durations.formatRounded(turn)
+                                + ": no response within " + Durations.formatRounded(probeWait)
                                 + "; check that its node is running and that firewalls allow this port"))));
         return new EnrolException(
                 failures.stream().allMatch(one -> one.kind() == Cause.DENIED) ? Cause.DENIED : Cause.RETRY,

@@ -44,7 +44,7 @@ public final class GroupEvents {
     }
 
     /** Adds a listener for all later events. It is called by {@link #publish}, on any thread, and must not block. */
-    public void onEvent(Consumer<OverlayEvent> listener) {
+    public void addSynchronousListener(Consumer<OverlayEvent> listener) {
         listeners.add(listener);
     }
 

@@ -472,7 +472,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> onLeaving(Leaving leaving) {
-        wiring.core().leaving();
+        wiring.core().markLeaving();
         leaving.joinRequested().complete(joinRequested);
         return this;
     }

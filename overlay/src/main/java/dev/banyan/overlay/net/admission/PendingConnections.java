@@ -83,13 +83,13 @@ public final class PendingConnections<C> {
         Map<GroupKey, Integer> sizes = new LinkedHashMap<>();
         slots.values().forEach(slot -> sizes.merge(slot.group(), 1, Integer::sum));
         Optional<Map.Entry<C, Slot>> oldest = Optional.empty();
-        int largest = 0;
+        int largestGroupSize = 0;
         for (Map.Entry<C, Slot> entry : slots.entrySet()) {
             Slot slot = entry.getValue();
             int size = sizes.getOrDefault(slot.group(), 0);
-            if ((size > limit / 2 || !isInGrace(slot, nowNanos)) && size > largest) {
+            if ((size > limit / 2 || !isInGrace(slot, nowNanos)) && size > largestGroupSize) {
                 oldest = Optional.of(entry);
-                largest = size;
+                largestGroupSize = size;
             }
         }
         return oldest.map(entry -> isInGrace(entry.getValue(), nowNanos)

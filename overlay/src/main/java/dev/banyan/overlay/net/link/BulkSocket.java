@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class BulkSocket {
     private static final long SAMPLE_INTERVAL_NANOS = 20_000_000;
-    private static final long SAMPLE_NANOS_MIN = 1_000_000;
+    private static final long SAMPLE_INTERVAL_NANOS_MIN = 1_000_000;
 
     /** A receiver may delay the acknowledgement of this many segments. */
     private static final int DELAYED_SEGMENTS = 2;
@@ -70,7 +70,7 @@ final class BulkSocket {
         this.kernelLimitBytes = unsentLimit;
         this.roomBytes = Math.min(unsentLimit, queueSizer.limitBytes());
         this.sentBytes = firstSample.sentBytes();
-        oneWayDelay.sent(now() - firstSample.sinceSentNanos(), sentBytes);
+        oneWayDelay.recordSent(now() - firstSample.sinceSentNanos(), sentBytes);
     }
 
     /**
@@ -166,8 +166,9 @@ final class BulkSocket {
         pathLimited = info.unsentBytes() > 0 && now - lastUnblockedNanos > 2 * SAMPLE_INTERVAL_NANOS;
         lossLimited = congestion.isLossLimited();
         resizeQueue(now);
-        sampling =
-                info.unsentBytes() > 0 || info.unackedSegments() > 0 || now - lastSampledWriteNanos < SAMPLE_NANOS_MIN;
+        sampling = info.unsentBytes() > 0
+                || info.unackedSegments() > 0
+                || now - lastSampledWriteNanos < SAMPLE_INTERVAL_NANOS_MIN;
         if (sampling) {
             // All links sample at the same instants, so that they share their wake-ups.
             alarm.fireBy(now + SAMPLE_INTERVAL_NANOS - Math.floorMod(now, SAMPLE_INTERVAL_NANOS));
@@ -175,7 +176,8 @@ final class BulkSocket {
         if (roomBytes <= 0) {
             // The send queue is full, so sample again sooner. On a fast network, the queue of a new link has room again
             // after one round trip.
-            alarm.fireBy(now + Math.max(SAMPLE_NANOS_MIN, Math.max(info.rttNanos(), now - lastSampledWriteNanos)));
+            alarm.fireBy(
+                    now + Math.max(SAMPLE_INTERVAL_NANOS_MIN, Math.max(info.rttNanos(), now - lastSampledWriteNanos)));
         }
     }
 
@@ -214,7 +216,7 @@ final class BulkSocket {
         long maxBytes = info.ackedBytes() + info.unackedSegments() * info.segmentBytes();
         sentBytes = Math.max(
                 info.ackedBytes() - 1, Math.min(maxBytes, sentBytes + info.sentBytes() - lastSample.sentBytes()));
-        oneWayDelay.sent(now - info.sinceSentNanos(), sentBytes);
+        oneWayDelay.recordSent(now - info.sinceSentNanos(), sentBytes);
     }
 
     /**

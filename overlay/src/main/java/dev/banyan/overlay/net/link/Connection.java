@@ -563,7 +563,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         @Override
         public void frame(Frame frame) {
             if (frame.type() == FrameTypes.HELLO && delayLine != null) {
-                delayFromSenderOf(frame);
+                emulateLatencyFromSenderOf(frame);
             }
             deliverAfterDelay(frame.payload().readableBytes(), () -> stage.onFrame(frame), frame::release);
         }
@@ -573,7 +573,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             deliverAfterDelay(0, () -> stage.fault(reason, detail), () -> {});
         }
 
-        private void delayFromSenderOf(Frame hello) {
+        private void emulateLatencyFromSenderOf(Frame hello) {
             try {
                 emulateLatencyFrom(
                         HandshakeCodec.decodeHello(hello.payload()).from().name());

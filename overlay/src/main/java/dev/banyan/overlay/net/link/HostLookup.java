@@ -41,10 +41,10 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
 
     /** Picks a random address in the family (IPv4 or IPv6) of the first address, because a node usually listens in only one family. */
     static InetAddress pickRandom(InetAddress[] addresses) {
-        List<InetAddress> preferred = Arrays.stream(addresses)
+        List<InetAddress> sameFamily = Arrays.stream(addresses)
                 .filter(address -> address.getClass() == addresses[0].getClass())
                 .toList();
-        return preferred.get(ThreadLocalRandom.current().nextInt(preferred.size()));
+        return sameFamily.get(ThreadLocalRandom.current().nextInt(sameFamily.size()));
     }
 
     /**

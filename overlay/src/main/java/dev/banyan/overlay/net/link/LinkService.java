@@ -517,13 +517,13 @@ public final class LinkService implements AutoCloseable {
                 reason == LinkReason.CONNECTION_REFUSED);
     }
 
-    private void failLater(EventLoop loop, LinkListener listener, LinkReason reason, String cause) {
-        loop.execute(() -> fail(listener, reason, cause, false));
+    private void failLater(EventLoop loop, LinkListener listener, LinkReason reason, String detail) {
+        loop.execute(() -> fail(listener, reason, detail, false));
     }
 
-    private void fail(LinkListener listener, LinkReason reason, String cause, boolean processGone) {
+    private void fail(LinkListener listener, LinkReason reason, String detail, boolean processGone) {
         runtime.countQuietEnd(reason);
-        listener.closed(LinkEnd.of(reason, cause, processGone));
+        listener.closed(LinkEnd.of(reason, detail, processGone));
     }
 
     /**

@@ -20,14 +20,14 @@ final class OneWayDelay {
     private static final int TIME_BITS = 24;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** The maximum number of batches kept: about 10 s if {@link #sent} is called every 20 ms. */
+    /** The maximum number of batches kept: about 10 s if {@link #recordSent} is called every 20 ms. */
     private static final int BATCHES_MAX = 512;
 
     /** The base delay is raised by 1 ms per this interval, which compensates for a clock drift of up to 200 ppm. */
     private static final long DRIFT_INTERVAL_NANOS = 5_000_000_000L;
 
     /**
-     * The bytes sent between two calls of {@link #sent}: those after offset {@code fromBytes}, up to {@code toBytes}.
+     * The bytes sent between two calls of {@link #recordSent}: those after offset {@code fromBytes}, up to {@code toBytes}.
      * They were sent after {@code fromNanos}, and the last of them at {@code toNanos}.
      */
     private record Batch(long fromBytes, long toBytes, long fromNanos, long toNanos) {}
@@ -58,7 +58,7 @@ final class OneWayDelay {
     }
 
     /** Records the total number of bytes sent so far, and the time at which the last of them was sent. */
-    void sent(long atNanos, long totalBytes) {
+    void recordSent(long atNanos, long totalBytes) {
         if (totalBytes > sentBytes) {
             if (batches.size() == BATCHES_MAX) {
                 batches.remove();

@@ -142,6 +142,7 @@ abstract class Outbound {
         private final int weight;
         /** The bytes that have been requested from the pacers and not yet granted by all of them. */
         private long requestedBytes;
+
         private boolean discarded;
 
         Paced(Channel channel, WriteListener listener, List<Pacer> pacers, int weight) {

@@ -12,10 +12,10 @@ final class SendAhead {
     /** Linux's default maximum for a send buffer. */
     static final long BYTES_MAX = 4 << 20;
 
-    private static final long WINDOW_NANOS = 200_000_000;
+    private static final long WINDOW_MIN_NANOS = 200_000_000;
 
     /** A measurement window this long is assumed to include a pause in sending, and so not to show the link's rate. */
-    private static final long PAUSE_NANOS = 1_000_000_000;
+    private static final long WINDOW_MAX_NANOS = 1_000_000_000;
 
     private final long aheadNanos;
     private final long fastGrowthBytes;
@@ -48,10 +48,10 @@ final class SendAhead {
     /** Updates the limit, given the total bytes that the peer has acknowledged. */
     void acked(long nowNanos, long totalBytes) {
         long elapsedNanos = nowNanos - windowStartNanos;
-        long targetBytes =
-                (long) ((double) (totalBytes - windowStartBytes) * aheadNanos / Math.max(elapsedNanos, WINDOW_NANOS));
-        if (elapsedNanos >= WINDOW_NANOS) {
-            if (elapsedNanos < PAUSE_NANOS) {
+        long targetBytes = (long)
+                ((double) (totalBytes - windowStartBytes) * aheadNanos / Math.max(elapsedNanos, WINDOW_MIN_NANOS));
+        if (elapsedNanos >= WINDOW_MIN_NANOS) {
+            if (elapsedNanos < WINDOW_MAX_NANOS) {
                 limitBytes = Math.max(BYTES_MIN, Math.min(targetBytes, Math.min(BYTES_MAX, 2 * limitBytes)));
             }
             windowStartNanos = nowNanos;

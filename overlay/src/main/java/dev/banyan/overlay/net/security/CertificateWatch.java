@@ -27,9 +27,9 @@ public final class CertificateWatch {
     private Section security;
     private SecuritySettings.Files files;
     /** The files' modification times, sizes and inodes when they were last read. */
-    private FileStamps lastRead;
+    private FileStamps stampsAtLastRead;
     /** The same attributes at the last {@link #poll}. */
-    private FileStamps lastSeen;
+    private FileStamps stampsAtLastPoll;
 
     private @Nullable Instant lastWarnedAt;
     private volatile Optional<String> loadError = Optional.empty();
@@ -44,14 +44,14 @@ public final class CertificateWatch {
         this.clock = clock;
         this.security = security;
         this.files = SecuritySettings.from(security).credentials().orElseThrow();
-        this.lastRead = tls.stamps();
-        this.lastSeen = lastRead;
+        this.stampsAtLastRead = tls.stamps();
+        this.stampsAtLastPoll = stampsAtLastRead;
     }
 
     /** Polls the files. Reloads changed files only after they are unchanged for one poll, because they may be copied one by one. */
     public synchronized void poll() {
         FileStamps currentStamps = FileStamps.of(files);
-        if (!currentStamps.equals(lastRead) && currentStamps.equals(lastSeen)) {
+        if (!currentStamps.equals(stampsAtLastRead) && currentStamps.equals(stampsAtLastPoll)) {
             try {
                 load(security);
             } catch (ConfigException e) {
@@ -63,7 +63,7 @@ public final class CertificateWatch {
                         e.getMessage());
             }
         }
-        lastSeen = currentStamps;
+        stampsAtLastPoll = currentStamps;
         warnOfExpiry();
     }
 
@@ -81,14 +81,14 @@ public final class CertificateWatch {
             tls.replace(VerifiedTls.of(settings, parsed, newFiles, nodeName));
         } catch (ConfigException e) {
             if (newFiles.equals(files)) {
-                lastRead = stamps; // so that each fault is logged once
+                stampsAtLastRead = stamps; // so that each fault is logged once
                 loadError = Optional.of(String.valueOf(e.getMessage()));
             }
             throw e;
         }
         security = settings;
         files = newFiles;
-        lastRead = tls.stamps();
+        stampsAtLastRead = tls.stamps();
         loadError = Optional.empty();
         lastWarnedAt = null;
         LOG.info(

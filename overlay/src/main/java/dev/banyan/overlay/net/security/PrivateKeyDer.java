@@ -21,9 +21,9 @@ final class PrivateKeyDer {
 
     private static final byte[] PKCS8_VERSION = {INTEGER, 1, 0};
     /** The algorithm identifier of RSA: OID 1.2.840.113549.1.1.1 with NULL parameters. */
-    private static final byte[] RSA = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
+    private static final byte[] RSA_ALGORITHM_ID = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
     /** The OID of EC keys, 1.2.840.10045.2.1. In an algorithm identifier, the curve's OID follows it. */
-    private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
+    private static final byte[] EC_OID = HexFormat.of().parseHex("06072a8648ce3d0201");
 
     private PrivateKeyDer() {}
 
@@ -34,12 +34,12 @@ final class PrivateKeyDer {
         return switch (label) {
             case "PRIVATE KEY" -> readPkcs8(der);
             case "RSA PRIVATE KEY" ->
-                readPkcs8(encodeElement(SEQUENCE, PKCS8_VERSION, RSA, encodeElement(OCTET_STRING, der)));
+                readPkcs8(encodeElement(SEQUENCE, PKCS8_VERSION, RSA_ALGORITHM_ID, encodeElement(OCTET_STRING, der)));
             case "EC PRIVATE KEY" ->
                 readPkcs8(encodeElement(
                         SEQUENCE,
                         PKCS8_VERSION,
-                        encodeElement(SEQUENCE, EC, readCurveParameters(der)),
+                        encodeElement(SEQUENCE, EC_OID, readCurveParameters(der)),
                         encodeElement(OCTET_STRING, der)));
             default -> throw new InvalidKeySpecException("only RSA, EC and Ed25519 are supported");
         };

@@ -508,8 +508,8 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     /** Terminates an ActorSystem, and returns whether all its actors have stopped in time. */
-    private boolean stop(ControlSystem ending, Duration timeout) {
-        ActorSystem<?> system = ending.system();
+    private boolean stop(ControlSystem controlSystem, Duration timeout) {
+        ActorSystem<?> system = controlSystem.system();
         suppressWarnings(system);
         system.terminate();
         boolean ended = await(system.getWhenTerminated().toCompletableFuture(), timeout);

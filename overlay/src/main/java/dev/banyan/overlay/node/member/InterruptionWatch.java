@@ -30,7 +30,7 @@ final class InterruptionWatch implements SubscriberListener {
     private volatile OptionalLong lastInterruptionNanos = OptionalLong.empty();
 
     /** Whether the subscription has ever been closed. The time until it is reopened counts as an interruption. */
-    private volatile boolean wasClosed;
+    private volatile boolean wasEverClosed;
 
     InterruptionWatch(LiveStreams streams) {
         this.streams = streams;
@@ -39,7 +39,7 @@ final class InterruptionWatch implements SubscriberListener {
     /** Starts watching if necessary, and returns the time of the last interruption seen; {@link Instant#EPOCH} if there was none. */
     Instant watchAndGetLastInterruption() {
         if (watching.compareAndSet(false, true)) {
-            if (wasClosed) {
+            if (wasEverClosed) {
                 interrupted();
             }
             streams.subscribe(TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE, this).grant(Integer.MAX_VALUE);
@@ -55,7 +55,7 @@ final class InterruptionWatch implements SubscriberListener {
 
     @Override
     public void closed(String reason, boolean failure) {
-        wasClosed = true;
+        wasEverClosed = true;
         watching.set(false);
     }
 

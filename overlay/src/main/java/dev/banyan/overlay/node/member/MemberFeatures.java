@@ -152,7 +152,7 @@ final class MemberFeatures {
         this.topics = new Topics(
                 groupName, streams, services.topic(), host.nanoClock(), addressees, durableTopics, state.queries());
         this.deployments = new Lazy<>(this::startDeployments);
-        events.onEvent(lifecycle::onEvent);
+        events.addSynchronousListener(lifecycle::onEvent);
     }
 
     private SignedStreams signedStreams(GroupHost host) {

@@ -90,7 +90,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     @Override
     public void failed() {
-        features.history.ifStarted().ifPresent(started -> started.interrupted(GroupContext.INTERRUPTED));
+        features.history.ifStarted().ifPresent(started -> started.sessionFailed(GroupContext.INTERRUPTED));
     }
 
     @Override

@@ -168,7 +168,7 @@ final class StateBinding implements QueryService.Group {
 
         @Override
         public void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last) {
-            queries.answers(id, answers, last);
+            queries.responsesReceived(id, answers, last);
         }
     }
 }

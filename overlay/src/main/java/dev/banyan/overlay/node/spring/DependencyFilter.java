@@ -30,7 +30,7 @@ final class DependencyFilter
     static final String BOOT_4_JACKSON_2 =
             "org.springframework.boot.actuate.autoconfigure.endpoint.jackson.Jackson2EndpointAutoConfiguration";
 
-    private static final Set<String> OWN_NETTY_MODULES = Set.of(
+    private static final Set<String> BANYAN_NETTY_MODULES = Set.of(
             "netty-buffer",
             "netty-codec",
             "netty-codec-base",
@@ -83,7 +83,7 @@ final class DependencyFilter
         return switch (candidate) {
             case BOOT_3_NETTY ->
                 isSet("spring.netty.leak-detection")
-                        || !OWN_NETTY_MODULES.containsAll(
+                        || !BANYAN_NETTY_MODULES.containsAll(
                                 Version.identify(loader).keySet());
             case BOOT_3_JACKSON ->
                 appUsesJackson2()

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
  * <p>One thread at a time ticks; any thread reads. Arguments are in nanoseconds of a monotonic clock that never stops.
  */
 final class LoopProgress {
-    /** The derived clock stops at the monotonic time {@code stopsNanos}, and lags by the sum of its pauses. */
-    private record State(long stopsNanos, RunningClock.Pauses pauses) {}
+    /** The derived clock stops at the monotonic time {@code stopsAtNanos}, and lags by the sum of its pauses. */
+    private record State(long stopsAtNanos, RunningClock.Pauses pauses) {}
 
     private final long toleranceNanos;
     private final Starvation starvation;
@@ -32,7 +32,7 @@ final class LoopProgress {
             State snapshot = state;
             long nowNanos = monotonicClock.getAsLong();
             if (isCurrent(snapshot)) {
-                return Math.min(nowNanos, snapshot.stopsNanos())
+                return Math.min(nowNanos, snapshot.stopsAtNanos())
                         - snapshot.pauses().nanos();
             }
         }
@@ -46,12 +46,12 @@ final class LoopProgress {
     /** Records a tick, and returns for how many nanoseconds the clock had stopped. The next tick is due after {@code periodNanos}. */
     long tick(long nowNanos, long periodNanos) {
         State snapshot = state;
-        long stoppedNanos = Math.max(0, nowNanos - snapshot.stopsNanos());
+        long stoppedNanos = Math.max(0, nowNanos - snapshot.stopsAtNanos());
         RunningClock.Pauses pauses = stoppedNanos == 0
                 ? snapshot.pauses()
                 : new RunningClock.Pauses(
                         snapshot.pauses().count() + 1, snapshot.pauses().nanos() + stoppedNanos);
-        state = new State(Math.max(snapshot.stopsNanos(), nowNanos + periodNanos + toleranceNanos), pauses);
+        state = new State(Math.max(snapshot.stopsAtNanos(), nowNanos + periodNanos + toleranceNanos), pauses);
         starvation.recordTick(nowNanos, dueNanos);
         dueNanos = nowNanos + periodNanos;
         return stoppedNanos;

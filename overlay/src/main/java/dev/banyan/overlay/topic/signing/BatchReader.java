@@ -55,7 +55,7 @@ public final class BatchReader {
     private int filledBytes;
 
     /** The offset in the buffer at which the incomplete message begins. */
-    private int scanned;
+    private int scannedBytes;
 
     /** The remaining bytes of a message that is being dropped. */
     private long skipBytes;
@@ -78,7 +78,7 @@ public final class BatchReader {
             atBatchStart = after == 0;
         }
         number = after;
-        filledBytes = scanned;
+        filledBytes = scannedBytes;
         skipBytes = 0;
         malformed = false;
         compact();
@@ -104,7 +104,7 @@ public final class BatchReader {
      * incomplete message remains. Unsigned messages are held if reading starts in the middle of a stream.
      */
     boolean holdsMessagesOutsideBatch() {
-        return !held.isEmpty() && filledBytes == scanned && held.stream().noneMatch(Held::beginsBatch);
+        return !held.isEmpty() && filledBytes == scannedBytes && held.stream().noneMatch(Held::beginsBatch);
     }
 
     int bufferCapacityBytes() {
@@ -127,12 +127,12 @@ public final class BatchReader {
         System.arraycopy(bytes, offset + skipped, buffer, filledBytes, addedBytes);
         filledBytes += addedBytes;
         ByteBuffer view = ByteBuffer.wrap(buffer);
-        while (filledBytes - scanned >= MessageFormat.HEADER_BYTES) {
-            int body = MessageFormat.bodyBytes(view.getInt(scanned));
+        while (filledBytes - scannedBytes >= MessageFormat.HEADER_BYTES) {
+            int body = MessageFormat.bodyBytes(view.getInt(scannedBytes));
             if (body > MessageFormat.BODY_BYTES_MAX) {
                 malformed = true;
                 rejectAll("its stream is malformed; a member has forged or altered it");
-            } else if (body <= filledBytes - scanned - MessageFormat.HEADER_BYTES) {
+            } else if (body <= filledBytes - scannedBytes - MessageFormat.HEADER_BYTES) {
                 readMessage(view, MessageFormat.HEADER_BYTES + body);
             } else {
                 break;
@@ -146,10 +146,10 @@ public final class BatchReader {
         int count = held.size();
         held.clear();
         atBatchStart = false;
-        if (filledBytes - scanned >= MessageFormat.HEADER_BYTES) {
-            int body = MessageFormat.bodyBytes(ByteBuffer.wrap(buffer).getInt(scanned));
-            skipBytes = (long) MessageFormat.HEADER_BYTES + body - (filledBytes - scanned);
-            filledBytes = scanned;
+        if (filledBytes - scannedBytes >= MessageFormat.HEADER_BYTES) {
+            int body = MessageFormat.bodyBytes(ByteBuffer.wrap(buffer).getInt(scannedBytes));
+            skipBytes = (long) MessageFormat.HEADER_BYTES + body - (filledBytes - scannedBytes);
+            filledBytes = scannedBytes;
             number++;
             count++;
         }
@@ -160,10 +160,13 @@ public final class BatchReader {
     }
 
     private void readMessage(ByteBuffer view, int length) {
-        ByteBuffer header = SignatureHeader.updateDigest(view.slice(scanned, length), digest);
+        ByteBuffer header = SignatureHeader.updateDigest(view.slice(scannedBytes, length), digest);
         Held message = new Held(
-                scanned, length, ByteBuffer.wrap(SignatureHeader.finishDigest(digest, header != null)), header != null);
-        scanned += length;
+                scannedBytes,
+                length,
+                ByteBuffer.wrap(SignatureHeader.finishDigest(digest, header != null)),
+                header != null);
+        scannedBytes += length;
         number++;
         if (header != null && header.hasRemaining()) {
             endBatch(message, header);
@@ -272,11 +275,11 @@ public final class BatchReader {
 
     /** Frees the bytes before the first message that is still needed. */
     private void compact() {
-        int from = held.isEmpty() ? scanned : held.getFirst().offset();
+        int from = held.isEmpty() ? scannedBytes : held.getFirst().offset();
         if (from > 0 || filledBytes == 0) {
             buffer = from == filledBytes ? NO_BYTES : Arrays.copyOfRange(buffer, from, filledBytes);
             filledBytes -= from;
-            scanned -= from;
+            scannedBytes -= from;
             held.replaceAll(message ->
                     new Held(message.offset() - from, message.length(), message.digest(), message.beginsBatch()));
         }

@@ -119,7 +119,7 @@ final class ChunkFeed implements SubscriberListener {
     @Override
     public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
         runOnLoopUnlessCancelled(() -> {
-            subtractHeldBytes(cutters.put(stream, new ChunkCutter(resume.number())));
+            subtractPartialBytes(cutters.put(stream, new ChunkCutter(resume.number())));
             receiver.jumped(StreamKey.of(stream), resume.number(), reason);
         });
     }
@@ -136,7 +136,7 @@ final class ChunkFeed implements SubscriberListener {
         });
     }
 
-    private void subtractHeldBytes(@Nullable ChunkCutter cutter) {
+    private void subtractPartialBytes(@Nullable ChunkCutter cutter) {
         if (cutter != null) {
             partialBytes -= cutter.bufferedBytes();
         }
@@ -171,7 +171,7 @@ final class ChunkFeed implements SubscriberListener {
     public void ended(StreamId stream, EndCause cause) {
         runOnLoopUnlessCancelled(() -> {
             ChunkCutter cutter = cutters.remove(stream);
-            subtractHeldBytes(cutter);
+            subtractPartialBytes(cutter);
             if (cutter != null) {
                 receiver.ended(StreamKey.of(stream), cutter.lastNumber(), cause);
             }

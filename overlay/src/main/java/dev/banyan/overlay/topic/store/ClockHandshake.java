@@ -47,10 +47,10 @@ final class ClockHandshake {
      */
     void onStoresListedByParent(List<KnownStore> known) {
         if (!completed) {
-            Set<String> awaited =
+            Set<String> unanswered =
                     unansweredStores().stream().map(KnownStore::node).collect(Collectors.toSet());
             known.stream()
-                    .filter(store -> !store.online() && awaited.contains(store.node()))
+                    .filter(store -> !store.online() && unanswered.contains(store.node()))
                     .forEach(store -> clock.observe(TimeUnit.MILLISECONDS.toMicros(store.offlineSinceMillis())));
         }
         onStoresListed();

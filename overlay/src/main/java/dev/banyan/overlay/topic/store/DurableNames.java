@@ -100,7 +100,7 @@ final class DurableNames {
     }
 
     /** Reserves a name until {@link #release}, and returns its position unless the name is new. */
-    Optional<ReadPosition> claim(String name, String key) {
+    Optional<ReadPosition> claim(String name, String topicKey) {
         if (isInUse(name)) {
             throw inUseError(name);
         }
@@ -109,7 +109,7 @@ final class DurableNames {
         if (errorByUnusableName.containsKey(name)) {
             throw new OverlayException(errorByUnusableName.get(name) + remedy);
         }
-        if (known != null && !describe(known.key).equals(describe(key))) {
+        if (known != null && !describe(known.key).equals(describe(topicKey))) {
             throw new OverlayException("the durable name " + name + " belongs to " + describe(known.key) + remedy);
         }
         if (known == null && positions.size() >= NAMES_MAX) {
@@ -128,9 +128,9 @@ final class DurableNames {
     }
 
     /** Describes a topic or pattern. A pattern without wildcards gets the same description as the topic of that name. */
-    private static String describe(String key) {
-        String text = TopicFilter.display(key);
-        return !text.equals(key) && (text.contains("*") || text.contains(">"))
+    private static String describe(String topicKey) {
+        String text = TopicFilter.display(topicKey);
+        return !text.equals(topicKey) && (text.contains("*") || text.contains(">"))
                 ? "the pattern " + text
                 : "the topic " + text;
     }

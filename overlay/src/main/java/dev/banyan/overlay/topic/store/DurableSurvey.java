@@ -73,7 +73,7 @@ final class DurableSurvey {
                         context.host.blockingExecutor());
     }
 
-    private DurableReport combine(Collection<String> members, Map<String, byte[]> responses) {
+    private DurableReport combine(Collection<String> expectedMembers, Map<String, byte[]> responses) {
         Map<String, DurableReport.StoringNode> stores = new TreeMap<>();
         context.catalog.all().stream()
                 .filter(known -> !known.patterns().isEmpty())
@@ -81,7 +81,7 @@ final class DurableSurvey {
                         known.node(), new DurableReport.StoringNode(known.node(), known.patterns(), false, "")));
         List<DurableReport.StoredTopic> topics = new ArrayList<>();
         List<DurableReport.DurableSubscriber> subscribers = new ArrayList<>();
-        Set<String> incomplete = new TreeSet<>(members);
+        Set<String> incomplete = new TreeSet<>(expectedMembers);
         incomplete.removeAll(responses.keySet());
         responses.forEach((member, bytes) -> {
             try {
@@ -120,7 +120,7 @@ final class DurableSurvey {
         return CompletableFuture.allOf(lags.toArray(CompletableFuture<?>[]::new))
                 .thenCombine(
                         topics,
-                        (_, stored) -> encode(
+                        (_, stored) -> encodeTruncatedToFit(
                                 stored,
                                 lags.stream()
                                         .map(CompletableFuture::join)
@@ -133,7 +133,8 @@ final class DurableSurvey {
         return new LagMeasurement(name, position).start();
     }
 
-    private byte[] encode(List<DurableReport.StoredTopic> topics, List<DurableReport.DurableSubscriber> subscribers) {
+    private byte[] encodeTruncatedToFit(
+            List<DurableReport.StoredTopic> topics, List<DurableReport.DurableSubscriber> subscribers) {
         String node = context.host.node();
         List<DurableReport.StoringNode> ownStore = store == null
                 ? List.of()

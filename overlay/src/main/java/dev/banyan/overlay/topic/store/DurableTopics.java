@@ -155,9 +155,9 @@ public final class DurableTopics implements PacketListener {
     private void askParentForStores(String parent, CompletableFuture<Boolean> discovered, int attempt) {
         AtomicBoolean responded = new AtomicBoolean();
         long askedNanos = wiring.nanoClock().getAsLong();
-        Consumer<Boolean> finishDiscovery = known -> {
+        Consumer<Boolean> finishDiscovery = succeeded -> {
             pendingParent.updateAndGet(asked -> parent.equals(asked) ? null : asked);
-            discovered.complete(known);
+            discovered.complete(succeeded);
         };
         try {
             wiring.queries()
@@ -232,15 +232,15 @@ public final class DurableTopics implements PacketListener {
      * @param key as in {@link #KEY_HEADER}: up to 64 letters, digits, hyphens and underscores
      * @param count the number of messages in the request
      * @param timeout how long to wait for a store, or for another node that has the right
-     * @param ended the claim is renewed until this future is done
+     * @param publishingEnded the claim is renewed until this future is done
      * @return the receipts of the messages if they were already published, or none if this node may publish them. Fails
      *     with an {@link OverlayException} if the stores cannot tell. Completes on the loop
      */
     public CompletionStage<List<Receipt>> claim(
-            String topic, String key, int count, Duration timeout, Future<?> ended) {
+            String topic, String key, int count, Duration timeout, Future<?> publishingEnded) {
         StoreContext context = service.get().context;
         StoreMessage.ClaimKey request = new StoreMessage.ClaimKey(topic, key, count, wiring.node(), false);
-        KeyClaimant claimant = new KeyClaimant(context, request, timeout, ended);
+        KeyClaimant claimant = new KeyClaimant(context, request, timeout, publishingEnded);
         claimant.start();
         return claimant.result()
                 .thenApply(found -> found.stream()

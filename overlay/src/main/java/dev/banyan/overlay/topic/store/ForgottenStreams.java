@@ -29,12 +29,12 @@ final class ForgottenStreams {
      * kept, because their messages have yet to arrive.
      */
     void forgetUpTo(long revision) throws SQLException {
-        String fromTombstones = " FROM streams WHERE messages = 0 AND revision BETWEEN 1 AND ?";
+        String fromEmptyStreams = " FROM streams WHERE messages = 0 AND revision BETWEEN 1 AND ?";
         sql.update(
-                "INSERT INTO forgotten SELECT topic, max(revision), max(micros)" + fromTombstones
+                "INSERT INTO forgotten SELECT topic, max(revision), max(micros)" + fromEmptyStreams
                         + " GROUP BY topic ON CONFLICT DO UPDATE SET revision = excluded.revision, micros = max(micros, excluded.micros)",
                 revision);
-        sql.update("DELETE" + fromTombstones, revision);
+        sql.update("DELETE" + fromEmptyStreams, revision);
         long mergeUpToRevision =
                 sql.queryLong("SELECT revision FROM forgotten ORDER BY revision DESC LIMIT 1 OFFSET ?", TOPICS_MAX);
         if (mergeUpToRevision > 0) {

@@ -112,7 +112,7 @@ final class LogReader {
         awaitingFindNumbers.remove(stream);
     }
 
-    void retry() {
+    void allowRetry() {
         awaitsRetry = false;
     }
 

@@ -11,7 +11,7 @@ final class LossNotices {
 
     private boolean outagesChecked;
     private boolean deferred;
-    private long unacknowledgedCount;
+    private long unacknowledgedNotices;
 
     LossNotices(StoreContext context, MergedStream.Output output) {
         this.context = context;
@@ -26,7 +26,7 @@ final class LossNotices {
     /** @param onlyUnstoredLost whether only messages that no store has acknowledged can be missing */
     private void report(boolean onlyUnstoredLost) {
         deferred = false;
-        unacknowledgedCount++;
+        unacknowledgedNotices++;
         position.owesNotice = true;
         position.dirty = true;
         if (onlyUnstoredLost) {
@@ -37,8 +37,8 @@ final class LossNotices {
     }
 
     void noticeAcknowledged() {
-        unacknowledgedCount = Math.max(0, unacknowledgedCount - 1);
-        position.owesNotice = unacknowledgedCount > 0;
+        unacknowledgedNotices = Math.max(0, unacknowledgedNotices - 1);
+        position.owesNotice = unacknowledgedNotices > 0;
     }
 
     /** Whether the report of an interruption is postponed, because the stores may still supply the missed messages. */

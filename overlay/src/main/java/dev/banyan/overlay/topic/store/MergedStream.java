@@ -128,7 +128,7 @@ final class MergedStream {
     }
 
     /** Reports the purged messages as a gap. Returns false if the next message is not purged. */
-    boolean skipPurged() {
+    boolean reportPurgedAsGap() {
         long upTo = Math.min(purgedUpTo, bookmark.highestKnown);
         if (upTo <= deliveredUpTo) {
             return false;

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
  * The stamps up to which a store has copied the {@link StoreLog} of its peers. The stored order of messages with later
  * stamps can still change.
  *
- * @param online the lowest stamp reached among the responsive stores
+ * @param responsive the lowest stamp reached among the responsive stores
  * @param all the lowest stamp reached among all stores; 0 if any store is offline or may be undiscovered
  */
-record PeerProgress(long online, long all) {
+record PeerProgress(long responsive, long all) {
     static final PeerProgress NONE = new PeerProgress(0, 0);
 
     /** How long to wait at most for a peer's log entries before the order is taken as final without them. */

@@ -54,7 +54,7 @@ final class PurgeSync {
                 && !context.host.hasElapsed(StoreContext.REPLAY_WAIT_MAX, startedNanos);
         boolean awaitsPurges = peers.values().stream().anyMatch(peer -> peer.awaitsFirstCopy)
                 && !context.host.hasElapsed(READ_DELAY_MAX, lastPeerAddedNanos);
-        store.holdReads(awaitsOfflineStore || awaitsPurges);
+        store.setHoldsReads(awaitsOfflineStore || awaitsPurges);
     }
 
     private void askIfDue(KnownStore other) {

@@ -39,8 +39,8 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
      * Returns this cursor or, if it is later than the stores' current cursor, a cursor at the beginning: a future
      * cursor comes from different stores, and says nothing about the current ones.
      */
-    ReplayCursor resetIfAfter(ReplayCursor now) {
-        return stamp <= now.stamp ? this : new ReplayCursor(1, stores, sinceMicros);
+    ReplayCursor resetIfAfter(ReplayCursor current) {
+        return stamp <= current.stamp ? this : new ReplayCursor(1, stores, sinceMicros);
     }
 
     String encode() {

@@ -239,14 +239,14 @@ final class StoreExpiry {
                 || repeatUpTo(() -> deleteTooOld(nowMillis), TRANSACTION_BYTES)
                 || deleteSomeSurplus(orderedUpTo)));
         if (!more.get()) {
-            forgetTombstones(tombstonesMax);
+            forgetExcessTombstones(tombstonesMax);
         }
         boolean allPurgedDeleted =
                 sql.queryLong("SELECT id FROM streams INDEXED BY unerased WHERE head <= purged LIMIT 1") == 0;
         return scrubber.step(nowMillis, deleter.deletions(), allPurgedDeleted) || more.get();
     }
 
-    private void forgetTombstones(int tombstonesMax) throws SQLException {
+    private void forgetExcessTombstones(int tombstonesMax) throws SQLException {
         long changes = counters.get("revision") + deleter.deletions();
         if (changes == changesAtTombstoneCheck && tombstonesMax == TOMBSTONES_MAX) {
             return;

@@ -97,8 +97,8 @@ final class StoreRepair {
         });
     }
 
-    private void logCopied(long clock) {
-        marksCopiedUpTo = clock;
+    private void logCopied(long upToStamp) {
+        marksCopiedUpTo = upToStamp;
         access(database -> database.copiedRevision(progressKey), this::listStreams);
     }
 

@@ -47,7 +47,7 @@ final class StoreSalvage implements AutoCloseable {
                 ended = found.isEmpty();
                 for (StoredChunk stored : found) {
                     lastChunkId = Math.max(lastChunkId + 1, stored.id());
-                    long purged = lastPurged(stored.stream());
+                    long purged = lastPurgedNumber(stored.stream());
                     if (stored.intact() && stored.chunk().last() > purged) {
                         toUpdate(stored.stream(), stored.chunk().slice(purged + 1, Long.MAX_VALUE))
                                 .ifPresent(update -> {
@@ -106,7 +106,7 @@ final class StoreSalvage implements AutoCloseable {
     }
 
     /** Returns a stream's last purged number. Purged messages may still be in the file, because deletion follows some time after the purge. */
-    private long lastPurged(long streamRowId) {
+    private long lastPurgedNumber(long streamRowId) {
         try {
             return sql.queryLong("SELECT purged FROM streams WHERE id = ?", streamRowId);
         } catch (SQLException unknown) {

@@ -60,7 +60,7 @@ final class StoreService {
      *
      * @throws OverlayException if the node lacks a state directory or the driver for its store
      */
-    StoreService(DurableTopics.Wiring wiring, long joinedNanos, BooleanSupplier awaitsContact) {
+    StoreService(DurableTopics.Wiring wiring, long joinedNanos, BooleanSupplier isIsolated) {
         Executor serial = new SerialExecutor(ListenerThreads.POOL);
         Executor fileExecutor = new SerialExecutor(ListenerThreads.POOL);
         DurableSettings settings = wiring.settings();
@@ -105,7 +105,7 @@ final class StoreService {
                 store == null ? null : store::serve,
                 new ResponseSignatures(host, () -> announcement, store == null ? null : store.clock()));
         this.client = new VerifyingClient(host, wiring.verifier(), calls);
-        this.context = new StoreContext(host, catalog, client, awaitsContact, this::scheduleTick);
+        this.context = new StoreContext(host, catalog, client, isIsolated, this::scheduleTick);
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
         this.purgeSync = store == null ? null : new PurgeSync(context, store);
@@ -200,7 +200,8 @@ final class StoreService {
         return CompletableFuture.runAsync(
                 () -> runGuarded(() -> {
                     List<KnownStore> known = importStoreList(parent, stores);
-                    Optional.ofNullable(handshake).ifPresent(waiting -> waiting.onStoresListedByParent(known));
+                    Optional.ofNullable(handshake)
+                            .ifPresent(clockHandshake -> clockHandshake.onStoresListedByParent(known));
                 }),
                 host.loop());
     }

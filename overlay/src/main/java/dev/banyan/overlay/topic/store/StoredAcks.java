@@ -75,7 +75,7 @@ public final class StoredAcks implements StoreContext.Activity {
     /** The online stores that share any topic with this topic's stores. The fence must raise their clocks. */
     private List<KnownStore> fencedStores = List.of();
 
-    private boolean active;
+    private boolean isRegistered;
     private @Nullable String stopReason;
 
     StoredAcks(StoreContext context, StreamKey stream, int requiredCopies, Duration timeout, Executor callbacks) {
@@ -118,10 +118,10 @@ public final class StoredAcks implements StoreContext.Activity {
 
     private void wake() {
         wakeScheduled.set(false);
-        if (active) {
+        if (isRegistered) {
             advance();
         } else {
-            active = true;
+            isRegistered = true;
             context.add(this);
             storesChanged();
         }
@@ -148,7 +148,7 @@ public final class StoredAcks implements StoreContext.Activity {
     public void tick() {
         advance();
         if (undecided.isEmpty() && decided.isEmpty()) {
-            active = false;
+            isRegistered = false;
             context.remove(this);
         }
         replicas.values().forEach(replica -> replica.failure = null);

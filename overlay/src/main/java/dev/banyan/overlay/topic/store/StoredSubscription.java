@@ -288,7 +288,7 @@ public final class StoredSubscription implements IncomingStreams {
     }
 
     /** Records that a message was addressed to other members. Any thread. */
-    public void skipped(PublisherId publisher, long number) {
+    public void recordSkipped(PublisherId publisher, long number) {
         updateBookmark(publisher, bookmark -> bookmark.skip(number, number));
     }
 

@@ -66,7 +66,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     private final StartAt start;
     private final long openedNanos;
-    private final long oldestMicros;
+    private final long oldestAcceptedMicros;
     private long grantedBytes;
     private long retriedNanos;
     private boolean listingEnabled;
@@ -94,7 +94,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         this.notices = new LossNotices(context, output);
         this.cursors = new CursorIssuer(context, position, request);
         this.openedNanos = context.host.nanos();
-        this.oldestMicros = TimeUnit.MILLISECONDS.toMicros(
+        this.oldestAcceptedMicros = TimeUnit.MILLISECONDS.toMicros(
                 context.host.millis() - context.host.permissions().clockSkew().toMillis());
         this.retriedNanos = openedNanos;
         if (position.owesNotice) {
@@ -210,7 +210,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     @Override
     public void jumped(StreamKey key, long number, GapReason reason) {
-        update(key, stream -> {
+        updateStream(key, stream -> {
             stream.bookmark.highestKnown = Math.max(stream.bookmark.highestKnown, number);
             stream.gapReason = reason;
             queueOrDefer(stream);
@@ -219,7 +219,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     @Override
     public void received(StreamKey key, Chunk chunk) {
-        update(key, stream -> {
+        updateStream(key, stream -> {
             stream.bookmark.closed &= chunk.last() <= stream.bookmark.highestKnown;
             stream.add(
                     chunk,
@@ -269,7 +269,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     @Override
     public void ended(StreamKey key, long last, EndCause cause) {
-        update(key, stream -> {
+        updateStream(key, stream -> {
             stream.live = false;
             stream.publisherLost = cause == EndCause.LOST;
             stream.bookmark.closed |= cause == EndCause.CLOSED;
@@ -284,7 +284,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         });
     }
 
-    private void update(StreamKey key, Consumer<MergedStream> change) {
+    private void updateStream(StreamKey key, Consumer<MergedStream> change) {
         if (!streams.containsKey(key.publisher())) {
             // Retry the start, which may have been ignored because of BACKLOG_MAX.
             started(key, 1);
@@ -339,7 +339,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
                             && bookmark.highestKnown >= claim.getValue().last());
         });
         if (claimedEnds.values().stream()
-                .anyMatch(end -> draining || context.host.hasElapsed(TurnQueue.IN_FLIGHT_MAX, end.sinceNanos()))) {
+                .anyMatch(end -> draining || context.host.hasElapsed(TurnQueue.IN_FLIGHT_TIMEOUT, end.sinceNanos()))) {
             claimedEnds.clear();
             interrupted();
         } else if (!claimedEnds.isEmpty()) {
@@ -358,7 +358,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
      */
     @Override
     public OptionalLong oldestMicros(String topic) {
-        return context.catalog.storesOf(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestMicros);
+        return context.catalog.storesOf(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestAcceptedMicros);
     }
 
     @Override
@@ -507,7 +507,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
                     !liveReady && !context.catalog.storesOf(position.key).isEmpty();
             checkClaimedEnds();
             turns.retry();
-            logReader.retry();
+            logReader.allowRetry();
             streams.values()
                     .removeIf(
                             stream -> stream.isDiscardable() && !turns.stalled().contains(stream));

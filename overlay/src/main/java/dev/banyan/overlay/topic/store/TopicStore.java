@@ -147,14 +147,14 @@ final class TopicStore {
         return backup.writeTo(target);
     }
 
-    <T> void access(Access<T> access, Consumer<T> result, Consumer<String> failed) {
+    <T> void access(Access<T> access, Consumer<T> result, Consumer<String> onFailure) {
         disk.execute(() -> {
             try {
                 T value = access.apply(file.database());
                 host.loop().execute(() -> result.accept(value));
             } catch (SQLException | RuntimeException e) {
                 String cause = recordFailure(e, false);
-                host.loop().execute(() -> failed.accept(cause));
+                host.loop().execute(() -> onFailure.accept(cause));
             }
         });
     }
@@ -232,7 +232,7 @@ final class TopicStore {
     }
 
     /** Starts or stops delaying the requests for messages. They are delayed while the store may have missed a purge. */
-    void holdReads(boolean hold) {
+    void setHoldsReads(boolean hold) {
         holdsReads = hold;
         while (!hold && !heldReads.isEmpty()) {
             heldReads.remove().run();
@@ -247,7 +247,7 @@ final class TopicStore {
     private StoreMessage purge(MessageDatabase database, StoreMessage.ApplyPurges request) throws SQLException {
         Map<String, String> refused = applyPurges(database, request.purges());
         return new StoreMessage.Purged(
-                database.expiry().isScrubbed() ? peerProgress.online() : 0,
+                database.expiry().isScrubbed() ? peerProgress.responsive() : 0,
                 database.purges().unmatchedKeys(request.purges()),
                 refused);
     }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class TurnQueue {
 
     /** How long to wait for missing messages to reach a store before they are reported as lost. */
-    static final Duration IN_FLIGHT_MAX = Duration.ofSeconds(30);
+    static final Duration IN_FLIGHT_TIMEOUT = Duration.ofSeconds(30);
 
     private static final class Turn {
         final MergedStream stream;
@@ -169,7 +169,7 @@ final class TurnQueue {
                 stall(turn);
             } else if (output.deliveredBytes >= grantedBytes) {
                 return;
-            } else if ((stream.bookmark.beforeStartTime || !stream.skipPurged()) && !sendFromMemory(turn)) {
+            } else if ((stream.bookmark.beforeStartTime || !stream.reportPurgedAsGap()) && !sendFromMemory(turn)) {
                 fillHole(turn);
             }
         }
@@ -256,27 +256,29 @@ final class TurnQueue {
 
     private void search(Turn turn) {
         isRequestOutstanding = true;
-        long sent = turn.stream.deliveredUpTo;
+        long deliveredBefore = turn.stream.deliveredUpTo;
         new StoreSearch(
                         context,
-                        turn.stream.readRequest(sent + 1, holeEnd(turn)),
-                        finding -> handleResponse(() -> searchEnded(turn, sent, finding)))
+                        turn.stream.readRequest(deliveredBefore + 1, holeEnd(turn)),
+                        finding -> handleResponse(() -> searchEnded(turn, deliveredBefore, finding)))
                 .askNextStore();
     }
 
-    private void handleResponse(Runnable result) {
+    private void handleResponse(Runnable handler) {
         isRequestOutstanding = false;
         if (!cancelled) {
-            result.run();
+            handler.run();
             onResponse.run();
         }
     }
 
-    private void searchEnded(Turn turn, long sentBefore, StoreSearch.Finding finding) {
+    private void searchEnded(Turn turn, long deliveredBefore, StoreSearch.Finding finding) {
         MergedStream stream = turn.stream;
         stream.skipTo(finding.tooEarly());
         finding.chunks().forEach(chunk -> stream.deliver(chunk, turn.upTo));
-        if (stream.deliveredUpTo > sentBefore || stream.skipPurged() || stream.holeEnd() <= stream.deliveredUpTo) {
+        if (stream.deliveredUpTo > deliveredBefore
+                || stream.reportPurgedAsGap()
+                || stream.holeEnd() <= stream.deliveredUpTo) {
             return;
         }
         if (finding.outlook() == StoreSearch.Outlook.FAILING && !turn.retry) {
@@ -297,7 +299,7 @@ final class TurnQueue {
         }
         long since = stream.inFlightSinceNanos.orElse(context.host.nanos());
         stream.inFlightSinceNanos = OptionalLong.of(since);
-        return !context.host.hasElapsed(IN_FLIGHT_MAX, since);
+        return !context.host.hasElapsed(IN_FLIGHT_TIMEOUT, since);
     }
 
     /** Whether only stalled streams are left. */

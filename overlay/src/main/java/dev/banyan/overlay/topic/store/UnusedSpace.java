@@ -22,7 +22,7 @@ final class UnusedSpace {
     private static final int MAP_ENTRY_BYTES = 5;
     private static final byte ROOT_PAGE = 1;
     private static final byte FREE_PAGE = 2;
-    private static final byte TREE_PAGE = 5;
+    private static final byte NON_ROOT_TREE_PAGE = 5;
     private static final Set<Integer> LEAF_TYPES = Set.of(10, 13);
     private static final Set<Integer> INTERIOR_TYPES = Set.of(2, 5);
     private static final int LEAF_HEADER_BYTES = 8;
@@ -59,7 +59,7 @@ final class UnusedSpace {
         try {
             return new UnusedSpace(
                             sql.rawFile(), (int) sql.queryLong("PRAGMA page_size"), sql.queryLong("PRAGMA page_count"))
-                    .clearMap(mapPage);
+                    .clearPagesOfMap(mapPage);
         } catch (IOException e) {
             throw new SQLException("cannot erase deleted messages: " + e.getMessage(), e);
         } finally {
@@ -68,7 +68,7 @@ final class UnusedSpace {
         }
     }
 
-    private long clearMap(long nominalMapPage) throws IOException {
+    private long clearPagesOfMap(long nominalMapPage) throws IOException {
         long lockPage = LOCK_BYTE_OFFSET / pageBytes + 1;
         long mapPage = nominalMapPage == lockPage ? nominalMapPage + 1 : nominalMapPage;
         long nextMapPage = nominalMapPage + pageBytes / MAP_ENTRY_BYTES + 1;
@@ -79,7 +79,7 @@ final class UnusedSpace {
         Set<Long> trunks = freelistTrunks();
         for (long page = mapPage + 1; page < nextMapPage && page <= pageCount; page++) {
             byte type = page == lockPage ? 0 : types.get((int) (page - mapPage - 1) * MAP_ENTRY_BYTES);
-            if (type == ROOT_PAGE || type == TREE_PAGE) {
+            if (type == ROOT_PAGE || type == NON_ROOT_TREE_PAGE) {
                 clearTreePage(page, read(page, pageBytes));
             } else if (type == FREE_PAGE) {
                 ByteBuffer content = read(page, pageBytes);

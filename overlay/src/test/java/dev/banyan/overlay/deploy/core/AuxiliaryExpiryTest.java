@@ -140,7 +140,7 @@ class AuxiliaryExpiryTest {
         Application.Image declared = new Application.Image("shop", image.digest());
 
         assertThat(Application.Image.of(image)).isEqualTo(declared);
-        assertThat(new ImageCatalog(images).pushesOf(declared)).containsExactly(image);
+        assertThat(new ImageCatalog(images).entriesWithDigestOf(declared)).containsExactly(image);
     }
 
     @Test

@@ -61,7 +61,7 @@ class QueryServiceTest {
 
         for (StateMessage.Asked part : sent) {
             assertThat(result).isNotDone();
-            service.answers(
+            service.responsesReceived(
                     part.id(),
                     part.to().stream()
                             .filter(name -> !name.equals(recipients.get(500)))

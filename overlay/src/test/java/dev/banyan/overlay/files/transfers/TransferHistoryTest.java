@@ -240,7 +240,7 @@ class TransferHistoryTest {
     void aFaultEndsWhatThisNodeSends() {
         history.started(HEADER, true, Optional.empty());
 
-        history.interrupted("send it again");
+        history.sessionFailed("send it again");
         history.started(HEADER, false, Optional.empty());
 
         assertThat(only())
@@ -268,13 +268,13 @@ class TransferHistoryTest {
     void aFileOfOthersMayBeginAgainAfterAFault() {
         history.started(HEADER, false, Optional.empty());
 
-        history.interrupted("");
+        history.sessionFailed("");
         assertThat(only()).returns(State.RECEIVING, TransferStatus::state);
         history.started(HEADER, false, Optional.empty());
         history.endUnresumedTransfers();
         assertThat(only()).returns(State.RECEIVING, TransferStatus::state);
 
-        history.interrupted("");
+        history.sessionFailed("");
         history.endUnresumedTransfers();
         assertThat(only()).returns(Optional.of(Outcome.CANCELLED), TransferStatus::outcome);
     }

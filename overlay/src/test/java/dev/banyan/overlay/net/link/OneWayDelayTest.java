@@ -20,29 +20,29 @@ class OneWayDelayTest {
 
     @BeforeEach
     void measureABaseOfThirtyMilliseconds() {
-        delay.sent(0, 100);
+        delay.recordSent(0, 100);
         assertThat(queueMillisAfter(30, 100)).isZero();
     }
 
     @Test
     void measuresTheDelayAboveTheBaseWhileBothCountersWrap() {
-        delay.sent(2000 * MS, 5L << 30);
-        delay.sent(2020 * MS, 6L << 30);
+        delay.recordSent(2000 * MS, 5L << 30);
+        delay.recordSent(2020 * MS, 6L << 30);
         assertThat(queueMillisAfter(2230, 5L << 30)).isEqualTo(200);
         assertThat(delay.measuredNanos()).isEqualTo(2000 * MS);
     }
 
     @Test
     void aStalledSenderSeesNoQueue() {
-        delay.sent(900 * MS, 90_000);
+        delay.recordSent(900 * MS, 90_000);
         assertThat(queueMillisAfter(430, 40_000)).isZero();
-        delay.sent(920 * MS, 92_000);
+        delay.recordSent(920 * MS, 92_000);
         assertThat(queueMillisAfter(950, 92_000)).isZero();
     }
 
     @Test
     void clockDriftIsNoQueue() {
-        delay.sent(3_600_000 * MS, 200);
+        delay.recordSent(3_600_000 * MS, 200);
         assertThat(queueMillisAfter(3_600_030 + 360, 200)).isZero();
     }
 

@@ -38,7 +38,7 @@ class MalformedMessagesTest {
         try (LoneStore node = new LoneStore(directory)) {
             node.start();
             node.write(1, 1);
-            node.store.holdReads(true);
+            node.store.setHoldsReads(true);
 
             assertThat(requests).map(node::ask).containsOnly(new StoreMessage.Failed("the request is malformed"));
             assertThat(node.store.status().failures()).isZero();

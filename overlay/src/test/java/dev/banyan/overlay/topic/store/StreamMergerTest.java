@@ -149,7 +149,7 @@ class StreamMergerTest {
         assertThat(heard).containsExactly("replayed", "1:1", "1:2");
 
         merger.mayHaveMissed(stream(1), 3);
-        pass(TurnQueue.IN_FLIGHT_MAX);
+        pass(TurnQueue.IN_FLIGHT_TIMEOUT);
         assertThat(heard).endsWith("1:2", "interrupted");
     }
 

@@ -35,7 +35,7 @@ final class DockerArchive {
     private final ArchiveFiles files;
 
     /** The diff IDs (digests of the uncompressed data) of gzipped layers. Cached, as images can share layers. */
-    private final Map<String, String> diffIds = new HashMap<>();
+    private final Map<String, String> diffIdsByDigest = new HashMap<>();
 
     DockerArchive(ArchiveFiles files) {
         this.files = files;
@@ -77,7 +77,7 @@ final class DockerArchive {
             String name = layerNames.path(index).asText();
             ArchiveFiles.Stored layer = file(name);
             layers.add(VerifiedImage.descriptor(
-                    verifiedType(name, layer, expectedDiffIds.path(index).asText()), layer));
+                    verifyLayer(name, layer, expectedDiffIds.path(index).asText()), layer));
             blobs.add(layer);
         }
         ArchiveFiles.Stored stored =
@@ -87,7 +87,7 @@ final class DockerArchive {
     }
 
     /** Verifies a layer against the image's configuration, and returns the layer's media type. */
-    private String verifiedType(String name, ArchiveFiles.Stored layer, String diffId) throws IOException {
+    private String verifyLayer(String name, ArchiveFiles.Stored layer, String diffId) throws IOException {
         if (layer.digest().equals(diffId)) {
             return LAYER_MEDIA_TYPE;
         }
@@ -102,14 +102,14 @@ final class DockerArchive {
     }
 
     private String diffId(ArchiveFiles.Stored layer, InputStream gzip) throws IOException {
-        String known = diffIds.get(layer.digest());
+        String known = diffIdsByDigest.get(layer.digest());
         if (known == null) {
             MessageDigest digest = Sha256.create();
             try (InputStream plain = files.uncompressed(gzip)) {
                 plain.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             }
             known = Sha256.text(digest.digest());
-            diffIds.put(layer.digest(), known);
+            diffIdsByDigest.put(layer.digest(), known);
         }
         return known;
     }

@@ -111,7 +111,7 @@ public final class NodeImages implements ImageBackend {
                         .filter(image -> image.isLaterPushOf(previous))
                         .forEach(image ->
                                 changeNote(previous, image, result.repeated()).ifPresent(notes::add)));
-        return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
+        return new PushReport(toImageLines(result.added()), toImageLines(result.expired()), notes, List.of(), null);
     }
 
     /** Returns a note if a push removes its tag's selector, and so targets all members, or repeats an earlier push. */
@@ -128,7 +128,7 @@ public final class NodeImages implements ImageBackend {
 
     @Override
     public List<ImageLine> list() {
-        return lines(commands.catalog().all());
+        return toImageLines(commands.catalog().all());
     }
 
     @Override
@@ -156,7 +156,7 @@ public final class NodeImages implements ImageBackend {
     private CompletionStage<PushReport> report(List<PushedImage> images, Map<String, ImageState> states) {
         List<PushReport.Member> members = members(states);
         PushReport withoutSavings = new PushReport(
-                lines(images),
+                toImageLines(images),
                 List.of(),
                 UnreachableNote.CATCH_UP.appendTo(List.of(), unreachable.get(), states.keySet()),
                 members,
@@ -186,17 +186,17 @@ public final class NodeImages implements ImageBackend {
                             grantSelector,
                             /* isExact= */ false,
                             () -> {})
-                    .thenApply(removed -> lines(removed, before));
+                    .thenApply(removed -> toImageLines(removed, before));
         } catch (IllegalArgumentException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private List<ImageLine> lines(List<PushedImage> images) {
-        return lines(images, commands.catalog());
+    private List<ImageLine> toImageLines(List<PushedImage> images) {
+        return toImageLines(images, commands.catalog());
     }
 
-    private static List<ImageLine> lines(List<PushedImage> images, ImageCatalog catalog) {
+    private static List<ImageLine> toImageLines(List<PushedImage> images, ImageCatalog catalog) {
         return images.stream()
                 .map(image -> new ImageLine(
                         AuxiliaryImages.mainRepositoryOf(image.repository()),

@@ -35,14 +35,14 @@ public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, in
      * receives its own copy.
      *
      * @param sites the site of each member, by member name
-     * @param dialOut the names of the members that only dial out
+     * @param outboundOnlyMembers the names of the members that only dial out
      */
     public static CrossSite estimate(
-            SendReport.DryRun dryRun, String source, Map<String, String> sites, Set<String> dialOut) {
+            SendReport.DryRun dryRun, String source, Map<String, String> sites, Set<String> outboundOnlyMembers) {
         Set<String> sitesWithRelay = Stream.concat(
                         Stream.concat(Stream.of(source), dryRun.older().stream()),
                         dryRun.lacking().stream().map(SendReport.Shortfall::member))
-                .filter(member -> !dialOut.contains(member))
+                .filter(member -> !outboundOnlyMembers.contains(member))
                 .map(member -> sites.getOrDefault(member, ""))
                 .collect(Collectors.toSet());
         SortedMap<String, Long> bySite = new TreeMap<>();

@@ -19,7 +19,7 @@ record ImageRequests(ImageCommands commands) {
                         ? contains(image, call.reference())
                         : image.tag().equals(call.reference()))
                 .limit(call.isByDigest() ? Long.MAX_VALUE : 1)
-                .filter(image -> !needsPush(call, image))
+                .filter(image -> !mustHideFromHead(call, image))
                 .toList();
         List<PushedImage> storedLocally = matching.stream()
                 .filter(image -> commands.copyOf(image).layout().isPresent())
@@ -42,7 +42,7 @@ record ImageRequests(ImageCommands commands) {
      * Whether to hide an image from the HEAD request of a caller that may push. A client skips the push if HEAD
      * succeeds, so the image would never reach those members of the caller's grant that it does not yet target.
      */
-    private boolean needsPush(RegistryCall call, PushedImage image) {
+    private boolean mustHideFromHead(RegistryCall call, PushedImage image) {
         return call.exchange().isHead()
                 && call.content().caller().can(Verb.PUSH)
                 && !call.content().targetsAllGrantMembers(image);

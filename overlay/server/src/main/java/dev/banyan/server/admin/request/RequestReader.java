@@ -40,24 +40,24 @@ public final class RequestReader {
         }
     };
 
-    private record Shape(Constructor<?> constructor, List<RecordComponent> components, Set<String> fields) {
+    private record Shape(Constructor<?> constructor, List<RecordComponent> components, Set<String> jsonFieldNames) {
         static Shape of(Class<?> type) {
             List<RecordComponent> components = List.of(type.getRecordComponents());
-            Set<String> fields = new HashSet<>();
+            Set<String> jsonFieldNames = new HashSet<>();
             for (RecordComponent component : components) {
-                fields.addAll(
+                jsonFieldNames.addAll(
                         component.getType().isRecord()
-                                ? of(component.getType()).fields()
+                                ? of(component.getType()).jsonFieldNames()
                                 : Set.of(component.getName()));
             }
             if (type == StrategyFields.class) {
-                fields = Stream.of(RolloutOption.values())
+                jsonFieldNames = Stream.of(RolloutOption.values())
                         .map(option -> option.field)
                         .collect(Collectors.toSet());
             }
             Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
             try {
-                return new Shape(type.getConstructor(types), components, fields);
+                return new Shape(type.getConstructor(types), components, jsonFieldNames);
             } catch (NoSuchMethodException e) {
                 throw new IllegalArgumentException("not a public record: " + type, e);
             }
@@ -117,7 +117,7 @@ public final class RequestReader {
     private Object readObject(String subject, JsonNode object, Class<?> type) {
         Shape shape = SHAPES.get(type);
         object.fieldNames().forEachRemaining(name -> {
-            if (!shape.fields().contains(name)) {
+            if (!shape.jsonFieldNames().contains(name)) {
                 throw invalid(requestType, subject + " has an unknown field " + BadRequestException.quoted(name));
             }
         });

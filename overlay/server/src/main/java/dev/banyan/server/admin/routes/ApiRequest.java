@@ -57,7 +57,7 @@ abstract class ApiRequest {
 
     /** If the route lists its parameters, rejects unknown and repeated ones, so that a mistake is not ignored. */
     void checkQueryParameters() {
-        route.parameters.ifPresent(known -> query().requireKnown(known));
+        route.parameters.ifPresent(known -> query().requireKnownAndUnrepeated(known));
     }
 
     /** Buffers the body, then runs {@code next}. The size limit is the route's, or else {@link HttpSettings}'s. */

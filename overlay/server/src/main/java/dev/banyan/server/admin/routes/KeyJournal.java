@@ -80,7 +80,7 @@ final class KeyJournal {
     private final ByteArrayOutputStream unwritten = new ByteArrayOutputStream();
     private final List<CompletableFuture<Void>> awaitingSync = new ArrayList<>();
     private @Nullable Map<String, Entry> restored;
-    private long restoredWindowStartNanos;
+    private long restoredRetentionStartNanos;
     private long rotatedNanos;
     private boolean isFailing;
 
@@ -91,8 +91,8 @@ final class KeyJournal {
         this.disk = disk;
         this.wallMillis = wallMillis;
         this.nanoClock = nanoClock;
-        this.restoredWindowStartNanos = nanoClock.getAsLong();
-        this.rotatedNanos = restoredWindowStartNanos;
+        this.restoredRetentionStartNanos = nanoClock.getAsLong();
+        this.rotatedNanos = restoredRetentionStartNanos;
     }
 
     CompletionStage<Optional<Entry>> findFromEarlierRun(String key) {
@@ -101,7 +101,7 @@ final class KeyJournal {
                     Optional<Entry> entry =
                             Optional.ofNullable(loadOrExpireRestored().get(key)).filter(this::isRestorable);
                     // Restart the restored keys' retention, for clients that keep retrying while a store is offline.
-                    entry.ifPresent(_ -> restoredWindowStartNanos = nanoClock.getAsLong());
+                    entry.ifPresent(_ -> restoredRetentionStartNanos = nanoClock.getAsLong());
                     return entry;
                 },
                 disk);
@@ -113,7 +113,7 @@ final class KeyJournal {
     }
 
     private Map<String, Entry> loadOrExpireRestored() {
-        if (isWindowOver(restoredWindowStartNanos)) {
+        if (hasRetentionPassed(restoredRetentionStartNanos)) {
             restored = new HashMap<>();
         } else if (restored == null) {
             Map<String, Entry> entries = new HashMap<>();
@@ -124,7 +124,7 @@ final class KeyJournal {
         return restored;
     }
 
-    private boolean isWindowOver(long sinceNanos) {
+    private boolean hasRetentionPassed(long sinceNanos) {
         return nanoClock.getAsLong() - sinceNanos > IdempotencyKeys.RETENTION.toNanos();
     }
 
@@ -204,7 +204,7 @@ final class KeyJournal {
 
     private void flush() {
         try {
-            if (isWindowOver(rotatedNanos) && Files.exists(file)) {
+            if (hasRetentionPassed(rotatedNanos) && Files.exists(file)) {
                 AtomicFile.at(predecessor).moveFrom(file);
                 rotatedNanos = nanoClock.getAsLong();
                 running.values().forEach(this::bufferLine);

@@ -14,7 +14,7 @@ record QueryParameters(Map<String, List<String>> values) {
         return Optional.ofNullable(values.get(name)).map(given -> given.getFirst());
     }
 
-    void requireKnown(List<String> known) {
+    void requireKnownAndUnrepeated(List<String> known) {
         values.forEach((name, given) -> {
             if (!known.contains(name)) {
                 throw new BadRequestException("unknown parameter " + BadRequestException.quoted(name)

@@ -96,7 +96,7 @@ final class RemoteRoutes extends PortRoutes {
                 .build();
         return mapResponse(
                 response -> redactDiskFullErrors(http, request.auditResponse(response)),
-                () -> handleExceptions(refusals, () -> extractRequest(_ -> admit(request)))
+                () -> handleExceptions(refusals, () -> extractRequest(_ -> authorizeAndHandle(request)))
                         .seal(rejections, exceptions));
     }
 
@@ -125,7 +125,7 @@ final class RemoteRoutes extends PortRoutes {
                 .orElseGet(() -> new RemoteRequest(this, http, UNKNOWN_ROUTE, Map.of()));
     }
 
-    private Route admit(RemoteRequest request) {
+    private Route authorizeAndHandle(RemoteRequest request) {
         ApiRoute.Remote remote = request.route.remote.orElseThrow();
         if (!remote.rule().isOpen()) {
             authenticate(request);

@@ -192,7 +192,7 @@ final class RouteTable {
         get("/v1/storage").accepts("all", RequestValues.WHERE).local(READ_TOKEN, StorageRoutes::usage);
         post("/v1/storage/prune").local(ADMIN_TOKEN, StorageRoutes::prune);
         get("/v1/pins").accepts("prefix").local(READ_TOKEN, StorageRoutes::pins);
-        post("/v1/pins").bodyLimit(StorageRoutes.PIN_BYTES_MAX).local(ADMIN_TOKEN, StorageRoutes::pin);
+        post("/v1/pins").bodyLimit(StorageRoutes.PIN_REQUEST_BYTES_MAX).local(ADMIN_TOKEN, StorageRoutes::pin);
         post("/v1/pins/remove").local(ADMIN_TOKEN, StorageRoutes::unpin);
     }
 

@@ -143,7 +143,7 @@ final class RemoteConnection extends AdminConnection {
             Failure failure = Failure.in(response);
             if (BUSY_CODE.equals(failure.code())) {
                 retries.recordResponse();
-                retries.awaitTurn(String.valueOf(failure.error()));
+                retries.pauseAtBusyNode(String.valueOf(failure.error()));
             } else if (!TRANSIENT_STATUSES.contains(response.status())
                     && !TRANSIENT_CODES.contains(String.valueOf(failure.code()))) {
                 retries.recordResponse();

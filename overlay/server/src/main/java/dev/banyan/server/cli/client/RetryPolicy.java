@@ -123,7 +123,7 @@ final class RetryPolicy {
     }
 
     /** Pauses once before a retry at a busy node, or throws {@link CommandFailedException} if the time limit has passed. */
-    void awaitTurn(String reason) {
+    void pauseAtBusyNode(String reason) {
         synchronized (this) {
             startClock();
             if (remaining().filter(left -> !left.isPositive()).isPresent()) {

@@ -180,9 +180,9 @@ public final class RolloutMonitor {
             }
         }
         String state = report.generation().state();
-        boolean isDue = !shownCounts.equals(DeploymentText.tally(report))
+        boolean areCountsDue = !shownCounts.equals(DeploymentText.tally(report))
                 && System.nanoTime() - countsShownNanos > COUNTS_INTERVAL.toNanos();
-        if (!report.finished() && (isDue || !shownStateAndReason.equals(state + report.reason()))) {
+        if (!report.finished() && (areCountsDue || !shownStateAndReason.equals(state + report.reason()))) {
             shownStateAndReason = state + report.reason();
             shownCounts = DeploymentText.tally(report);
             countsShownNanos = System.nanoTime();

@@ -79,8 +79,8 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         static final Fields NONE = new Fields("", Optional.empty(), false, "");
 
         static Fields of(String text) {
-            Matcher hash = COMMENT.matcher(text);
-            int end = hash.find() ? hash.start() : text.length();
+            Matcher commentStart = COMMENT.matcher(text);
+            int end = commentStart.find() ? commentStart.start() : text.length();
             String comment = trim(text.substring(end));
             Matcher name = OUT_FIELD.matcher(text).region(0, end);
             if (!name.find()) {

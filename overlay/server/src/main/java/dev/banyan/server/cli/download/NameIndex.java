@@ -13,13 +13,13 @@ final class NameIndex {
 
     private final long[] hashes;
     private final int[] entries;
-    private final IntFunction<String> names;
+    private final IntFunction<String> nameOfEntry;
 
-    /** @param names returns the name of an added entry; an entry is an index in the list */
-    NameIndex(int countMax, IntFunction<String> names) {
+    /** @param nameOfEntry returns the name of an added entry; an entry is an index in the list */
+    NameIndex(int countMax, IntFunction<String> nameOfEntry) {
         this.hashes = new long[2 * countMax + 1];
         this.entries = new int[hashes.length];
-        this.names = names;
+        this.nameOfEntry = nameOfEntry;
         Arrays.fill(entries, NONE);
     }
 
@@ -51,10 +51,11 @@ final class NameIndex {
         return found;
     }
 
-    private int findSlot(long hash, String name, int length) {
+    private int findSlot(long hash, String name, int prefixLength) {
         int slot = Math.floorMod(Long.hashCode(hash), entries.length);
         while (entries[slot] != NONE
-                && !(hashes[slot] == hash && names.apply(entries[slot]).equals(name.substring(0, length)))) {
+                && !(hashes[slot] == hash
+                        && nameOfEntry.apply(entries[slot]).equals(name.substring(0, prefixLength)))) {
             slot = (slot + 1) % entries.length;
         }
         return slot;

@@ -80,7 +80,7 @@ import picocli.CommandLine.Spec;
 public final class PreloadCommand implements Runnable {
     private static final String ALL = "all";
     private static final String TEMPORARY_PIN_SUFFIX = " (incoming)";
-    private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
+    private static final Pattern COUNT_PATTERN = Pattern.compile("[1-9][0-9]{0,8}");
 
     private static final int LIST_HASH_CHARS = 12;
 
@@ -169,12 +169,12 @@ public final class PreloadCommand implements Runnable {
         if (to.equals(List.of("0"))) {
             throw new UsageException("--to 0 selects no member; give a count of 1 or more");
         }
-        boolean isNumber = to.size() == 1 && NUMBER.matcher(to.getFirst()).matches();
-        recipientCount = isNumber ? Integer.parseInt(to.getFirst()) : 0;
+        boolean isCount = to.size() == 1 && COUNT_PATTERN.matcher(to.getFirst()).matches();
+        recipientCount = isCount ? Integer.parseInt(to.getFirst()) : 0;
         recipients = targets.isGiven()
-                ? targets.otherMembers(isNumber || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
+                ? targets.otherMembers(isCount || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
                 : List.of();
-        if (isNumber && recipients.isEmpty() && !noPin) {
+        if (isCount && recipients.isEmpty() && !noPin) {
             // Choose the members here rather than on the node, so that all files of a pin go to the same members.
             String self = node.client().status().name();
             recipients = node.client().members().stream()
@@ -182,7 +182,7 @@ public final class PreloadCommand implements Runnable {
                     .filter(name -> !name.equals(self))
                     .toList();
         }
-        if (isNumber && !recipients.isEmpty()) {
+        if (isCount && !recipients.isEmpty()) {
             List<String> shuffled = new ArrayList<>(recipients);
             Collections.shuffle(shuffled);
             recipients = shuffled.subList(0, Math.min(recipientCount, shuffled.size()));

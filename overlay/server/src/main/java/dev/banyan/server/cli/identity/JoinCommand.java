@@ -75,7 +75,7 @@ public final class JoinCommand implements Runnable {
     }
 
     /** Whether the join obtained a new certificate, and the description of its route to the issuer. */
-    private record Outcome(boolean obtained, String route) {}
+    private record Outcome(boolean obtainedCertificate, String route) {}
 
     /**
      * Joins with the token from the environment and creates the missing configuration file, as {@code banyan join} would.
@@ -107,7 +107,8 @@ public final class JoinCommand implements Runnable {
     public void run() {
         NodeSetup setup = NodeSetup.of(options);
         Outcome outcome = join(setup, Section.at(setup.existingConfig(), "link"));
-        setup.printSummary(console, outcome.obtained() ? "joined" : "already joined", Optional.of(outcome.route()));
+        setup.printSummary(
+                console, outcome.obtainedCertificate() ? "joined" : "already joined", Optional.of(outcome.route()));
     }
 
     private Outcome join(NodeSetup setup, Section configuredLink) {

@@ -124,13 +124,13 @@ public final class RevokeCommand implements Runnable {
         }
         try {
             if (importFile != null) {
-                DurableRecord record = applyOnIssuer(read(importFile));
+                DurableRecord record = applyOnIssuer(readRevocation(importFile));
                 submitAndAwait(node.client(), record);
                 requireCovered(record);
             } else if (name != null && exportFile != null && caDirectory != null) {
                 if (Files.isRegularFile(exportFile) && Files.size(exportFile) > 0) {
                     // Fail unless the file is an earlier export, so that a typo cannot overwrite a file of the CA.
-                    read(exportFile);
+                    readRevocation(exportFile);
                 }
                 DurableRecord record =
                         sign(name, new CaDirectory(caDirectory), new IssuerDirectory(caDirectory), false, List.of());
@@ -150,7 +150,7 @@ public final class RevokeCommand implements Runnable {
         }
     }
 
-    private static DurableRecord read(Path file) throws IOException {
+    private static DurableRecord readRevocation(Path file) throws IOException {
         try {
             return RecordFiles.read(file);
         } catch (IllegalArgumentException e) {
@@ -312,12 +312,12 @@ public final class RevokeCommand implements Runnable {
         List<String> unconfirmedOthers = new ArrayList<>(report.unconfirmed());
         boolean isSelfUnconfirmed = !unconfirmedOthers.isEmpty()
                 && unconfirmedOthers.remove(client.status().name());
-        boolean stored = !isSelfUnconfirmed && localRecords.holds(record);
+        boolean isStoredLocally = !isSelfUnconfirmed && localRecords.holds(record);
         if (json) {
             console.printJson(report);
         } else {
             console.print("revoked " + report.name() + "; confirmed by "
-                    + (stored
+                    + (isStoredLocally
                             ? "this node and " + Format.count(report.confirmed(), "other", "others")
                             : Format.count(report.confirmed(), "other node", "other nodes")));
             if (!report.unreachable().isEmpty()) {
@@ -330,7 +330,7 @@ public final class RevokeCommand implements Runnable {
                     + formatNames(unconfirmedOthers.isEmpty() ? report.unreachable() : unconfirmedOthers)
                     + "; check that they are reachable and can write to their disks, and repeat the command");
         }
-        if (!stored) {
+        if (!isStoredLocally) {
             throw new CommandFailedException("this node has not stored the revocation in " + localRecords.directory()
                     + ", so a restart would lose it; check its disk, and repeat the command");
         }

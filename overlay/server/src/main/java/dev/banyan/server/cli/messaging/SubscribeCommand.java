@@ -426,7 +426,7 @@ public final class SubscribeCommand implements Runnable {
     private void runProgram(MessageProgram command, PositionSaver saver, TopicLine message) {
         command.backOffIfRedelivered(message);
         try {
-            stopSignal.runGuarded(() -> {
+            stopSignal.runUnlessSignalled(() -> {
                 command.run(message, topic);
                 markProcessed(message);
             });

@@ -77,7 +77,7 @@ final class SubscriptionStop {
      * Runs the {@code --exec} command for a message unless a signal has arrived. If the first signal arrives during the
      * command, the handler waits for the command to finish.
      */
-    void runGuarded(Runnable command) {
+    void runUnlessSignalled(Runnable command) {
         commandLock.lock();
         try {
             throwIfRequested();

@@ -30,7 +30,7 @@ public final class LabelCheck {
         List<MemberLine> members = client.members();
         refuseInferredSites(selector, members);
         if (checksSpelling) {
-            noteUnknownLabels(selector, members, console);
+            warnOfUnknownLabels(selector, members, console);
         }
     }
 
@@ -60,7 +60,7 @@ public final class LabelCheck {
         return selector.matches(labelled) != selector.matches(member.labels());
     }
 
-    static void noteUnknownLabels(Selector selector, List<MemberLine> members, Console console) {
+    static void warnOfUnknownLabels(Selector selector, List<MemberLine> members, Console console) {
         for (String name : selector.labelNames()) {
             if (members.stream().noneMatch(member -> member.labels().containsKey(name))) {
                 console.note("banyan: no member has a label named '" + name + "'; check the spelling in --where");

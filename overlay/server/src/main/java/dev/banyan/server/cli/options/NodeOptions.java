@@ -85,25 +85,25 @@ public final class NodeOptions {
 
     /** Selects the configuration file in a command's {@code --directory}. Fails if {@code --node} selects one too. */
     public void selectFile(Path file) {
-        if (!isDefault()) {
+        if (!usesDefaultFile()) {
             throw CommandFailedException.usage("pass either --directory or --node");
         }
         config = file;
     }
 
-    private boolean isDefault() {
+    private boolean usesDefaultFile() {
         return config.equals(defaultFile());
     }
 
     /** Whether the command line explicitly selects a local node, even if that is the default node. */
-    private boolean isExplicit() {
+    private boolean selectsLocalNode() {
         ParseResult parsed = spec == null ? null : spec.root().commandLine().getParseResult();
         for (; parsed != null; parsed = parsed.subcommand()) {
             if (parsed.hasMatchedOption("--node")) {
                 return true;
             }
         }
-        return !isDefault() || !overrides.isEmpty();
+        return !usesDefaultFile() || !overrides.isEmpty();
     }
 
     /** Returns the configuration file to set up, which need not exist. Selects {@link #installedFile} instead of the example in a checkout. */
@@ -136,7 +136,7 @@ public final class NodeOptions {
     /** Returns these options, each preceded by a space, for use in a suggested command. */
     public String asArguments() {
         StringBuilder arguments = new StringBuilder();
-        if (!isDefault() || (overridesToken && overrides.isEmpty())) {
+        if (!usesDefaultFile() || (overridesToken && overrides.isEmpty())) {
             arguments.append(" --node ").append(ShellWord.of(config));
         }
         overrides.forEach(override -> arguments.append(" --set ").append(ShellWord.of(override)));
@@ -184,10 +184,11 @@ public final class NodeOptions {
     /** As {@link #client}, for a command that also works through a remote port. {@link NodeChoice} picks the node. */
     public AdminClient localOrRemoteClient(Console console) {
         if (cachedClient == null) {
-            boolean isExplicit = isExplicit();
-            overridesToken = isExplicit && console.environment().containsKey(AccessToken.VARIABLE);
-            Optional<RemoteNode> remote =
-                    isExplicit ? Optional.empty() : new NodeChoice(config, console.environment()).chooseRemote(console);
+            boolean selectsLocalNode = selectsLocalNode();
+            overridesToken = selectsLocalNode && console.environment().containsKey(AccessToken.VARIABLE);
+            Optional<RemoteNode> remote = selectsLocalNode
+                    ? Optional.empty()
+                    : new NodeChoice(config, console.environment()).chooseRemote(console);
             cachedClient = remote.isPresent() ? remote.get().client() : localClient();
         }
         return cachedClient;
@@ -212,14 +213,14 @@ public final class NodeOptions {
     }
 
     private void refuseTokenOnlyUser() {
-        if (spec != null && !isExplicit()) {
+        if (spec != null && !selectsLocalNode()) {
             new NodeChoice(config, System.getenv()).refuseTokenOnlyUser(spec.qualifiedName());
         }
     }
 
     private AdminClient localClient() {
         Path home = Path.of(System.getProperty("banyan.home", ""));
-        if (isDefault() && Files.notExists(config) && Files.exists(home.resolve(config))) {
+        if (usesDefaultFile() && Files.notExists(config) && Files.exists(home.resolve(config))) {
             throw new ConfigException.Generic(config + ": no such file; run this command in " + home
                     + ", or name another node's configuration file with --node");
         }

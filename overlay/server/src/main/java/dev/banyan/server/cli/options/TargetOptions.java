@@ -162,7 +162,7 @@ public final class TargetOptions {
                                 + (isRemote ? "" : ", and 'banyan tree' also the unreachable ones"));
             }
         }
-        LabelCheck.noteUnknownLabels(selector, members, console);
+        LabelCheck.warnOfUnknownLabels(selector, members, console);
         List<String> unknown = all.stream()
                 .filter(name -> !labelsByMember.containsKey(name) && (toEntries.isEmpty() || toEntries.contains(name)))
                 .toList();

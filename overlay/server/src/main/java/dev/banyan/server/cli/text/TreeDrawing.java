@@ -82,11 +82,11 @@ public final class TreeDrawing {
         }
         int figureCount = lines.getFirst().row().figures().size();
         List<String> text = text(figureCount, Integer.MAX_VALUE);
-        while (figureCount > 0 && longest(text) > width) {
+        while (figureCount > 0 && maxLineLength(text) > width) {
             figureCount--;
             text = text(figureCount, Integer.MAX_VALUE);
         }
-        int excess = longest(text) - width;
+        int excess = maxLineLength(text) - width;
         if (excess > 0) {
             int treeWidth = lines.stream()
                     .mapToInt(line ->
@@ -98,7 +98,7 @@ public final class TreeDrawing {
         return text;
     }
 
-    private static int longest(List<String> text) {
+    private static int maxLineLength(List<String> text) {
         return text.stream().mapToInt(String::length).max().orElse(0);
     }
 

@@ -35,7 +35,7 @@ final class FileReception {
     /** The limit on the wait for admission to the cluster, which normally takes less time. */
     private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(30);
     /** The wait for the parent's announcements of available transfers, which arrive right after this node attaches. */
-    private static final Duration ANNOUNCEMENT_DELAY = Duration.ofMillis(200);
+    private static final Duration ANNOUNCEMENT_WAIT = Duration.ofMillis(200);
 
     private final Console console;
     private final Overlay node;
@@ -86,7 +86,7 @@ final class FileReception {
     Result receive() {
         Group group = join(request.group());
         awaitAdmission();
-        pauseAndCheckSignal(ANNOUNCEMENT_DELAY);
+        pauseAndCheckSignal(ANNOUNCEMENT_WAIT);
         TransferStatus transfer = awaitTransfer(group);
         try (Progress progress = console.progressOrLog("receiving " + transfer.fileName(), transfer.fileBytes(), "")) {
             TransferStatus status = transfer;

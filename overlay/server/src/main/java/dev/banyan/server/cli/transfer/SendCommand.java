@@ -168,7 +168,7 @@ public final class SendCommand implements Runnable {
         }
         new TransferMonitor(console, signals, node, waitTarget, json)
                 .withTimeout(client.remainingWait(waitArguments.limit()))
-                .withAdvice(
+                .withUnreachableAdvice(
                         "send it again when they return, or add --allow-unreachable to ignore members that are down")
                 .follow(client, started);
     }

@@ -64,7 +64,7 @@ public final class TransferMonitor {
     }
 
     /** Sets the advice that the error message gives if recipients are down. */
-    TransferMonitor withAdvice(String text) {
+    TransferMonitor withUnreachableAdvice(String text) {
         unreachableAdvice = "; " + text;
         return this;
     }

@@ -102,7 +102,7 @@ final class ClusterCheck {
     }
 
     /** Whether the host resolves to an address other than loopback. False if it does not resolve. */
-    static boolean isRemote(String host) {
+    static boolean resolvesToNonLoopback(String host) {
         try {
             return !InetAddress.getByName(host).isLoopbackAddress();
         } catch (UnknownHostException e) {

@@ -23,7 +23,7 @@ final class EdgeCheck {
                 .advertisedAddress(settings.link().listen().port()));
         if (settings.edge().inbound()
                 && ClusterCheck.isLoopback(host)
-                && seeds.stream().anyMatch(seed -> ClusterCheck.isRemote(ClusterCheck.hostOf(seed)))) {
+                && seeds.stream().anyMatch(seed -> ClusterCheck.resolvesToNonLoopback(ClusterCheck.hostOf(seed)))) {
             findings.add(Finding.problem(
                     "host",
                     "this node advertises " + host + ", which other machines cannot reach; set banyan.link.host to this"

@@ -87,13 +87,13 @@ public final class ServiceCheck {
         }
     }
 
-    private void checkWritable(Optional<Path> configured, int depth, boolean isUserCertain) throws IOException {
+    private void checkWritable(Optional<Path> configured, int depthMax, boolean isUserCertain) throws IOException {
         if (configured.filter(Files::exists).isEmpty()) {
             return;
         }
         Path directory = configured.orElseThrow().toRealPath();
         UnwritableFinder search = new UnwritableFinder();
-        Files.walkFileTree(directory, Set.of(), depth, search);
+        Files.walkFileTree(directory, Set.of(), depthMax, search);
         search.denied.ifPresent(path -> findings.add(new Finding(
                 "ownership",
                 isUserCertain,

@@ -69,7 +69,7 @@ public final class Issuer {
     private static final int EDGE_SEEDS_MAX = 7;
 
     /** At this many revocations, machines are no longer replaced, which leaves operators half of the CA's quota. */
-    private static final int REPLACEMENTS_MAX = RecordTable.CA_QUOTA / 2;
+    private static final int REVOCATIONS_MAX_FOR_REPLACING = RecordTable.CA_QUOTA / 2;
 
     private final IssuerDirectory directory;
     private final IssuerSettings settings;
@@ -266,8 +266,8 @@ public final class Issuer {
                         .enrolled()
                         .map(this::isActive)
                         .orElse(nameState.revocations().isEmpty())) {
-            if (host.trust().revocations().size() >= REPLACEMENTS_MAX) {
-                return denied("the cluster has " + REPLACEMENTS_MAX
+            if (host.trust().revocations().size() >= REVOCATIONS_MAX_FOR_REPLACING) {
+                return denied("the cluster has " + REVOCATIONS_MAX_FOR_REPLACING
                         + " revocations, the limit for replacing machines; choose another name");
             }
             if (replacementLimit.isExceeded(token.id(), System.nanoTime())) {

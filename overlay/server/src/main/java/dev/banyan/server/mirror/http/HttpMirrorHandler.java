@@ -32,7 +32,7 @@ record HttpMirrorHandler(
         Supplier<FetchRequests> group,
         StoredResponses stored,
         OriginWait originWait,
-        HubHeadCache hubChecks,
+        HubHeadCache hubHeadCache,
         MirrorUsers users)
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpMirrorHandler.class);

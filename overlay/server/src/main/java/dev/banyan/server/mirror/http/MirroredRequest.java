@@ -57,7 +57,7 @@ final class MirroredRequest {
     private static final int AWAITED_BYTES_MIN = 512 * 1024;
 
     /** The open-ended range of a resumed download. */
-    private static final Pattern OPEN_RANGE = Pattern.compile("bytes=\\d+-");
+    private static final Pattern OPEN_ENDED_RANGE = Pattern.compile("bytes=\\d+-");
 
     private static final Map<String, String> FIRST_BYTE = Map.of("Range", new ByteRange(0, 1).rangeHeader());
 
@@ -127,19 +127,19 @@ final class MirroredRequest {
         String accept = request.headers().getOrDefault("Accept", "");
         // Do not fall back if this request has its own stored entry: that entry could not be served because the origin
         // denied access or forbade caching.
-        if (!accept.contains(PackageIndex.NPM_ABBREVIATED)
-                || !accept.contains(PackageIndex.NPM_FULL)
+        if (!accept.contains(PackageIndex.NPM_ABBREVIATED_TYPE)
+                || !accept.contains(PackageIndex.NPM_FULL_TYPE)
                 || mirror.stored().readLocal(request).isPresent()) {
             return false;
         }
         OriginRequest full =
-                new OriginRequest(request.url(), Map.of("Accept", PackageIndex.NPM_FULL), Optional.empty());
+                new OriginRequest(request.url(), Map.of("Accept", PackageIndex.NPM_FULL_TYPE), Optional.empty());
         return new OutageCopy(full, response, mirror).serve();
     }
 
     private boolean readsToEnd() {
         return exchange.header("Range")
-                .map(range -> OPEN_RANGE.matcher(range).matches())
+                .map(range -> OPEN_ENDED_RANGE.matcher(range).matches())
                 .orElse(true);
     }
 
@@ -199,8 +199,9 @@ final class MirroredRequest {
         }
         OriginWait.Call head = () -> origin.headUntil(request, extra, HubRedirect::hasFileMetadata);
         boolean isPlain = extra.keySet().equals(Set.of("Via"));
-        OriginResponse originResponse =
-                isPlain ? mirror.hubChecks().head(request, HubHeadCache.RequestKind.of(exchange), head) : head.send();
+        OriginResponse originResponse = isPlain
+                ? mirror.hubHeadCache().head(request, HubHeadCache.RequestKind.of(exchange), head)
+                : head.send();
         if (!HubRedirect.isRedirectToFile(originResponse) || HubRedirect.sufficesFor(exchange)) {
             return originResponse;
         }

@@ -58,9 +58,9 @@ final class OriginWait {
 
     /** Returns the origin's response; empty if {@code copy} has served the stored response instead. */
     Optional<OriginResponse> await(Call call, OutageCopy copy) throws IOException {
-        boolean isAtLimit =
+        boolean prefersStored =
                 overdueCount.get() >= OVERDUE_MAX && System.nanoTime() - lastSentNanos < RETRY_INTERVAL.toNanos();
-        if (isAtLimit && serveStoredIfAllowed(copy)) {
+        if (prefersStored && serveStoredIfAllowed(copy)) {
             return Optional.empty();
         }
         lastSentNanos = System.nanoTime();
@@ -74,7 +74,7 @@ final class OriginWait {
         boolean isResponseUsed = false;
         try {
             boolean isPrompt = arrivesWithin(answer, isDown() ? TIMEOUT_IN_OUTAGE : TIMEOUT);
-            if (!isPrompt && !isAtLimit) {
+            if (!isPrompt && !prefersStored) {
                 overdueCount.incrementAndGet();
                 var _ = answer.whenComplete((_, _) -> overdueCount.decrementAndGet());
                 if (serveStoredIfAllowed(copy)) {

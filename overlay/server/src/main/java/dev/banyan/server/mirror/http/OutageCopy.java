@@ -163,7 +163,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
             return false;
         }
         try {
-            return send(cached(StoredResponses.keyOf(request)), conditions);
+            return send(fetchCachedAndWait(StoredResponses.keyOf(request)), conditions);
         } catch (IOException | CompletionException | OverlayException e) {
             if (response.exchange().isCommitted()) {
                 throw new IOException("the response for " + request + " was aborted", e);
@@ -174,7 +174,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         }
     }
 
-    private FetchedContent cached(String key) {
+    private FetchedContent fetchCachedAndWait(String key) {
         return mirror.group().get().fetchCached(key).toCompletableFuture().join();
     }
 
@@ -203,7 +203,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         } else if (isInline) {
             response.send(head, entry, StoredResponse.bodyOffset(firstBytes));
         } else {
-            FetchedContent body = cached(stored.contentKey());
+            FetchedContent body = fetchCachedAndWait(stored.contentKey());
             if (body.bytes() == 0) {
                 throw new IOException("the empty entry of a failed download has replaced the body");
             }

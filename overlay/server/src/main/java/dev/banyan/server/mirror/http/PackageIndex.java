@@ -30,8 +30,8 @@ enum PackageIndex {
     /** A file listing of the Hugging Face Hub; see {@link HubListing}. */
     HUB;
 
-    static final String NPM_ABBREVIATED = "application/vnd.npm.install-";
-    static final String NPM_FULL = "application/json";
+    static final String NPM_ABBREVIATED_TYPE = "application/vnd.npm.install-";
+    static final String NPM_FULL_TYPE = "application/json";
 
     private static final Pattern PYTHON_PATH = Pattern.compile("/\\+?simple/([^/]+/)?$");
     private static final Pattern NPM_AGENT = Pattern.compile("(?i)\\b(p?npm|yarn|bun)/");
@@ -57,8 +57,8 @@ enum PackageIndex {
                 || PYTHON_PATH.matcher(url.path()).find()) {
             return Optional.of(PYTHON);
         }
-        boolean isNpm =
-                accept.contains(NPM_ABBREVIATED) || (NPM_AGENT.matcher(agent).find() && accept.contains("json"));
+        boolean isNpm = accept.contains(NPM_ABBREVIATED_TYPE)
+                || (NPM_AGENT.matcher(agent).find() && accept.contains("json"));
         return isNpm && !NPM_FILE.matcher(url.path()).find() ? Optional.of(NPM) : Optional.empty();
     }
 

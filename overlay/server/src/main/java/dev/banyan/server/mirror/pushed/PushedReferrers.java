@@ -68,7 +68,7 @@ record PushedReferrers(
         int pageBytes = 0;
         for (Map.Entry<String, ServedImage> candidate :
                 candidates().tailMap(lastDigest + " ").entrySet()) {
-            ObjectNode descriptor = descriptor(candidate.getValue(), candidate.getKey())
+            ObjectNode descriptor = descriptorIfReferrer(candidate.getValue(), candidate.getKey())
                     .filter(one -> typeFilter.isEmpty()
                             || one.path(ARTIFACT_TYPE).asText().equals(typeFilter.get()))
                     .orElse(null);
@@ -115,7 +115,7 @@ record PushedReferrers(
         return candidates;
     }
 
-    private Optional<ObjectNode> descriptor(ServedImage image, String digest) throws IOException {
+    private Optional<ObjectNode> descriptorIfReferrer(ServedImage image, String digest) throws IOException {
         Optional<byte[]> body = readManifest(image, digest);
         if (body.isEmpty()) {
             return Optional.empty();

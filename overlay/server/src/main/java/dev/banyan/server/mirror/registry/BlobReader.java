@@ -82,7 +82,7 @@ final class BlobReader implements Closeable {
         // would be unverified, so it must wait for the whole blob.
         boolean needsWhole = isUnverified && range.to() < content.bytes();
         long needed = needsWhole ? content.bytes() : position - WAIT_BYTES_MAX;
-        boolean isRegistryOpen = !onlyCached && !arrivesSoon(needed) && openRegistry(false);
+        boolean isRegistryOpen = !onlyCached && !awaitIfArrivingSoon(needed) && openRegistry(false);
         try {
             if (!isRegistryOpen) {
                 stream = openGroup(needsWhole);
@@ -170,7 +170,7 @@ final class BlobReader implements Closeable {
      * would take longer than {@link #WAIT_MAX}. A lazy pull, which first reads the end of a layer, must not wait for a
      * slow download, but parallel range requests should share a fast one.
      */
-    private boolean arrivesSoon(long needed) {
+    private boolean awaitIfArrivingSoon(long needed) {
         long available = content.available();
         for (long samples = WAIT_MAX.dividedBy(SAMPLE_INTERVAL); available < needed; samples--) {
             LockSupport.parkNanos(SAMPLE_INTERVAL.toNanos());

@@ -45,7 +45,7 @@ final class Failover {
 
     private boolean hasTriedCache;
     /** Where the registry redirected the client's own request for a blob, if this node could not follow. */
-    private Optional<URI> redirect = Optional.empty();
+    private Optional<URI> unfollowedRedirect = Optional.empty();
 
     Failover(Pull pull, Resource resource, boolean serveWithoutOrigin) {
         this.pull = pull;
@@ -123,9 +123,9 @@ final class Failover {
      */
     private List<String> challenges(OriginResponse response) {
         List<String> fields = response.headers("WWW-Authenticate");
-        boolean lacksPrefix = pull.registry().hasApiPath()
+        boolean clientOmitsPrefix = pull.registry().hasApiPath()
                 && RegistryQuery.namespace(exchange).isEmpty();
-        return lacksPrefix
+        return clientOmitsPrefix
                 ? fields.stream().map(Challenge::withInsufficientScope).toList()
                 : fields;
     }
@@ -199,7 +199,7 @@ final class Failover {
         } catch (OriginException e) {
             // A client that treats the mirror as insecure may also skip the TLS checks of the redirect's target. So it
             // is redirected only for blobs, whose digests it verifies.
-            redirect = e.redirectTarget().filter(_ -> resource instanceof Blob);
+            unfollowedRedirect = e.redirectTarget().filter(_ -> resource instanceof Blob);
             throw e;
         }
     }
@@ -232,9 +232,9 @@ final class Failover {
 
     private void fail(OriginException failure) throws IOException {
         String message = failure.getMessage() + advice(failure);
-        if (redirect.isPresent()) {
+        if (unfollowedRedirect.isPresent()) {
             pull.registryClient().warn(message + "; redirecting the client there");
-            redirect(redirect.get());
+            redirect(unfollowedRedirect.get());
         } else {
             pull.registryClient().warn(message);
             ErrorResponse.send(exchange, failure, message);
@@ -245,7 +245,7 @@ final class Failover {
         if (failure.isTlsUnsupported() && failure.redirectTarget().isEmpty()) {
             return "; for a registry without TLS, write http:// before its name in banyan.mirror";
         }
-        return failure.isOutage() && redirect.isEmpty() ? outageAdvice() : "";
+        return failure.isOutage() && unfollowedRedirect.isEmpty() ? outageAdvice() : "";
     }
 
     private String outageAdvice() {

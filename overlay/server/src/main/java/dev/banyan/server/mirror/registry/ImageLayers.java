@@ -138,7 +138,7 @@ final class ImageLayers {
 
     /**
      * Records a request for a blob before the registry has authorized it. If it has the credentials that obtained the
-     * manifest, returns the result of {@link #onGranted}; otherwise an empty list.
+     * manifest, returns the result of {@link #onAuthorized}; otherwise an empty list.
      */
     synchronized List<Layer> onRequested(RegistryPath blob, String credentials) {
         Image image = imageOf(blob).orElse(null);
@@ -146,14 +146,14 @@ final class ImageLayers {
             return List.of();
         }
         image.requested.set(image.indexOf(blob));
-        return image.credentialsHash.equals(Sha256.hex(credentials)) ? onGranted(blob) : List.of();
+        return image.credentialsHash.equals(Sha256.hex(credentials)) ? onAuthorized(blob) : List.of();
     }
 
     /**
      * Handles an authorized request for a blob: starts the bundles of the layers that follow it, and returns the layers
      * to read ahead, each only once per {@link Image}.
      */
-    synchronized List<Layer> onGranted(RegistryPath blob) {
+    synchronized List<Layer> onAuthorized(RegistryPath blob) {
         Image image = imageOf(blob).orElse(null);
         if (image == null) {
             return List.of();

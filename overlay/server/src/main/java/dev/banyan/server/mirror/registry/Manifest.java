@@ -28,7 +28,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         if (pull.exchange().isHead()) {
             return false;
         }
-        OriginResponse response = pull.check(path);
+        OriginResponse response = pull.checkAccess(path);
         Optional<Tags.Resolution> resolution = resolve(response);
         if (!CheckedDownloads.isGranted(response)) {
             throw new GroupException(new CheckedDownloads.RefusedException(response));
@@ -127,7 +127,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         String type;
         try (InputStream stream = content.stream(0)) {
             body = stream.readAllBytes();
-            type = resolution.type().isEmpty() ? declaredType(body) : resolution.type();
+            type = resolution.type().isEmpty() ? inferMediaType(body) : resolution.type();
         } catch (IOException e) {
             throw new GroupException(e);
         }
@@ -152,7 +152,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     }
 
     /** Used if the registry's type is unknown, as after a preload. A body without {@code mediaType} is taken as OCI. */
-    private static String declaredType(byte[] body) throws IOException {
+    private static String inferMediaType(byte[] body) throws IOException {
         JsonNode manifest = JSON.readTree(body);
         String declared = manifest.path("mediaType").asText();
         if (declared.matches("[\\w.+-]+/[\\w.+-]+")) {

@@ -293,13 +293,13 @@ final class PublicImages {
 
     private void checkAnonymously(OriginRequest request) {
         String repository = repository(request.url()).toString();
-        AnonymousAccess known = accessByRepository.get(repository);
-        if (known != null && known.tokenHeaders().isEmpty() && isRecent(known.sinceMillis())) {
+        AnonymousAccess lastAccess = accessByRepository.get(repository);
+        if (lastAccess != null && lastAccess.tokenHeaders().isEmpty() && isRecent(lastAccess.sinceMillis())) {
             withdraw(request);
             return;
         }
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        Optional.ofNullable(known).flatMap(AnonymousAccess::tokenHeaders).ifPresent(headers::putAll);
+        Optional.ofNullable(lastAccess).flatMap(AnonymousAccess::tokenHeaders).ifPresent(headers::putAll);
         headers.put("Accept", request.headers().getOrDefault("Accept", "*/*"));
         try {
             OriginResponse response = checkWithToken(request, headers);

@@ -88,13 +88,13 @@ final class Pull {
     }
 
     /** Asks the registry whether the client may read a path. The returned response is already closed. */
-    OriginResponse check(RegistryPath path) throws IOException {
+    OriginResponse checkAccess(RegistryPath path) throws IOException {
         return await(
                 registryClient.checkAccess(uri(path), FetchOptions.defaults().withHeaders(forwardedHeaders())),
                 _ -> {});
     }
 
-    /** Gets a manifest through the group, after a successful {@link #check} of its digest or its tag. */
+    /** Gets a manifest through the group, after a successful {@link #checkAccess} of its digest or its tag. */
     FetchedContent fetchGranted(RegistryPath path, OriginResponse checkResponse) throws IOException {
         return awaitUnlessBypassed(registryClient.fetchGranted(uri(path), fetchOptions(path), checkResponse));
     }
@@ -137,7 +137,7 @@ final class Pull {
                         ? registryClient.fetchAuthorized(uri(path), fetchOptions(path), authorizedSize.getAsLong())
                         : fetchAndCacheAuthorization(path, () -> registryClient.fetch(uri(path), fetchOptions(path))));
         if (wantsWholeBlob) {
-            registryClient.layers().onGranted(path).forEach(this::readAhead);
+            registryClient.layers().onAuthorized(path).forEach(this::readAhead);
         }
         return content;
     }
@@ -158,9 +158,9 @@ final class Pull {
      * blob's size, or empty if the fetch fails or bypasses the cache.
      */
     private CompletableFuture<FetchedContent> fetchAndCacheAuthorization(
-            RegistryPath path, Supplier<CompletableFuture<FetchedContent>> request) {
+            RegistryPath path, Supplier<CompletableFuture<FetchedContent>> startFetch) {
         long startNanos = System.nanoTime();
-        CompletableFuture<FetchedContent> content = request.get();
+        CompletableFuture<FetchedContent> content = startFetch.get();
         registryClient
                 .authorizations()
                 .add(

@@ -129,14 +129,14 @@ final class RegistryClient {
     }
 
     /** Like {@link #fetch}, for a manifest whose digest or tag has just passed {@link #checkAccess}. */
-    CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginResponse grant) {
+    CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginResponse checkResponse) {
         OriginRequest request = OriginClient.request(uri, options);
-        Representation manifest = resources.origin().describe(request, grant);
+        Representation manifest = resources.origin().describe(request, checkResponse);
         // The access check requests one byte, and may get it with status 200, so a length of 1 is unreliable.
         if (manifest.restriction().isPresent() || manifest.length().orElse(0) <= 1) {
             return fetch(uri, options);
         }
-        publicImages.observe(request, grant);
+        publicImages.observe(request, checkResponse);
         return fetchAuthorized(uri, options, manifest.length().getAsLong());
     }
 

@@ -52,12 +52,12 @@ public final class RegistryMirror {
             FetchResources fetchResources,
             StoredResponses stored,
             PushedRegistry pushed) {
-        Function<String, CompletionStage<FetchedContent>> cached =
+        Function<String, CompletionStage<FetchedContent>> fetchCached =
                 key -> group.get().fetchCached(key);
         Function<Registry, RegistryClient> newClient = registry -> {
             Duration lifetime = settings.withoutOrigin() ? Duration.ZERO : settings.publicMaxAge();
             PublicImages images =
-                    new PublicImages(registry, lifetime, settings.publicTags(), fetchResources, stored, cached);
+                    new PublicImages(registry, lifetime, settings.publicTags(), fetchResources, stored, fetchCached);
             GroupDownloads downloads = new CheckedDownloads(group, fetchResources, images);
             return new RegistryClient(
                     registry,
@@ -67,7 +67,7 @@ public final class RegistryMirror {
                     fetchResources.settings().reuseAuthorization());
         };
         return new RegistryMirror(
-                settings, newClient, new Tags(settings.withoutOrigin(), cached, fetchResources), pushed);
+                settings, newClient, new Tags(settings.withoutOrigin(), fetchCached, fetchResources), pushed);
     }
 
     /** Returns the handler for one of the configured ports. */

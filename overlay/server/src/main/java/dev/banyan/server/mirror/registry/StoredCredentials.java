@@ -105,9 +105,9 @@ public final class StoredCredentials {
         return Optional.empty();
     }
 
-    private static Optional<JsonNode> entry(JsonNode byRegistry, String host) {
+    private static Optional<JsonNode> entry(JsonNode byRegistry, String key) {
         return byRegistry.properties().stream()
-                .filter(entry -> canonical(entry.getKey()).equals(host))
+                .filter(entry -> canonical(entry.getKey()).equals(key))
                 .map(Map.Entry::getValue)
                 .findFirst();
     }

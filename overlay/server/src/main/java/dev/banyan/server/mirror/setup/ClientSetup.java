@@ -155,7 +155,7 @@ public final class ClientSetup {
             for (PodmanRegistries.Entry entry : existingConfig.entriesFor(registry)) {
                 if (entry.startsWithMirror(port)) {
                     add("# The mirror of " + entry.prefix() + " is already in " + entry.file());
-                } else if (entry.excludes(registry)) {
+                } else if (entry.blocksOrRemaps(registry)) {
                     add("# No entry for " + entry.prefix() + ", which is blocked or remapped in " + entry.file());
                 } else {
                     mirrorPortByEntry.putIfAbsent(entry, port);

@@ -68,7 +68,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         if (isNew) {
             atomicFile(folder.path()).moveFrom(destination);
         }
-        removeUnused(folder, text);
+        removeUnusedFiles(folder, text);
         return hasNewCaCopy || hasNewText;
     }
 
@@ -88,11 +88,11 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
             return write(folder, folder.original().get(), "", folder.file());
         }
         boolean existed = folder.text().isPresent() && atomicFile(folder.file()).delete();
-        removeUnused(folder, "");
+        removeUnusedFiles(folder, "");
         return existed;
     }
 
-    private void removeUnused(HostsFolder folder, String text) throws IOException {
+    private void removeUnusedFiles(HostsFolder folder, String text) throws IOException {
         if (!text.contains(HostsFolder.CA_COPY)) {
             atomicFile(folder.path().resolve(HostsFolder.CA_COPY)).delete();
         }

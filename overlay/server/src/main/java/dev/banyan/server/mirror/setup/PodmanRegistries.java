@@ -39,7 +39,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         }
 
         /** Whether this entry blocks its images, or has them pulled from another location than the node would use. */
-        boolean excludes(Registry registry) {
+        boolean blocksOrRemaps(Registry registry) {
             String location = table.path(LOCATION).asText();
             boolean isRemapped = !location.isEmpty() && !location.equals(prefix);
             return table.path("blocked").asBoolean()

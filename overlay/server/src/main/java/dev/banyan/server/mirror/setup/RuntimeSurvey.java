@@ -246,7 +246,7 @@ public final class RuntimeSurvey {
             for (PodmanRegistries.Entry entry : podmanConfig.entriesFor(registry)) {
                 if (portsOf(registry, 0).anyMatch(entry::startsWithMirror)) {
                     add(Kind.USES, "podman");
-                } else if (!entry.excludes(registry)) {
+                } else if (!entry.blocksOrRemaps(registry)) {
                     add(
                             Kind.BYPASSES,
                             "podman and CRI-O bypass the mirror for " + entry.prefix() + ": " + entry.file()

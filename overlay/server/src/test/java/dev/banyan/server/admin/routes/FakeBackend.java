@@ -566,12 +566,13 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
 
         @Override
         public void sendFailure(long id, String reason) {
-            questions.answers(id, List.of(new StateMessage.Answer("a", Optional.empty(), Optional.of(reason))), true);
+            questions.responsesReceived(
+                    id, List.of(new StateMessage.Answer("a", Optional.empty(), Optional.of(reason))), true);
         }
 
         @Override
         public void sendResponse(long id, Optional<Value> answer) {
-            questions.answers(id, List.of(new StateMessage.Answer("a", answer)), true);
+            questions.responsesReceived(id, List.of(new StateMessage.Answer("a", answer)), true);
         }
 
         @Override

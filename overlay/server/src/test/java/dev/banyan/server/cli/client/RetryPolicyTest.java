@@ -65,10 +65,10 @@ class RetryPolicyTest {
     void theAwaitedRolloutIsNamedOnceAndTheTimeoutEndsTheWait() {
         policy.setTimeLimit(Duration.ofSeconds(6));
         for (int i = 0; i < 3; i++) {
-            policy.awaitTurn("shop is busy");
+            policy.pauseAtBusyNode("shop is busy");
         }
 
-        assertThatThrownBy(() -> policy.awaitTurn("shop is busy")).hasMessageContaining("nothing was changed");
+        assertThatThrownBy(() -> policy.pauseAtBusyNode("shop is busy")).hasMessageContaining("nothing was changed");
         assertThat(notes).containsExactly("shop is busy; waiting");
         assertThat(policy.remaining()).contains(Duration.ZERO);
     }
@@ -79,7 +79,7 @@ class RetryPolicyTest {
         nanos.addAndGet(Duration.ofMinutes(1).toNanos());
         policy.startClock();
         nanos.addAndGet(Duration.ofSeconds(5).toNanos());
-        policy.awaitTurn("shop is busy");
+        policy.pauseAtBusyNode("shop is busy");
 
         assertThat(policy.remaining()).contains(Duration.ofSeconds(3));
     }

@@ -32,7 +32,7 @@ class ImageLayersTest {
         layers.add("app", manifest, "owner");
         indexes.forEach(index -> {
             layers.onRequested(path(index), "owner");
-            assertThat(layers.onGranted(path(index))).isEmpty();
+            assertThat(layers.onAuthorized(path(index))).isEmpty();
         });
     }
 
@@ -59,7 +59,7 @@ class ImageLayersTest {
         pull(1000, IntStream.empty());
         IntStream.range(0, 6).forEach(index -> layers.onRequested(path(index), "other"));
         assertThat(bundles).isEmpty();
-        layers.onGranted(path(0));
+        layers.onAuthorized(path(0));
         assertThat(bundles).map(List::size).containsExactly(10);
     }
 
@@ -74,7 +74,7 @@ class ImageLayersTest {
         manifest.putObject("config").put("digest", path(1).reference()).put("size", 1);
         ahead.add("app", manifest, "owner");
         assertThat(ahead.onRequested(path(0), "owner")).containsExactly(new ImageLayers.Layer(path(1), 1));
-        assertThat(ahead.onGranted(path(0))).isEmpty();
+        assertThat(ahead.onAuthorized(path(0))).isEmpty();
     }
 
     @Test

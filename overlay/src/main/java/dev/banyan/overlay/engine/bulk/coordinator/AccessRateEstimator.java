@@ -35,12 +35,12 @@ final class AccessRateEstimator {
 
     /** Adds the rates of a finished measurement window, summed over all transfers. */
     void add(AccessRate window, long nowNanos) {
-        AccessRate best = best(nowNanos);
-        if (window.down() >= best.down()) {
+        AccessRate current = estimate(nowNanos);
+        if (window.down() >= current.down()) {
             highestDown = window.down();
             downMeasuredNanos = nowNanos;
         }
-        if (upLimit == 0 && (window.upFull() || window.up() > best.up())) {
+        if (upLimit == 0 && (window.upFull() || window.up() > current.up())) {
             uploadWindows.add(new Window(window, nowNanos));
             if (uploadWindows.size() > WINDOWS_MAX) {
                 uploadWindows.remove();
@@ -49,7 +49,7 @@ final class AccessRateEstimator {
     }
 
     /** Discards expired measurements, and returns the current estimate. */
-    AccessRate best(long nowNanos) {
+    AccessRate estimate(long nowNanos) {
         if (nowNanos - downMeasuredNanos >= EXPIRY_NANOS) {
             highestDown = 0;
         }

@@ -56,7 +56,7 @@ final class AccessReports {
             return;
         }
         estimator.add(new AccessRate((long) down, (long) up, window.upFull(), window.onlyTo()), nowNanos);
-        AccessRate best = estimator.best(nowNanos);
+        AccessRate best = estimator.estimate(nowNanos);
         boolean saturationChanged =
                 best.upFull() != reported.upFull() || !best.onlyTo().equals(reported.onlyTo());
         if (saturationChanged
@@ -67,7 +67,7 @@ final class AccessReports {
     }
 
     AccessRate ownRates(long nowNanos) {
-        return estimator.best(nowNanos);
+        return estimator.estimate(nowNanos);
     }
 
     private static boolean differSignificantly(long rate, long reported) {
@@ -87,7 +87,7 @@ final class AccessReports {
      * report had known rates.
      */
     void reportOwnRates(long nowNanos) {
-        AccessRate best = estimator.best(nowNanos);
+        AccessRate best = estimator.estimate(nowNanos);
         boolean staysUnknown = reported.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
         if (!staysUnknown && !transfers.readOnlyView().isEmpty()) {
             reported = best;

@@ -67,7 +67,7 @@ final class DisconnectedMembers {
     }
 
     /** Whether the member is disconnected. Unreported members do not count. */
-    boolean contains(NodeId member) {
+    boolean isDisconnected(NodeId member) {
         return deadlineNanos.containsKey(member);
     }
 

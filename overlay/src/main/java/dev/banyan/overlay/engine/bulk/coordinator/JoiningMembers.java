@@ -38,7 +38,7 @@ final class JoiningMembers {
     private List<NodeId> groupMembers = List.of();
     private long newRootWaitUntilNanos;
     /** The missing member that the last scan found. No new scan is needed while it is still missing. */
-    private @Nullable NodeId missing;
+    private @Nullable NodeId knownMissing;
 
     /**
      * The member that exited last. {@link #isMajority} ignores it, so that the survivor in a group of two members
@@ -55,7 +55,7 @@ final class JoiningMembers {
     /** Sets the members that the membership service lists, which may include dead ones. */
     void setGroupMembers(List<NodeId> members) {
         groupMembers = members;
-        missing = null;
+        knownMissing = null;
     }
 
     /** Starts the wait of a node that has just become the root. */
@@ -125,16 +125,16 @@ final class JoiningMembers {
     }
 
     private boolean isAnyMissing(Set<NodeId> attached) {
-        if (missing == null || attached.contains(missing)) {
-            missing = null;
+        if (knownMissing == null || attached.contains(knownMissing)) {
+            knownMissing = null;
             for (NodeId member : groupMembers) {
                 if (!attached.contains(member)) {
-                    missing = member;
+                    knownMissing = member;
                     break;
                 }
             }
         }
-        return missing != null;
+        return knownMissing != null;
     }
 
     long nextWakeNanos() {

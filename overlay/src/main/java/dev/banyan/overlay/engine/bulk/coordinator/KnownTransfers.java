@@ -36,7 +36,7 @@ final class KnownTransfers {
     /** The size of {@link #offeredKeys}: 128 KiB, with 10 % false positives after 100,000 keys. */
     private static final int OFFERED_KEYS_BITS = 1 << 20;
 
-    private static final int FORGOTTEN_BUCKETS = 4096;
+    private static final int NAME_HASH_BUCKETS = 4096;
 
     /**
      * A timestamp above this value, about 1,000 years after 1970, can only come from a faulty clock. It is not recorded
@@ -286,7 +286,7 @@ final class KnownTransfers {
     }
 
     private static int bucketOf(TransferHeader header) {
-        return Math.floorMod(header.fileName().hashCode(), FORGOTTEN_BUCKETS);
+        return Math.floorMod(header.fileName().hashCode(), NAME_HASH_BUCKETS);
     }
 
     void forgetEnd(TransferId id) {
@@ -328,7 +328,7 @@ final class KnownTransfers {
     }
 
     /** When {@link #takeChangedResults} will return a transfer that it has held back, or {@link TreeProtocol#NEVER}. */
-    long nextChangedNanos() {
+    long nextResultsDueNanos() {
         long next = TreeProtocol.NEVER;
         for (TransferId id : withChangedResults) {
             TransferRecord transfer = active.get(id);

@@ -82,10 +82,10 @@ final class LinkTimeout {
      * because the cut-off recipient may be its relay. Otherwise the list is empty. A later report from a recipient
      * supersedes its failure.
      *
-     * @param wentInline whether the transfer's announcement carried the content, so that the source needs no link
+     * @param wasSentInline whether the transfer's announcement carried the content, so that the source needs no link
      * @param undialable the members that the source has failed to dial
      */
-    List<ResultEntry> expire(TransferOutcome outcome, boolean wentInline, Set<NodeId> undialable) {
+    List<ResultEntry> expire(TransferOutcome outcome, boolean wasSentInline, Set<NodeId> undialable) {
         restart();
         List<ResultEntry> lacking = outcome.unverified().stream()
                 .filter(entry -> entry.state() instanceof MemberState.Receiving receiving
@@ -101,7 +101,7 @@ final class LinkTimeout {
         boolean isCutOff = lacking.stream()
                 .anyMatch(entry -> (entry.state() instanceof MemberState.Receiving receiving
                                 && receiving.cutOff().orElse(false))
-                        || (!wentInline && (neverStarted || undialable.contains(entry.node()))));
+                        || (!wasSentInline && (neverStarted || undialable.contains(entry.node()))));
         return isCutOff
                 ? lacking.stream()
                         .map(entry -> new ResultEntry(entry.node(), entry.version(), FAILED))

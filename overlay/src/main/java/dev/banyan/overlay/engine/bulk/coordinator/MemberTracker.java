@@ -129,11 +129,11 @@ final class MemberTracker {
         if (roster == null || transfer.header.isForAll()) {
             return roster;
         }
-        NavigableMap<NodeId, RosterMember> recipients = new TreeMap<>(roster);
-        recipients.keySet().removeIf(member -> !transfer.involves(member));
-        holders.addHoldersTo(recipients, transfer, roster);
-        ExtraRelays.addTo(recipients, transfer.header.source(), roster, transfer.plan);
-        return recipients;
+        NavigableMap<NodeId, RosterMember> participants = new TreeMap<>(roster);
+        participants.keySet().removeIf(member -> !transfer.involves(member));
+        holders.addHoldersTo(participants, transfer, roster);
+        ExtraRelays.addTo(participants, transfer.header.source(), roster, transfer.plan);
+        return participants;
     }
 
     /** On the root, adds the members that have joined a download to the transfer's results and its next plan. */
@@ -384,7 +384,7 @@ final class MemberTracker {
             transfer.results.markRosterCovered();
         }
         NodeId source = transfer.header.source();
-        if (transfer.header.kind().isRequestedCopy() && disconnected.contains(source)) {
+        if (transfer.header.kind().isSupply() && disconnected.isDisconnected(source)) {
             transfer.supplierDisconnected(nowNanos);
         } else {
             transfer.setSourceInGroup(roster.containsKey(source), nowNanos);

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 final class OrphanWatch {
     /**
      * Time without progress is measured in <em>stall periods</em>. Each lasts this many progress intervals, plus
-     * {@link ResultReports#reportDelayNanos}.
+     * {@link ResultReports#extraReportDelayNanos}.
      */
     private static final int STALL_INTERVALS = 2;
 
@@ -81,7 +81,7 @@ final class OrphanWatch {
                 bytesByMember.values().stream().mapToLong(Long::longValue).summaryStatistics();
         // For a supply of which no recipient has a complete copy, only the recipient with the most bytes counts. If
         // that recipient is stuck, waiting for slower ones would only delay the switch to another holder.
-        boolean isIncompleteSupply = header.kind().isRequestedCopy() && bytes.getMax() < header.fileBytes();
+        boolean isIncompleteSupply = header.kind().isSupply() && bytes.getMax() < header.fileBytes();
         if (nowNanos < countsNewRecipientsUntilNanos) {
             countedRecipients.addAll(bytesByMember.keySet());
         }
@@ -96,7 +96,7 @@ final class OrphanWatch {
         }
         progressBytes = progress;
         long stallPeriods =
-                (nowNanos - lastProgressNanos) / (STALL_INTERVALS * intervalNanos + results.reportDelayNanos());
+                (nowNanos - lastProgressNanos) / (STALL_INTERVALS * intervalNanos + results.extraReportDelayNanos());
         if (!sourceGone || stallPeriods == 0) {
             return;
         }

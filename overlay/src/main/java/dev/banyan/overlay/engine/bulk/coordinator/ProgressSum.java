@@ -67,7 +67,7 @@ final class ProgressSum {
     }
 
     /**
-     * Returns the time at which {@link #sendDue} must next be called, which may be in the past; {@link
+     * Returns the time at which {@link #sendIfDue} must next be called, which may be in the past; {@link
      * TreeProtocol#NEVER} if there is nothing to send.
      */
     long nextWakeNanos(Optional<NodeId> towardsSource) {
@@ -84,7 +84,7 @@ final class ProgressSum {
     }
 
     /** Sends the sum if it is due, and retracts it from a neighbour that no longer leads to the source. */
-    void sendDue(Optional<NodeId> towardsSource, long nowNanos, ObjLongConsumer<NodeId> send) {
+    void sendIfDue(Optional<NodeId> towardsSource, long nowNanos, ObjLongConsumer<NodeId> send) {
         if (!towardsSource.equals(sentTo)) {
             if (sentBytes > 0) {
                 sentTo.ifPresent(former -> send.accept(former, 0));

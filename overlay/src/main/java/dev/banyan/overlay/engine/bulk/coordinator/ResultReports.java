@@ -66,10 +66,10 @@ final class ResultReports {
     private boolean fileLost;
     private boolean hasUnreportedState;
     private long ownReportVersion;
-    private long reportedNanos = Long.MIN_VALUE;
+    private long lastOwnReportNanos = Long.MIN_VALUE;
     private Optional<String> sourceFailure = Optional.empty();
 
-    private Optional<NodeId> sentTo = Optional.empty();
+    private Optional<NodeId> lastSentTo = Optional.empty();
     private long sentNanos = Long.MIN_VALUE;
     /**
      * Whether to forward results without batching. This is set if a leaving member is waiting for the source to
@@ -162,7 +162,7 @@ final class ResultReports {
 
     void sendDueSum(Optional<NodeId> towardsSource, long nowNanos, ObjLongConsumer<NodeId> send) {
         if (extraReportDelayNanos > 0) {
-            sum.sendDue(towardsSource, nowNanos, send);
+            sum.sendIfDue(towardsSource, nowNanos, send);
         }
     }
 
@@ -192,7 +192,7 @@ final class ResultReports {
         return results.verifiedBytesByMember(header.fileBytes());
     }
 
-    long reportDelayNanos() {
+    long extraReportDelayNanos() {
         return extraReportDelayNanos;
     }
 
@@ -361,11 +361,11 @@ final class ResultReports {
      */
     List<TransferMessage.Results> takeDue(Optional<NodeId> towardsSource, long nowNanos) {
         reportOwnStateIfDue(nowNanos);
-        if (!towardsSource.equals(sentTo)) {
-            sentTo = towardsSource;
+        if (!towardsSource.equals(lastSentTo)) {
+            lastSentTo = towardsSource;
             results.markAllUnsent();
         }
-        if (sentTo.isEmpty() || !results.hasUnsent() || nowNanos < sendDueNanos(nowNanos)) {
+        if (lastSentTo.isEmpty() || !results.hasUnsent() || nowNanos < sendDueNanos(nowNanos)) {
             return List.of();
         }
         sentNanos = nowNanos;
@@ -380,7 +380,7 @@ final class ResultReports {
     private void reportOwnStateIfDue(long nowNanos) {
         if (nowNanos >= ownReportDueNanos(nowNanos)) {
             hasUnreportedState = false;
-            reportedNanos = nowNanos;
+            lastOwnReportNanos = nowNanos;
             ownReportVersion++;
             MemberState state = cutOff && ownState instanceof MemberState.Receiving receiving
                     ? new MemberState.Receiving(receiving.verifiedBytes(), Optional.of(true))
@@ -403,8 +403,10 @@ final class ResultReports {
         if (isSource || !hasUnreportedState) {
             return TreeProtocol.NEVER;
         }
-        boolean atOnce = ownState.isFinal() || reportedNanos == Long.MIN_VALUE;
-        return atOnce ? nowNanos : reportedNanos + settings.progressInterval().toNanos() + extraReportDelayNanos;
+        boolean atOnce = ownState.isFinal() || lastOwnReportNanos == Long.MIN_VALUE;
+        return atOnce
+                ? nowNanos
+                : lastOwnReportNanos + settings.progressInterval().toNanos() + extraReportDelayNanos;
     }
 
     private long sendDueNanos(long nowNanos) {

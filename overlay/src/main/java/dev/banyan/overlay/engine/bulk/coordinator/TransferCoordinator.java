@@ -576,7 +576,7 @@ public final class TransferCoordinator {
     public long nextWakeNanos() {
         long wake = Math.min(roster.nextWakeNanos(), gracefulLeave.nextWakeNanos());
         wake = Math.min(wake, leases.nextWakeNanos(nowNanos));
-        wake = Math.min(wake, Math.min(transfers.nextChangedNanos(), slots.nextWakeNanos()));
+        wake = Math.min(wake, Math.min(transfers.nextResultsDueNanos(), slots.nextWakeNanos()));
         for (TransferRecord transfer : transfers.readOnlyView()) {
             wake = Math.min(wake, transfer.isDirty() ? nextWakeNanos(transfer) : transfer.dueNanos);
         }

@@ -120,10 +120,10 @@ final class TransferLifecycle {
         TransferHeader header = transfer.header;
         return header.kind().isDirectory()
                 && header.fileBytes() == 0
-                && !header.kind().isRequestedCopy()
+                && !header.kind().isSupply()
                 && transfer.results.hasUnsettled()
                 && transfers.readOnlyView().stream()
-                        .anyMatch(other -> other.header.kind().isRequestedCopy()
+                        .anyMatch(other -> other.header.kind().isSupply()
                                 && versionOf(other.header).equals(versionOf(header)));
     }
 

@@ -69,7 +69,7 @@ public final class ChunkSearch {
     /** The offset of the buffer in the previous version. */
     private long bufferOffset;
 
-    private int filled;
+    private int bufferedBytes;
     /** The start of the next window in the buffer. */
     private int windowStart;
     /** The rolling sum of the window at {@link #windowStart}. */
@@ -137,10 +137,10 @@ public final class ChunkSearch {
      */
     public <E extends Exception> boolean next(PreviousVersion<E> previous, CandidateVerifier<E> verifier) throws E {
         fill(previous);
-        if (filled < chunkBytes || wantedCount == 0) {
+        if (bufferedBytes < chunkBytes || wantedCount == 0) {
             return false;
         }
-        int lastWindowStart = filled - chunkBytes;
+        int lastWindowStart = bufferedBytes - chunkBytes;
         sum = rolling.of(buffer, windowStart);
         while (advanceToCandidate(lastWindowStart)) {
             if (takeWindowIfWanted(verifier)) {
@@ -162,15 +162,15 @@ public final class ChunkSearch {
 
     /** Moves the unscanned bytes to the start of the buffer, and fills the rest. */
     private <E extends Exception> void fill(PreviousVersion<E> previous) throws E {
-        int kept = Math.max(0, filled - windowStart);
-        System.arraycopy(buffer, filled - kept, buffer, 0, kept);
+        int kept = Math.max(0, bufferedBytes - windowStart);
+        System.arraycopy(buffer, bufferedBytes - kept, buffer, 0, kept);
         bufferOffset += windowStart;
         windowStart = 0;
-        filled = kept;
+        bufferedBytes = kept;
         int more = (int) Math.min(buffer.length - kept, previousBytes - bufferOffset - kept);
         if (more > 0) {
             previous.read(bufferOffset + kept, buffer, kept, more);
-            filled += more;
+            bufferedBytes += more;
         }
     }
 
@@ -202,16 +202,16 @@ public final class ChunkSearch {
     /** Whether the window is a wanted chunk. If so, removes the chunk and its duplicates from the search. */
     private <E extends Exception> boolean takeWindowIfWanted(CandidateVerifier<E> verifier) throws E {
         int slot = slot(sum);
-        int before = NONE;
-        for (int entry = slotHeads[slot]; entry != NONE; before = entry, entry = nextInSlot[entry]) {
-            boolean same = rolling.ofCrc(ChunkSums.crc32c(sums[entry])) == sum;
-            if (same
+        int previousEntry = NONE;
+        for (int entry = slotHeads[slot]; entry != NONE; previousEntry = entry, entry = nextInSlot[entry]) {
+            boolean rollingSumMatches = rolling.ofCrc(ChunkSums.crc32c(sums[entry])) == sum;
+            if (rollingSumMatches
                     && windowCrc32() == ChunkSums.crc32(sums[entry])
                     && verifier.verify(chunks[entry], buffer, windowStart, chunkBytes)) {
-                if (before == NONE) {
+                if (previousEntry == NONE) {
                     slotHeads[slot] = nextInSlot[entry];
                 } else {
-                    nextInSlot[before] = nextInSlot[entry];
+                    nextInSlot[previousEntry] = nextInSlot[entry];
                 }
                 wantedCount--;
                 for (int other = nextDuplicate[entry]; other != NONE; other = nextDuplicate[other]) {

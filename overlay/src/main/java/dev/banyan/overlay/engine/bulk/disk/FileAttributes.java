@@ -18,11 +18,11 @@ final class FileAttributes {
     private FileAttributes() {}
 
     static FileMetadata of(Path file, BasicFileAttributes attributes) throws IOException {
-        return new FileMetadata(FileModes.of(file), nanos(attributes.lastModifiedTime()));
+        return new FileMetadata(FileModes.of(file), toEpochNanos(attributes.lastModifiedTime()));
     }
 
     /** Converts to nanoseconds since the epoch, saturating outside the years 1677 to 2262. */
-    private static long nanos(FileTime time) {
+    private static long toEpochNanos(FileTime time) {
         // Long.MIN_VALUE is reserved for an unknown time.
         return Math.max(time.to(TimeUnit.NANOSECONDS), Long.MIN_VALUE + 1);
     }

@@ -125,7 +125,7 @@ public final class IncomingFile implements ChunkFile {
             @Nullable DirectoryCopy directoryCopy,
             FileOpener opener,
             SpaceClaim diskClaim,
-            boolean isReadWhileArriving)
+            boolean avoidsDirectIo)
             throws IOException {
         this.diskClaim = diskClaim;
         this.target = target;
@@ -147,7 +147,7 @@ public final class IncomingFile implements ChunkFile {
         if (directoryCopy == null) {
             // A download that fits in the page cache avoids direct I/O. A client reads it as it arrives, so every chunk
             // would otherwise have to be read back from the disk.
-            DirectFile direct = isReadWhileArriving
+            DirectFile direct = avoidsDirectIo
                     ? DirectFile.buffered(channel)
                     : DirectFile.open(temporary, channel, sizeBytes, opener);
             lockedFile.alsoClose(direct);
@@ -278,7 +278,7 @@ public final class IncomingFile implements ChunkFile {
                     paths.state(),
                     header,
                     opener,
-                    paths.wasThere() ? lockedFile.channel().size() : -1);
+                    paths.partExisted() ? lockedFile.channel().size() : -1);
             if (attempt.partialCopy().isEmpty()) {
                 lockedFile.channel().truncate(0);
             }

@@ -39,7 +39,7 @@ public final class LockedFile implements Closeable {
      * @throws StoreException if the file cannot be opened or locked
      */
     public static Optional<LockedFile> open(Path path, FileOpener opener) throws StoreException {
-        Path canonicalPath = realPath(path);
+        Path canonicalPath = canonicalPathOf(path);
         if (!PATHS_IN_USE.add(canonicalPath)) {
             return Optional.empty();
         }
@@ -66,14 +66,14 @@ public final class LockedFile implements Closeable {
     /** Whether this JVM has the file open; also true if the real path of its directory cannot be resolved. */
     static boolean isOpen(Path path) {
         try {
-            return PATHS_IN_USE.contains(realPath(path));
+            return PATHS_IN_USE.contains(canonicalPathOf(path));
         } catch (StoreException e) {
             return true;
         }
     }
 
     /** Returns the path with its directory resolved, so that all routes to the directory give the same result. */
-    private static Path realPath(Path path) throws StoreException {
+    private static Path canonicalPathOf(Path path) throws StoreException {
         try {
             Path directory = path.toAbsolutePath().getParent();
             return directory == null ? path : directory.toRealPath().resolve(path.getFileName());

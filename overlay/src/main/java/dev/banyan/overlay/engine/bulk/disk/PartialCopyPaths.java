@@ -16,9 +16,9 @@ import java.util.List;
  * @param part the temporary file that holds the received chunks
  * @param state the {@link ResumeFile}
  * @param tree the directory into which a received directory is unpacked
- * @param wasThere whether {@code part} existed when this record was created
+ * @param partExisted whether {@code part} existed when this record was created
  */
-record PartialCopyPaths(Path part, Path state, Path tree, boolean wasThere) {
+record PartialCopyPaths(Path part, Path state, Path tree, boolean partExisted) {
     /** The maximum number of copies of one file that can be received into one directory at a time. */
     static final int COPIES_MAX = 8;
 
@@ -30,7 +30,7 @@ record PartialCopyPaths(Path part, Path state, Path tree, boolean wasThere) {
      * Banyan releases up to 0.2.0.
      */
     static List<String> keys(TransferHeader header) {
-        return header.kind().isRequestedCopy()
+        return header.kind().isSupply()
                 ? List.of(header.kind().resumeKey("/" + header.fileName(), header.fileBytes()), header.partialCopyKey())
                 : List.of(header.partialCopyKey());
     }
@@ -43,7 +43,7 @@ record PartialCopyPaths(Path part, Path state, Path tree, boolean wasThere) {
                 candidates.add(of(directory, header, key, number));
             }
         }
-        candidates.sort(Comparator.comparing(PartialCopyPaths::wasThere).reversed());
+        candidates.sort(Comparator.comparing(PartialCopyPaths::partExisted).reversed());
         return candidates;
     }
 

@@ -30,7 +30,7 @@ public final class RecursiveDelete {
             @Override
             public FileVisitResult preVisitDirectory(Path entered, BasicFileAttributes attributes) throws IOException {
                 try {
-                    makeWritable(entered);
+                    grantOwnerAccess(entered);
                     return FileVisitResult.CONTINUE;
                 } catch (NoSuchFileException e) {
                     return FileVisitResult.SKIP_SUBTREE;
@@ -46,7 +46,7 @@ public final class RecursiveDelete {
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
                 // The directory's mode may deny its owner read access. Grant access, and delete it in a separate walk.
-                if (failure instanceof AccessDeniedException && makeWritable(file)) {
+                if (failure instanceof AccessDeniedException && grantOwnerAccess(file)) {
                     delete(file);
                 } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
                     throw failure;
@@ -66,7 +66,7 @@ public final class RecursiveDelete {
     }
 
     /** Gives the owner full access, because a received directory may be read-only. Returns whether the mode changed. */
-    private static boolean makeWritable(Path directory) throws IOException {
+    private static boolean grantOwnerAccess(Path directory) throws IOException {
         int mode = FileModes.of(directory);
         if (mode == FileModes.NONE || (mode & OWNER_ONLY) == OWNER_ONLY) {
             return false;

@@ -59,7 +59,7 @@ final class ResumeFile {
     private final FileChannel channel;
     private final BitSet claimed = new BitSet();
     /** The numbers of the digest pages that were written since the file was opened. */
-    private final BitSet written = new BitSet();
+    private final BitSet writtenPages = new BitSet();
 
     private boolean claimsDisabled;
 
@@ -206,7 +206,7 @@ final class ResumeFile {
         }
         try {
             int number = header.pageOf(index);
-            if (!written.get(number)) {
+            if (!writtenPages.get(number)) {
                 // Overwrite an existing page too, because it may be invalid or belong to an earlier transfer.
                 byte[] digests = page.get();
                 ByteBuffer pageAndChecksum = ByteBuffer.allocate(digests.length + Digests.DIGEST_BYTES);
@@ -216,7 +216,7 @@ final class ResumeFile {
                                 .put(digests)
                                 .put(checksum(number, digests))
                                 .array());
-                written.set(number);
+                writtenPages.set(number);
             }
             write(layout.claimOffset(index), new byte[] {CLAIMED});
             claimed.set(index);

@@ -72,21 +72,21 @@ public final class SparseFile implements IncomingContent {
 
     @Override
     public void write(long position, ByteBuf bytes) throws IOException {
-        int from = 0;
-        int to = 0;
+        int dataStart = 0;
+        int scanned = 0;
         for (ByteBuffer part : bytes.nioBuffers()) {
             for (int at = part.position(); at < part.limit(); ) {
-                int length = (int) Math.min(part.limit() - at, BLOCK_BYTES - (position + to) % BLOCK_BYTES);
+                int length = (int) Math.min(part.limit() - at, BLOCK_BYTES - (position + scanned) % BLOCK_BYTES);
                 // The first byte quickly rejects most blocks that hold data.
-                if (part.get(at) == 0 && isZeros(part.slice(at, length)) && readsAsZeros(position + to, length)) {
-                    writeRange(position, bytes, from, to);
-                    from = to + length;
+                if (part.get(at) == 0 && isZeros(part.slice(at, length)) && readsAsZeros(position + scanned, length)) {
+                    writeRange(position, bytes, dataStart, scanned);
+                    dataStart = scanned + length;
                 }
                 at += length;
-                to += length;
+                scanned += length;
             }
         }
-        writeRange(position, bytes, from, to);
+        writeRange(position, bytes, dataStart, scanned);
     }
 
     private void writeRange(long position, ByteBuf bytes, int from, int to) throws IOException {

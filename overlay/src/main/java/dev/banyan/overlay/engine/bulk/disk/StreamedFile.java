@@ -24,7 +24,7 @@ public final class StreamedFile implements ChunkFile {
     /** Observes the growth of the file. Called on the appending thread, or on the thread that calls {@link #attach}. */
     public interface Listener {
         /** Called when the next chunk is complete. */
-        void chunk(int index, byte[] digest);
+        void chunkCompleted(int index, byte[] digest);
 
         /** Called when the input has ended. If the last chunk is shorter than the others, it is reported after this call. */
         void ended(BulkFrame.End end);
@@ -97,7 +97,7 @@ public final class StreamedFile implements ChunkFile {
         byte[] digest = chunkDigest.digest();
         fileDigest.update(digest);
         int index = chunkCount++;
-        emit(observer -> observer.chunk(index, digest));
+        emit(observer -> observer.chunkCompleted(index, digest));
     }
 
     /** Ends the input, and reports its length and digest to the listener. */
@@ -109,7 +109,7 @@ public final class StreamedFile implements ChunkFile {
         emit(observer -> observer.ended(end));
         if (hasPartialChunk) {
             int index = chunkCount++;
-            emit(observer -> observer.chunk(index, lastChunkDigest));
+            emit(observer -> observer.chunkCompleted(index, lastChunkDigest));
         }
     }
 

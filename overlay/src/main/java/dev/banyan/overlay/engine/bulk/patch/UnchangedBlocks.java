@@ -12,6 +12,7 @@ final class UnchangedBlocks {
 
     /** With {@link #hashes}, a hash table of the base's blocks. A block replaces any earlier one in its slot. */
     private final long[] startBits;
+
     private final int[] hashes;
     private final BitReader base;
     private final BitReader target;

@@ -39,7 +39,7 @@ final class UnchangedMembers {
     boolean scanBase(GzipScanner scanner) throws IOException {
         int count = 0;
         for (long at = scanner.findMember(0); at >= 0 && count < MEMBERS_MAX; at = scanner.findMember(at + 1)) {
-            List<Long> starts = startsByHash.computeIfAbsent(hash(base, at), _ -> new ArrayList<>(1));
+            List<Long> starts = startsByHash.computeIfAbsent(hashOfFirstBytes(base, at), _ -> new ArrayList<>(1));
             if (starts.size() < MEMBERS_PER_HASH_MAX) {
                 starts.add(at);
                 count++;
@@ -55,7 +55,7 @@ final class UnchangedMembers {
      */
     Run runAt(long position) throws IOException {
         Run best = new Run(0, position, position);
-        for (long start : startsByHash.getOrDefault(hash(target, position), List.of())) {
+        for (long start : startsByHash.getOrDefault(hashOfFirstBytes(target, position), List.of())) {
             long end = position + commonLength(start, position);
             if (end > best.targetEnd()) {
                 best = new Run(start, position, end);
@@ -94,7 +94,7 @@ final class UnchangedMembers {
         return length;
     }
 
-    private static int hash(PatchInput input, long position) throws IOException {
+    private static int hashOfFirstBytes(PatchInput input, long position) throws IOException {
         byte[] start = new byte[GzipScanner.MEMBER_BYTES_MIN];
         input.read(position, start, 0, start.length);
         return Arrays.hashCode(start);

@@ -113,8 +113,8 @@ final class Detours {
     List<Seat> repair() {
         // Repeat until no extra relay is added, because a new relay also needs a parent in the stripes repaired
         // earlier.
-        for (int before = 0; before < vertices.size(); ) {
-            before = vertices.size();
+        for (int previousCount = 0; previousCount < vertices.size(); ) {
+            previousCount = vertices.size();
             for (int stripe = 0; stripe < stripes; stripe++) {
                 repairStripe(stripe);
             }

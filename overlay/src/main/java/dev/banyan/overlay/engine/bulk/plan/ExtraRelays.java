@@ -36,19 +36,19 @@ public final class ExtraRelays {
             @Nullable StripePlan current) {
         TreeMap<NodeId, Integer> outboundOnlyChildrenByParent = new TreeMap<>();
         int outboundOnlyCount = 0;
-        int relayCount = 0;
+        int forwardingRecipientCount = 0;
         for (RosterMember member : participants.values()) {
             if (member.id().equals(source)) {
                 continue;
             }
-            relayCount += member.member().slots() > 0 ? 1 : 0;
+            forwardingRecipientCount += member.member().slots() > 0 ? 1 : 0;
             if (!member.id().isDialable()) {
                 outboundOnlyCount++;
                 member.parent().ifPresent(parent -> outboundOnlyChildrenByParent.merge(parent, 1, Integer::sum));
             }
         }
         int relaysMin = outboundOnlyCount > 0 && !source.isDialable() ? 1 : 0;
-        int missingRelays = Math.max(relaysMin, outboundOnlyCount / RECIPIENTS_PER_RELAY) - relayCount;
+        int missingRelays = Math.max(relaysMin, outboundOnlyCount / RECIPIENTS_PER_RELAY) - forwardingRecipientCount;
         if (missingRelays <= 0) {
             return;
         }

@@ -117,25 +117,25 @@ final class OutboundSeats {
         if (recipientsPerRelay == 0) {
             return assigned;
         }
-        TreeMap<NodeId, Integer> freeSlotsByRelay = new TreeMap<>();
-        relays.forEach(relay -> freeSlotsByRelay.put(relay, recipientsPerRelay));
-        recipients.forEach(
-                m -> assignIfRoom(m.id(), Optional.ofNullable(soleRelays.get(m.id())), freeSlotsByRelay, assigned));
-        recipients.forEach(m -> assignIfRoom(m.id(), m.parent(), freeSlotsByRelay, assigned));
-        recipients.forEach(
-                m -> assignIfRoom(m.id(), freeSlotsByRelay.keySet().stream().findFirst(), freeSlotsByRelay, assigned));
+        TreeMap<NodeId, Integer> remainingQuotaByRelay = new TreeMap<>();
+        relays.forEach(relay -> remainingQuotaByRelay.put(relay, recipientsPerRelay));
+        recipients.forEach(m ->
+                assignIfRoom(m.id(), Optional.ofNullable(soleRelays.get(m.id())), remainingQuotaByRelay, assigned));
+        recipients.forEach(m -> assignIfRoom(m.id(), m.parent(), remainingQuotaByRelay, assigned));
+        recipients.forEach(m -> assignIfRoom(
+                m.id(), remainingQuotaByRelay.keySet().stream().findFirst(), remainingQuotaByRelay, assigned));
         return assigned;
     }
 
     private static void assignIfRoom(
             NodeId recipient,
             Optional<NodeId> relay,
-            SortedMap<NodeId, Integer> freeSlotsByRelay,
+            SortedMap<NodeId, Integer> remainingQuotaByRelay,
             SortedMap<NodeId, NodeId> assigned) {
         if (relay.isPresent()
-                && freeSlotsByRelay.containsKey(relay.get())
+                && remainingQuotaByRelay.containsKey(relay.get())
                 && assigned.putIfAbsent(recipient, relay.get()) == null) {
-            freeSlotsByRelay.computeIfPresent(relay.get(), (_, free) -> free > 1 ? free - 1 : null);
+            remainingQuotaByRelay.computeIfPresent(relay.get(), (_, free) -> free > 1 ? free - 1 : null);
         }
     }
 

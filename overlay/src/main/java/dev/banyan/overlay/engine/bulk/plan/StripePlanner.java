@@ -176,14 +176,14 @@ public final class StripePlanner {
         if (!roster.containsKey(header.source())) {
             return false;
         }
-        boolean affected = hasManyAffectedEdges(planned, roster)
+        boolean topologyChanged = hasManyAffectedEdges(planned, roster)
                 || hasSourceLostChild(planned, roster)
                 || hasSiteMismatch(planned, roster)
                 || (sitePlanner != null && !plannedSpokes.containsAll(reachability.spokes()))
                 || needsDetours(roster)
                 || hasLostCrossSiteEdge(planned, roster);
-        onlyRatesChanged = !affected;
-        return affected || weakMembers.haveChanged(outbound.withoutOutbound(roster));
+        onlyRatesChanged = !topologyChanged;
+        return topologyChanged || weakMembers.haveChanged(outbound.withoutOutbound(roster));
     }
 
     /**
@@ -222,16 +222,17 @@ public final class StripePlanner {
      * or is in a site in which the plan has no dialable member left.
      */
     private static boolean hasSiteMismatch(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
-        Set<Site> reached = new TreeSet<>();
+        Set<Site> sitesWithDialableMember = new TreeSet<>();
         planned.seats().stream()
                 .filter(seat -> seat.node().isDialable() && roster.containsKey(seat.node()))
-                .forEach(seat -> reached.add(seat.siteOrNone()));
+                .forEach(seat -> sitesWithDialableMember.add(seat.siteOrNone()));
         boolean hasSites =
                 roster.values().stream().anyMatch(member -> !member.site().isNone());
         return roster.values().stream()
                 .anyMatch(member -> planned.seatOf(member.id())
                         .map(seat -> !planned.seats().get(seat).siteOrNone().equals(member.site()))
-                        .orElseGet(() -> hasSites && (member.holdsContent() || !reached.contains(member.site()))));
+                        .orElseGet(() -> hasSites
+                                && (member.holdsContent() || !sitesWithDialableMember.contains(member.site()))));
     }
 
     /**
@@ -370,8 +371,8 @@ public final class StripePlanner {
         if (eligible == 0) {
             return receivers;
         }
-        int stripesEach = Math.ceilDiv(count, eligible);
-        return Math.max(1, (double) childLimit(receivers, Math.max(1, eligible / count)) * stripesEach / count);
+        int stripesPerRelay = Math.ceilDiv(count, eligible);
+        return Math.max(1, (double) childLimit(receivers, Math.max(1, eligible / count)) * stripesPerRelay / count);
     }
 
     private List<StripePlan.Seat> planForestSeats(

@@ -130,10 +130,10 @@ final class Substitutes {
         }
         // If the stripe entered this site through the lost parent, use a sibling leaf in the same site as the backup.
         // Otherwise each leaf would receive its own copy from another site.
-        boolean leafServes =
+        boolean mayUseLeafAsBackup =
                 !isRelay(seat) && isSiteEntry(parent, stripe) && site(parent).equals(site(seat));
         Optional<NodeId> leaf =
-                leafServes ? lastUsable(earlierLeaves, Comparator.naturalOrder(), lost) : Optional.empty();
+                mayUseLeafAsBackup ? lastUsable(earlierLeaves, Comparator.naturalOrder(), lost) : Optional.empty();
         return leaf.isPresent() ? leaf : backupInEarlierSite(seat, parent, siblingsInOtherSites, lost);
     }
 

@@ -161,7 +161,7 @@ final class BulkFrameHandler {
             link.downstream.setPushedStripes(frame.stripes());
             link.lastSentNanos = state.nowNanos;
             if (frame.stripes().isEmpty()) {
-                state.send(link, new BulkFrame.Stopped(link.downstream.sentBytes()));
+                state.send(link, new BulkFrame.Stopped(link.downstream.spentCreditBytes()));
             }
             return Optional.empty();
         }
@@ -185,9 +185,9 @@ final class BulkFrameHandler {
                 return Optional.of(
                         "it reduced the credit from " + link.downstream.grantBytes() + " to " + frame.bytes());
             }
-            if (frame.bytes() - link.downstream.sentBytes() > TransferSettings.WINDOW_BYTES_MAX) {
+            if (frame.bytes() - link.downstream.spentCreditBytes() > TransferSettings.WINDOW_BYTES_MAX) {
                 return Optional.of("it granted an implausible credit of " + frame.bytes() + " bytes after "
-                        + link.downstream.sentBytes() + " were sent");
+                        + link.downstream.spentCreditBytes() + " were sent");
             }
             link.downstream.setGrant(frame.bytes());
             return Optional.empty();

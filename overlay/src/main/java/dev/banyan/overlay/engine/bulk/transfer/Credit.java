@@ -83,7 +83,7 @@ final class Credit {
             share = state.chunks.unstoredBytes() > 0 ? 0 : Math.min(share, state.header.chunkBytes());
         }
         long credit = upstream.creditBytes();
-        long extension = Math.min(share - credit, state.freeBytes());
+        long extension = Math.min(share - credit, state.freeWindowBytes());
         if (isWorthAFrame(extension, credit, stripes)) {
             extension = Math.min(extension, holdBack.pushableBytes(stripes, share) - credit);
         }
@@ -127,7 +127,7 @@ final class Credit {
      * dealing source are yet to be granted.
      */
     long pullableBytes() {
-        long bytes = state.freeBytes();
+        long bytes = state.freeWindowBytes();
         for (BulkPeer link : state.links.values()) {
             int stripes = state.stripesFrom(link).size();
             long share = stripes == 0 && state.isDealingSource(link)
@@ -140,7 +140,7 @@ final class Credit {
 
     private void extendDealerCredit(BulkPeer source) {
         long share = state.windowBytes() / 4;
-        long extension = Math.min(share - source.creditBytes(), state.freeBytes());
+        long extension = Math.min(share - source.creditBytes(), state.freeWindowBytes());
         if (extension >= Math.max(state.header.chunkBytes(), share / 4)) {
             grant(source, extension);
         }
@@ -183,7 +183,7 @@ final class Credit {
      */
     boolean ensureCredit(BulkPeer link, long bytes) {
         long extension = bytes - link.unusedCreditBytes();
-        if (extension > Math.min(state.freeBytes(), state.windowBytes() / 4 - requestCreditBytes())) {
+        if (extension > Math.min(state.freeWindowBytes(), state.windowBytes() / 4 - requestCreditBytes())) {
             return false;
         }
         if (extension > 0) {

@@ -46,7 +46,7 @@ final class CrossSitePolicy {
      * For each stripe, the time until which peers in this site are not preferred, because one of them offered chunks
      * but did not send them.
      */
-    private final Map<Integer, Long> distrustedUntil = new TreeMap<>();
+    private final Map<Integer, Long> distrustedUntilNanos = new TreeMap<>();
 
     CrossSitePolicy(TransferState state) {
         this.state = state;
@@ -67,7 +67,7 @@ final class CrossSitePolicy {
         Wait wait = waits.get(stripe);
         if (wait == null || wait.lackingCount() != lacking) {
             wait = new Wait(
-                    lacking, state.nowNanos + staggered(state.silenceTimeoutNanos(stripe, timeoutNanos()), link));
+                    lacking, state.nowNanos + staggered(state.silenceTimeoutNanos(stripe, minTimeoutNanos()), link));
             waits.put(stripe, wait);
         }
         return state.nowNanos >= wait.endsNanos();
@@ -87,7 +87,7 @@ final class CrossSitePolicy {
                 && state.plannedParents.get(stripe).equals(Optional.of(link.peer));
     }
 
-    private long timeoutNanos() {
+    private long minTimeoutNanos() {
         return (state.chunks.hasReceivedNothing() ? FIRST_CHUNK_TIMEOUT_FACTOR : TIMEOUT_FACTOR)
                 * state.settings.planPatience().toNanos();
     }
@@ -95,20 +95,20 @@ final class CrossSitePolicy {
     /**
      * Returns a peer in this site from which to take the stripe instead of from its remote planned parent; null if no
      * such peer is worth using. The result may be the current upstream. If that upstream is in this site and is idle
-     * although it offers missing chunks, this call sets {@link #distrustedUntil}.
+     * although it offers missing chunks, this call sets {@link #distrustedUntilNanos}.
      *
      * @param currentIsIdle whether the current upstream has sent nothing for too long; see {@link
      *     UpstreamChoice#isIdle}
      */
     @Nullable
     BulkPeer localAlternative(int stripe, @Nullable BulkPeer current, boolean currentIsIdle) {
-        if (state.nowNanos < distrustedUntil.getOrDefault(stripe, Long.MIN_VALUE)) {
+        if (state.nowNanos < distrustedUntilNanos.getOrDefault(stripe, Long.MIN_VALUE)) {
             return null;
         }
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         if (current != null && !current.remote && current.isUsable() && current.offeredCount(missing) > 0) {
             if (currentIsIdle) {
-                distrustedUntil.put(stripe, state.nowNanos + timeoutNanos());
+                distrustedUntilNanos.put(stripe, state.nowNanos + minTimeoutNanos());
             }
             return currentIsIdle ? null : current;
         }

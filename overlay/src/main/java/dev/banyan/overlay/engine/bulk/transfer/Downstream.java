@@ -28,10 +28,10 @@ final class Downstream {
 
     private int toPushCount;
     private StripeSet stripes = StripeSet.NONE;
-    /** The cumulative credit that the peer has granted; {@link #sentBytes} is the part that has been used. */
+    /** The cumulative credit that the peer has granted; {@link #spentCreditBytes} is the part that has been used. */
     private long grantBytes;
 
-    private long sentBytes;
+    private long spentCreditBytes;
 
     /** Whether this node pushes any stripe to the peer. */
     boolean isPushing() {
@@ -71,7 +71,7 @@ final class Downstream {
         ofPushedStripes = null;
         if (stripes.isEmpty()) {
             requested.clear();
-            grantBytes = sentBytes;
+            grantBytes = spentCreditBytes;
         }
         rebuildToPush();
     }
@@ -167,7 +167,7 @@ final class Downstream {
     }
 
     boolean hasCreditFor(int bytes) {
-        return sentBytes + bytes <= grantBytes;
+        return spentCreditBytes + bytes <= grantBytes;
     }
 
     /** Records that a chunk was handed to the link; {@code creditBytes} is 0 for a pulled chunk. */
@@ -175,7 +175,7 @@ final class Downstream {
         remove(index);
         unsent.put(index, creditBytes);
         handedToLink.set(index);
-        sentBytes += creditBytes;
+        spentCreditBytes += creditBytes;
     }
 
     /** The index after the highest chunk that was handed to the link. */
@@ -218,7 +218,7 @@ final class Downstream {
         Integer creditBytes = unsent.remove(index);
         if (creditBytes != null) {
             handedToLink.clear(index);
-            sentBytes -= creditBytes;
+            spentCreditBytes -= creditBytes;
         }
         return creditBytes != null;
     }
@@ -231,7 +231,7 @@ final class Downstream {
         grantBytes = bytes;
     }
 
-    long sentBytes() {
-        return sentBytes;
+    long spentCreditBytes() {
+        return spentCreditBytes;
     }
 }

@@ -128,13 +128,13 @@ final class EndGame {
     }
 
     /** Records the arrival of a lacking chunk, before its verification. */
-    void arrived(int index) {
+    void onChunkArrived(int index) {
         expectedTwice.set(
                 index, deadlines.containsKey(index) && state.chunks.requests().containsKey(index));
     }
 
     /** Notifies the upstreams at once if a valid chunk was expected from two neighbours, to prevent a duplicate. */
-    void verified(int index) {
+    void onChunkVerified(int index) {
         if (expectedTwice.get(index)) {
             expectedTwice.clear(index);
             ProgressNotifier.flushToUpstreams(state);

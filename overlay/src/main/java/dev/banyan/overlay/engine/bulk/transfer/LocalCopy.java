@@ -113,7 +113,7 @@ final class LocalCopy {
             intake.onVerified(index);
             int from = state.chunks.verified(index);
             pusher.queueVerified(index, from);
-            endGame.verified(index);
+            endGame.onChunkVerified(index);
         }
     }
 

@@ -50,7 +50,7 @@ final class ProgressNotifier {
                 flush(state, link);
             }
         }
-        if (progressIsDue()) {
+        if (hasProgressToReport()) {
             reportedBytes = state.chunks.verifiedBytes();
             state.emit(new TransferEffect.Progressed(new MemberState.Receiving(reportedBytes)));
         }
@@ -65,11 +65,13 @@ final class ProgressNotifier {
     }
 
     long nextWakeNanos() {
-        return anythingIsDue() ? lastFlushNanos + state.settings.haveInterval().toNanos() : TreeProtocol.NEVER;
+        return hasAnythingToReport()
+                ? lastFlushNanos + state.settings.haveInterval().toNanos()
+                : TreeProtocol.NEVER;
     }
 
-    private boolean anythingIsDue() {
-        if (progressIsDue()) {
+    private boolean hasAnythingToReport() {
+        if (hasProgressToReport()) {
             return true;
         }
         for (BulkPeer link : state.links.values()) {
@@ -137,7 +139,7 @@ final class ProgressNotifier {
                 : state.chunks.verified().nextClearBit(first);
     }
 
-    private boolean progressIsDue() {
+    private boolean hasProgressToReport() {
         return !state.isSource && !state.pureRelay && !state.over && state.chunks.verifiedBytes() != reportedBytes;
     }
 

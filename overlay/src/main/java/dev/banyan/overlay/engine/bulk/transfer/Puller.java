@@ -114,19 +114,19 @@ final class Puller {
             sourcePolicy.endPeriod();
         }
         boolean isNearEnd = state.chunks.lackingCount() <= CANDIDATE_CHUNKS || wanted.isEmpty();
-        List<BulkPeer> holders = new ArrayList<>(0);
+        List<BulkPeer> candidatePeers = new ArrayList<>(0);
         for (BulkPeer link : state.links.values()) {
             if (link.servesPulls()
                     && link.pulls.freeSlots() > 0
                     && (isNearEnd || isNewPeriod || link.peerHas.intersects(wanted))) {
-                holders.add(link);
+                candidatePeers.add(link);
             }
         }
-        holders.sort(Comparator.comparingLong(link -> link.pulls.latencyNanos));
-        long pullsAllowed = holders.isEmpty() ? 0 : credit.pullableBytes() / state.header.chunkBytes();
+        candidatePeers.sort(Comparator.comparingLong(link -> link.pulls.latencyNanos));
+        long pullsAllowed = candidatePeers.isEmpty() ? 0 : credit.pullableBytes() / state.header.chunkBytes();
         // Limit each peer to half of the window, so that no single peer can occupy all of it.
         long pullsPerLinkMax = state.windowBytes() / 2 / state.header.chunkBytes();
-        for (BulkPeer link : holders) {
+        for (BulkPeer link : candidatePeers) {
             int room = (int) Math.min(
                     Math.min(link.pulls.freeSlots(), pullsPerLinkMax - link.pulls.outstanding.size()), pullsAllowed);
             if (room <= 0) {

@@ -39,7 +39,7 @@ final class PureRelay {
      */
     void update() {
         if (state.pureRelay) {
-            forgetRelayed();
+            releaseUnneededChunks();
             updateWantedChunks();
             requestLinksIfNeeded();
         }
@@ -100,7 +100,7 @@ final class PureRelay {
         }
     }
 
-    private void forgetRelayed() {
+    private void releaseUnneededChunks() {
         BitSet held = state.chunks.verified();
         List<Integer> relayed = new ArrayList<>();
         for (int index = held.nextSetBit(0); index >= 0; index = held.nextSetBit(index + 1)) {

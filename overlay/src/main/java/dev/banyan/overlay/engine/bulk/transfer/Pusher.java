@@ -41,7 +41,7 @@ final class Pusher {
 
     private long sendableBytes(Downstream downstream) {
         return Math.min(
-                downstream.grantBytes() - downstream.sentBytes(),
+                downstream.grantBytes() - downstream.spentCreditBytes(),
                 state.bytesOf(downstream.dueCount(), downstream::needs));
     }
 

@@ -74,7 +74,7 @@ final class Repairs {
         if (request != null && request.link() == link) {
             timeoutDoublings = 0;
         }
-        endGame.arrived(index);
+        endGame.onChunkArrived(index);
     }
 
     /** Sends the requests that are due: retries, chunks that idle upstreams lack, and late chunks. */

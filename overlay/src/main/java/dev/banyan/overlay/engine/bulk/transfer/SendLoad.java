@@ -106,8 +106,8 @@ final class SendLoad {
      * would be queued behind those chunks.
      */
     boolean allowsAnotherLink() {
-        int spareLinks =
-                (stragglers.isSelfStraggler() && !hasDownstream() ? 1 : CONCURRENT_LINKS_MIN) + (int) unitsPerPeriod;
+        int spareLinks = (stragglers.isSelfStraggler() && !isPushingToAnyPeer() ? 1 : CONCURRENT_LINKS_MIN)
+                + (int) unitsPerPeriod;
         for (BulkPeer link : state.links.values()) {
             boolean isSending = link.downstream.unsentCount() > 0
                     && state.nowNanos - link.load.lastActivityNanos < STUCK_LINK_NANOS * unitsPerChunk();
@@ -116,7 +116,7 @@ final class SendLoad {
         return spareLinks > 0;
     }
 
-    private boolean hasDownstream() {
+    private boolean isPushingToAnyPeer() {
         return state.links.values().stream().anyMatch(link -> link.downstream.isPushing());
     }
 
@@ -225,7 +225,7 @@ final class SendLoad {
      */
     private boolean hasBacklog(BulkPeer link) {
         int waiting = link.downstream.toPushCount();
-        if (!link.canExchangePulls || waiting < BACKLOG_CHUNKS_MIN || link.downstream.sentBytes() == 0) {
+        if (!link.canExchangePulls || waiting < BACKLOG_CHUNKS_MIN || link.downstream.spentCreditBytes() == 0) {
             return false;
         }
         return state.isSource

@@ -8,20 +8,20 @@ final class SendRate {
     /** The factor by which a peak rate decays in each period. It halves the peak in about 17 s. */
     static final double PEAK_DECAY = 0.99;
 
-    /** The time constant, in periods, of the exponential moving average {@link #sustained}. */
+    /** The time constant, in periods, of the exponential moving average {@link #sustainedRate}. */
     private static final int SUSTAINED_PERIODS = 4;
 
     private static final double LOW_FRACTION_OF_PEAK = 0.8;
     private static final double NEAR_FRACTION_OF_PEAK = 0.9;
 
     private double current;
-    private double sustained;
+    private double sustainedRate;
     private double peak;
 
     void endPeriod(int sentCount, double currentRate) {
         current = currentRate;
-        sustained += (sentCount - sustained) / SUSTAINED_PERIODS;
-        peak = Math.max(PEAK_DECAY * peak, sustained);
+        sustainedRate += (sentCount - sustainedRate) / SUSTAINED_PERIODS;
+        peak = Math.max(PEAK_DECAY * peak, sustainedRate);
     }
 
     boolean isLow() {

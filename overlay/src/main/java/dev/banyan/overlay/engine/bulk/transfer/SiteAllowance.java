@@ -31,7 +31,7 @@ final class SiteAllowance {
      */
     private static final int UNSPENT_INSTALMENTS_MAX = 2;
 
-    private static final int INSTALMENTS_MAX = 16;
+    private static final int INSTALMENTS_PER_SLOT_MAX = 16;
 
     private record Instalment(long dueNanos, long bytes) {}
 
@@ -123,13 +123,14 @@ final class SiteAllowance {
         if (bytes <= balance || requestOutstanding || state.nowNanos < nextRequestNanos) {
             return;
         }
-        long unit = instalmentBytes();
+        long instalmentBytes = instalmentBytes();
         long scheduled = instalments.stream().mapToLong(Instalment::bytes).sum();
-        long shortage = Math.min(bytes - balance - scheduled, Math.min(INSTALMENTS_MAX * unit, SiteSlot.BYTES_MAX));
-        if (shortage > 0 && balance < UNSPENT_INSTALMENTS_MAX * unit) {
+        long shortage = Math.min(
+                bytes - balance - scheduled, Math.min(INSTALMENTS_PER_SLOT_MAX * instalmentBytes, SiteSlot.BYTES_MAX));
+        if (shortage > 0 && balance < UNSPENT_INSTALMENTS_MAX * instalmentBytes) {
             requestOutstanding = true;
-            state.emit(
-                    new TransferEffect.SlotWanted(new SiteSlot.Request(inbound, Math.min(unit, shortage), shortage)));
+            state.emit(new TransferEffect.SlotWanted(
+                    new SiteSlot.Request(inbound, Math.min(instalmentBytes, shortage), shortage)));
         }
     }
 
@@ -144,11 +145,13 @@ final class SiteAllowance {
             return;
         }
         requestOutstanding = false;
-        long unit = instalmentBytes();
+        long instalmentBytes = instalmentBytes();
         long beginNanos = state.nowNanos + slot.delayNanos();
-        for (long offset = 0; offset < Math.min(slot.bytes(), INSTALMENTS_MAX * unit); offset += unit) {
+        for (long offset = 0;
+                offset < Math.min(slot.bytes(), INSTALMENTS_PER_SLOT_MAX * instalmentBytes);
+                offset += instalmentBytes) {
             long dueNanos = beginNanos + (long) ((double) slot.durationNanos() * offset / slot.bytes());
-            instalments.add(new Instalment(dueNanos, Math.min(unit, slot.bytes() - offset)));
+            instalments.add(new Instalment(dueNanos, Math.min(instalmentBytes, slot.bytes() - offset)));
         }
         nextRequestNanos = beginNanos + slot.durationNanos() - REQUEST_LEAD_NANOS;
     }

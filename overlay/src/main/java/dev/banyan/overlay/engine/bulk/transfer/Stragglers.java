@@ -8,7 +8,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 final class Stragglers {
     /**
      * A member is a straggler if its chunk count is below the median by more than {@code MARGIN_CHUNKS + PERIODS *
-     * medianGrowth}, where {@link #chunksPerPeriod} is the median's average growth between two calls of {@link
+     * medianGrowth}, where {@link #medianGrowth} is the median's average growth between two calls of {@link
      * #endPeriod}. No member is a straggler until that growth has been measured for this many periods.
      */
     private static final int PERIODS = 6;
@@ -18,7 +18,7 @@ final class Stragglers {
     private final TransferState state;
     private int previousMedian;
     private int periodCount;
-    private double chunksPerPeriod;
+    private double medianGrowth;
     private boolean isSelfStraggler;
 
     Stragglers(TransferState state) {
@@ -41,10 +41,10 @@ final class Stragglers {
         int median = counts.length == 0 ? 0 : counts[counts.length / 2];
         if (previousMedian > 0) {
             periodCount = Math.min(PERIODS, periodCount + 1);
-            chunksPerPeriod += (Math.max(0, median - previousMedian) - chunksPerPeriod) / periodCount;
+            medianGrowth += (Math.max(0, median - previousMedian) - medianGrowth) / periodCount;
         }
         previousMedian = median;
-        double stragglerThreshold = periodCount < PERIODS ? 0 : median - MARGIN_CHUNKS - PERIODS * chunksPerPeriod;
+        double stragglerThreshold = periodCount < PERIODS ? 0 : median - MARGIN_CHUNKS - PERIODS * medianGrowth;
         isSelfStraggler = !state.isSource && state.chunks.verified().cardinality() < stragglerThreshold;
         for (BulkPeer link : state.links.values()) {
             link.load.peerIsStraggler = link.load.peerChunkCount < stragglerThreshold;

@@ -262,7 +262,7 @@ public final class TransferCore {
 
     /** Reports that a link has closed and will deliver no more input. */
     public List<TransferEffect> linkClosed(long nowNanos, int link) {
-        return applyToLink(nowNanos, link, state::remove);
+        return applyToLink(nowNanos, link, state::removeLink);
     }
 
     /** Reports whether the peer is suspected of having failed, because it has been silent for {@code suspect-after}. */

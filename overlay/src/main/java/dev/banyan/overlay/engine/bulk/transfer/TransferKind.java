@@ -52,7 +52,7 @@ public sealed interface TransferKind {
     }
 
     /** Whether this is a {@link Supply}, which delivers a version of a directory without making it current. */
-    default boolean isRequestedCopy() {
+    default boolean isSupply() {
         return false;
     }
 
@@ -209,7 +209,7 @@ public sealed interface TransferKind {
     record Supply(DirectoryHeader directory) implements Directory {
 
         @Override
-        public boolean isRequestedCopy() {
+        public boolean isSupply() {
             return true;
         }
 

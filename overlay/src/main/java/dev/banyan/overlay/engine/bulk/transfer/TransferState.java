@@ -330,7 +330,7 @@ final class TransferState {
     }
 
     /** Returns the bytes of the window that are neither occupied nor reserved for credit or pulls. */
-    long freeBytes() {
+    long freeWindowBytes() {
         long free = windowBytes() - chunks.unstoredBytes();
         for (BulkPeer link : links.values()) {
             free -= link.creditBytes() + (long) link.pulls.outstanding.size() * header.chunkBytes();
@@ -450,7 +450,7 @@ final class TransferState {
         if (cause.isPeersFault()) {
             faultyPeers.add(link.peer);
         }
-        remove(link);
+        removeLink(link);
     }
 
     void closeForProtocolError(BulkPeer link, String reason) {
@@ -459,7 +459,7 @@ final class TransferState {
     }
 
     /** Removes a link, and queues its outstanding requests for a retry. */
-    void remove(BulkPeer link) {
+    void removeLink(BulkPeer link) {
         links.remove(link.number);
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
             if (upstreams[stripe] == link) {

@@ -131,7 +131,7 @@ final class Absences {
      * <p>A pause is ignored if this node has no coverage message, or if the pause is no longer than the setting {@code
      * banyan.live.orphan-grace}.
      */
-    void processPaused(long nanos) {
+    void onProcessPaused(long nanos) {
         if (coverage == null || nanos <= state.settings.orphanGrace().toNanos()) {
             return;
         }
@@ -221,7 +221,7 @@ final class Absences {
      * In that case, if this node has been evicted from the group, it interrupts the subscriptions in its subtree
      * itself.
      */
-    void topicSynced(PeerLink from) {
+    void topicConfirmed(PeerLink from) {
         if (from != state.parent || state.isRoot) {
             return;
         }
@@ -485,7 +485,7 @@ final class Absences {
             fetches.retryAll();
         }
         boolean partial = detached || (coverage != null && coverage.partial());
-        state.wasComplete |= coverage != null && !partial;
+        state.wasEverComplete |= coverage != null && !partial;
         if (partial != state.treeIncomplete) {
             state.treeIncomplete = partial;
             if (partial) {

@@ -74,7 +74,7 @@ final class Announcer {
         state.send(link, stream.history(state.elapsedNanos()));
     }
 
-    void sendLastAcknowledgement(StreamState stream, PeerLink link) {
+    void sendFinalWatermark(StreamState stream, PeerLink link) {
         if (stream.finalWatermark != null) {
             state.send(link, stream.finalWatermark);
         }
@@ -83,7 +83,7 @@ final class Announcer {
     /** Offers an archived stream to a neighbour, unless the stream is empty. */
     void offer(StreamState stream, PeerLink link) {
         if (stream.finalOffset > 0) {
-            sendLastAcknowledgement(stream, link);
+            sendFinalWatermark(stream, link);
             state.send(
                     link,
                     new RecoveryMessage.Retained(
@@ -172,7 +172,7 @@ final class Announcer {
         while (!child.pendingFloors.isEmpty()) {
             sendFloors(child);
         }
-        sendLastAcknowledgement(stream, child);
+        sendFinalWatermark(stream, child);
         state.send(child, new LiveFrame.Forget(stream.id, stream.endCause));
     }
 

@@ -158,7 +158,7 @@ final class Archive {
         } else if (offered.contains(stream) || stream.search != null) {
             evictable.add(stream);
         } else {
-            discard(stream);
+            discardLog(stream);
         }
     }
 
@@ -171,7 +171,7 @@ final class Archive {
     }
 
     /** Discards the log. Subscriptions that are still reading it get a gap. */
-    void discard(StreamState stream) {
+    void discardLog(StreamState stream) {
         for (Cursor cursor : List.copyOf(stream.localCursors)) {
             ((SubscriptionState) cursor.outlet)
                     .abandon(state, cursor, cursor.demoted ? GapReason.SLOW : GapReason.RELEASED);
@@ -190,15 +190,15 @@ final class Archive {
             expireOffers();
         }
         while (!evictable.isEmpty() && chargedBytes > state.memory.sharedBytes() - state.memory.usedBytes()) {
-            discard(evictable.iterator().next());
+            discardLog(evictable.iterator().next());
         }
         for (StreamState stream = nextToDrop(); stream != null; stream = nextToDrop()) {
             onDrop.accept(stream);
             if (offered.contains(stream) && stream.finalOffset > 0) {
-                state.earlyDrops.dropped(stream);
+                state.earlyDrops.recordDropped(stream);
             }
             withdrawOffer(stream);
-            discard(stream);
+            discardLog(stream);
             remove(stream);
             if (stream.endCause == EndCause.CLOSED) {
                 rememberClosed(stream.id);

@@ -159,13 +159,13 @@ final class ArchiveFetches {
         for (SubscriptionState subscription : List.copyOf(search.subscriptions)) {
             long first = subscription.firstWantedNumber(stream);
             // Only a subscription that is owed messages of this stream waits for members that are cut off.
-            boolean starts =
+            boolean startsReading =
                     isSearchOver || hasAllFrom(stream, first) || (exhausted && !subscription.isOwedMessagesOf(stream));
-            if (starts) {
+            if (startsReading) {
                 search.subscriptions.remove(subscription);
                 subscribers.startReadingArchived(subscription, stream);
             }
-            if (starts || exhausted) {
+            if (startsReading || exhausted) {
                 subscription.searchEnded(state, stream);
             }
         }
@@ -280,9 +280,9 @@ final class ArchiveFetches {
             long fromNumber = search.requests.getOrDefault(link, NO_MESSAGE);
             boolean mayFindMore = (state.detached && link.isChild()) || isLinkToPublisherSuspected(stream);
             // If a parent and its child ask each other, the child answers without waiting, which avoids a deadlock.
-            boolean exhausted =
+            boolean stopsWaiting =
                     (search.awaitedLink == null && !mayFindMore) || (search.awaitedLink == link && !link.isChild());
-            if (exhausted || hasAllFrom(stream, fromNumber)) {
+            if (stopsWaiting || hasAllFrom(stream, fromNumber)) {
                 search.requests.remove(link);
                 answer(stream, link, fromNumber);
             }
@@ -320,11 +320,12 @@ final class ArchiveFetches {
         long startOffset = source.peerFirstBoundary.offset();
         boolean hasOlderMessages =
                 startOffset < stream.firstBoundary.offset() && source.peerLogEnd >= stream.lastBoundary.offset();
-        boolean restarts = !stream.hasLog || startOffset > stream.logEnd || hasOlderMessages;
-        if (source.peerLogEnd <= (restarts ? startOffset : stream.logEnd)) {
+        boolean restartsLog = !stream.hasLog || startOffset > stream.logEnd || hasOlderMessages;
+        if (source.peerLogEnd <= (restartsLog ? startOffset : stream.logEnd)) {
             close(source);
-        } else if (state.archive.hasRoomFor(stream, source.peerLogEnd - (restarts ? startOffset : stream.logStart))) {
-            if (restarts) {
+        } else if (state.archive.hasRoomFor(
+                stream, source.peerLogEnd - (restartsLog ? startOffset : stream.logStart))) {
+            if (restartsLog) {
                 restartLog(stream, source);
             }
             stream.creditEnd = source.peerLogEnd;

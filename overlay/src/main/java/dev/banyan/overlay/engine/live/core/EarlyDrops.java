@@ -34,7 +34,7 @@ final class EarlyDrops {
     }
 
     /** Records a dropped stream. The current neighbours need no notice, because they were offered the stream. */
-    void dropped(StreamState stream) {
+    void recordDropped(StreamState stream) {
         record(Optional.of(stream.id.topic()), stream.firstArchivedNanos);
     }
 

@@ -55,11 +55,11 @@ final class FrameDispatcher {
                             "data for " + channel.stream.id + " from " + offset + " to " + end
                                     + " exceeds the credit, which ends at " + channel.grantedUntil);
         } else {
-            append(channel, offset, bytes, handle);
+            appendOrDrop(channel, offset, bytes, handle);
         }
     }
 
-    private void append(Channel channel, long offset, int bytes, long handle) {
+    private void appendOrDrop(Channel channel, long offset, int bytes, long handle) {
         long end = offset + bytes;
         StreamState stream = channel.stream;
         channel.peerLogEnd = Math.max(channel.peerLogEnd, end);
@@ -189,13 +189,14 @@ final class FrameDispatcher {
             }
             StreamState archived = state.archive.get(frame.stream());
             StreamState stream = archived == null ? new StreamState(frame.stream(), topic, false) : archived;
-            RecoveryMessage.History history = link.history;
+            RecoveryMessage.History history = link.pendingHistory;
             if (history != null && history.stream().equals(stream.id)) {
                 stream.timeline.merge(history, state.elapsedNanos());
             }
             if (archived == null) {
-                stream.mayPredateProcess =
-                        state.isRoot && !state.wasConfirmed && frame.last().number() > 0;
+                stream.mayPredateProcess = state.isRoot
+                        && !state.anyTopicEverConfirmed
+                        && frame.last().number() > 0;
                 if (state.archive.wasClosedAndDropped(stream.id)) {
                     stream.closedUpToSerial = state.subscriptionSerial;
                 }
@@ -304,7 +305,7 @@ final class FrameDispatcher {
         private void onTopicSynced(LiveFrame.TopicSynced frame) {
             if (checkSenderRole(false, "synchronization marker for topic " + frame.topic())) {
                 components.reports().topicConfirmed(link, frame.topic());
-                components.absences().topicSynced(link);
+                components.absences().topicConfirmed(link);
             }
         }
 
@@ -313,7 +314,7 @@ final class FrameDispatcher {
                     false,
                     "synchronization marker for pattern " + frame.pattern().text())) {
                 components.reports().topicConfirmed(link, frame.pattern().key());
-                components.absences().topicSynced(link);
+                components.absences().topicConfirmed(link);
             }
         }
 

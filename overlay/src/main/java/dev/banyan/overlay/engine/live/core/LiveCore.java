@@ -290,7 +290,7 @@ public final class LiveCore {
     }
 
     /**
-     * Subscribes an application that will reject the messages of the streams selected by {@code refuses}. The
+     * Subscribes an application that will reject the messages of the streams selected by {@code rejectsStream}. The
      * acknowledgements of those streams list this member as demoted.
      */
     public List<LiveEffect> subscribed(
@@ -299,9 +299,9 @@ public final class LiveCore {
             String topic,
             StartAt start,
             SlowPolicy policy,
-            Predicate<StreamId> refuses) {
+            Predicate<StreamId> rejectsStream) {
         beginInput(nowNanos);
-        subscribers.subscribe(subscription, topic, start, policy, refuses);
+        subscribers.subscribe(subscription, topic, start, policy, rejectsStream);
         return finishInput();
     }
 
@@ -338,7 +338,7 @@ public final class LiveCore {
         long pauseNanos = totalNanos - state.pausedNanos;
         state.nowNanos = nowNanos;
         state.pausedNanos = totalNanos;
-        absences.processPaused(pauseNanos);
+        absences.onProcessPaused(pauseNanos);
     }
 
     /**
@@ -539,7 +539,7 @@ public final class LiveCore {
             fetches.settle(stream);
             return;
         }
-        stream.timeline.recordPublishedBy(stream.lastBoundary.number(), state.elapsedNanos());
+        stream.timeline.recordPublishedUpTo(stream.lastBoundary.number(), state.elapsedNanos());
         dropIfUnwanted(stream);
         upstreams.reconsider(stream);
         retention.update(stream);

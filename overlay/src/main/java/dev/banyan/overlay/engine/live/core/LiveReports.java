@@ -51,7 +51,7 @@ final class LiveReports {
     private final LinkedHashSet<Departed> recentDemotions = new LinkedHashSet<>();
 
     private long parentLinkCount;
-    private boolean hasReported;
+    private boolean hasReportedToParent;
     private int reportedHeight;
     private long dueNanos;
     /** Replaces {@link #dueNanos}, the next report's earliest time, if only offsets change under steady traffic. */
@@ -74,11 +74,11 @@ final class LiveReports {
     /** Schedules a report of the full state for a new parent link. */
     void reportFullState() {
         parentLinkCount++;
-        state.mustReport |= hasReported;
+        state.mustReport |= hasReportedToParent;
         PeerLink parent = Objects.requireNonNull(state.parent);
         state.earlyDrops.sendRecords(null, parent);
         state.archive.offered().forEach(stream -> announcer.offer(stream, parent));
-        hasReported = false;
+        hasReportedToParent = false;
         roster.reportAll();
         reportedCounts.clear();
         reportedExtents.clear();
@@ -107,7 +107,7 @@ final class LiveReports {
 
     /** Handles a parent's confirmation that it has announced all streams of a requested topic or pattern. */
     void topicConfirmed(PeerLink parent, String name) {
-        state.wasConfirmed = true;
+        state.anyTopicEverConfirmed = true;
         if (reportedCounts.containsKey(name)) {
             parent.confirmedTopics.add(name);
             changed(name);
@@ -237,12 +237,12 @@ final class LiveReports {
     }
 
     /** Whether there are departures that the root has yet to broadcast. */
-    boolean hasDeparted() {
+    boolean hasPendingDepartures() {
         return !pendingDepartures.isEmpty();
     }
 
     /** Removes and returns the departures that have yet to be reported or broadcast. */
-    List<Departed> takeDeparted() {
+    List<Departed> takePendingDepartures() {
         List<Departed> taken = List.copyOf(pendingDepartures);
         pendingDepartures.clear();
         return taken;
@@ -268,7 +268,7 @@ final class LiveReports {
                 channel.hasExtent = true;
                 channel.lowestOffset = extent.least();
                 channel.highestPosition = extent.most();
-                channel.stream.timeline.recordPublishedBy(extent.most().number(), state.elapsedNanos());
+                channel.stream.timeline.recordPublishedUpTo(extent.most().number(), state.elapsedNanos());
                 channel.demotedMembers = extent.demoted();
                 channel.stream.setPublisherBelow(channel, extent.published());
                 channel.excluded &= !hasCaughtUp(channel);
@@ -405,17 +405,17 @@ final class LiveReports {
             return;
         }
         List<LiveMembershipRecord> memberRecords = new ArrayList<>();
-        if (!hasReported) {
+        if (!hasReportedToParent) {
             memberRecords.add(new LiveMembershipRecord(state.self, parentLinkCount, Optional.of(parent.peer), false));
         }
         memberRecords.addAll(roster.takeRecordsToReport(Integer.MAX_VALUE));
         List<SubscriberCount> topics = takeTopics(parent);
         List<Extent> extents = takeExtents(parent);
-        List<Departed> latest = takeDeparted();
+        List<Departed> newDepartures = takePendingDepartures();
         // The first report to a parent repeats all recent demotions. The parent may not know them: for example,
         // demotions that happened while this node was the root were sent only to its children.
-        List<Departed> departures = hasReported ? latest : List.copyOf(recentDemotions);
-        hasReported = true;
+        List<Departed> departures = hasReportedToParent ? newDepartures : List.copyOf(recentDemotions);
+        hasReportedToParent = true;
         reportedHeight = height();
         refusals.sendWithReport(
                 new LiveFrame.Report(reportedHeight, memberRecords, topics, extents, departures), parent);
@@ -448,7 +448,10 @@ final class LiveReports {
     }
 
     private long nextDueNanos() {
-        if (!hasReported || !changedTopics.isEmpty() || roster.hasRecordsToReport() || !pendingDepartures.isEmpty()) {
+        if (!hasReportedToParent
+                || !changedTopics.isEmpty()
+                || roster.hasRecordsToReport()
+                || !pendingDepartures.isEmpty()) {
             return dueNanos;
         }
         return !urgent ? nonUrgentDueNanos : isSteadyTraffic() ? steadyTrafficDueNanos : dueNanos;
@@ -526,7 +529,7 @@ final class LiveReports {
      * subtree.
      */
     private boolean usesTopics() {
-        return hasReported
+        return hasReportedToParent
                 || state.mustReport
                 || !state.streams.isEmpty()
                 || !state.subscriptions.isEmpty()
@@ -539,7 +542,7 @@ final class LiveReports {
     }
 
     private boolean isAnythingNew() {
-        return !hasReported
+        return !hasReportedToParent
                 || !changedStreams.isEmpty()
                 || !changedTopics.isEmpty()
                 || roster.hasRecordsToReport()

@@ -71,7 +71,7 @@ final class LiveState {
     long incompleteSinceNanos;
 
     /** Whether this node has, at any time, known the tree to contain all members. */
-    boolean wasComplete;
+    boolean wasEverComplete;
 
     /**
      * Whether this node, while not the root, has no parent or awaits a new parent's {@link RecoveryMessage.Coverage}.
@@ -98,7 +98,7 @@ final class LiveState {
     final LinkedHashSet<SubscriptionState> catchingUp = new LinkedHashSet<>();
 
     /** Whether a parent has ever confirmed a topic. If not, this node as root cannot tell which streams predate it. */
-    boolean wasConfirmed;
+    boolean anyTopicEverConfirmed;
     /** The term (one node's period as root) in which the current low watermarks were computed; initially null. */
     @Nullable
     RootTerm term;
@@ -296,7 +296,7 @@ final class LiveState {
      */
     boolean isPartitioned() {
         return treeIncomplete
-                && (!wasComplete
+                && (!wasEverComplete
                         || nowNanos - incompleteSinceNanos
                                 >= settings.orphanGrace().toNanos());
     }

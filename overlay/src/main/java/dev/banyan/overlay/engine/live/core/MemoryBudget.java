@@ -74,12 +74,12 @@ final class MemoryBudget {
     void releaseReservation(StreamState stream) {
         if (!stream.local && stream.grantAheadChannel == null) {
             stream.creditEnd = stream.logEnd;
-            update(stream);
+            recomputeUsage(stream);
         }
     }
 
     /** Recomputes the shared memory that the stream occupies or has reserved. */
-    void update(StreamState stream) {
+    void recomputeUsage(StreamState stream) {
         long neededBytes = stream.hasLog
                 ? Math.max(
                         0, Math.max(stream.creditEnd, stream.logEnd) - stream.logStart - settings.minimumWindowBytes())

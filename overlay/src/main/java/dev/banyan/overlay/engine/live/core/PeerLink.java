@@ -47,7 +47,7 @@ final class PeerLink extends Outlet {
     boolean supportsRecovery;
 
     /** The peer's last {@code Acknowledged} for a stream unknown here, kept until the peer offers that stream. */
-    RecoveryMessage.@Nullable Acknowledged acknowledged;
+    RecoveryMessage.@Nullable Acknowledged pendingAcknowledged;
 
     /**
      * Whether the child has sent a report on this link. Only such children are sent {@link RecoveryMessage.Coverage}.
@@ -58,7 +58,7 @@ final class PeerLink extends Outlet {
     boolean confirmedRootLeaving;
 
     /** The peer's last {@code History} for a stream unknown here, kept until the peer announces that stream. */
-    RecoveryMessage.@Nullable History history;
+    RecoveryMessage.@Nullable History pendingHistory;
 
     /** The topics that the peer has requested and for which this node has no room yet. */
     final LinkedHashMap<String, SubscriberCount> refusedTopics = new LinkedHashMap<>();

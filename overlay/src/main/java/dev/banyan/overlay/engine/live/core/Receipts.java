@@ -97,7 +97,7 @@ final class Receipts {
             }
             receipt.mayLackSubscriber = stream.frozen;
             queue.add(receipt);
-            floorChanged(stream);
+            lowWatermarkChanged(stream);
         }
     }
 
@@ -164,7 +164,7 @@ final class Receipts {
         }
     }
 
-    void floorChanged(StreamState stream) {
+    void lowWatermarkChanged(StreamState stream) {
         if (!stream.local) {
             return;
         }
@@ -189,7 +189,7 @@ final class Receipts {
     }
 
     /** Completes the receipts that the final low watermark of a stream being archived covers. Any others fail. */
-    void forget(StreamState stream) {
+    void onStreamArchived(StreamState stream) {
         Deque<PendingReceipt> queue = waiting.remove(stream.id);
         RecoveryMessage.Acknowledged finalWatermark = stream.finalWatermark;
         while (queue != null

@@ -26,7 +26,7 @@ record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, Pee
     private void onHistory(RecoveryMessage.History message) {
         StreamState stream = state.streams.get(message.stream());
         if (stream == null) {
-            link.history = message;
+            link.pendingHistory = message;
         } else if (!stream.local) {
             stream.timeline.merge(message, state.elapsedNanos());
         }
@@ -41,7 +41,7 @@ record RecoveryDispatcher(LiveState state, FrameDispatcher.Components parts, Pee
     private void onAcknowledged(RecoveryMessage.Acknowledged message) {
         StreamState stream = state.stream(message.stream());
         if (stream == null) {
-            link.acknowledged = message;
+            link.pendingAcknowledged = message;
         } else {
             stream.recordFinalWatermark(message);
         }

@@ -29,7 +29,7 @@ final class Refusals {
     private final LiveRoster roster;
     private Set<Refusal> current = new LinkedHashSet<>();
     private boolean stale;
-    private boolean hasChanged;
+    private boolean changedSinceReport;
 
     Refusals(LiveState state, LiveRoster roster) {
         this.state = state;
@@ -66,7 +66,7 @@ final class Refusals {
 
     boolean hasUnreportedChanges() {
         refresh();
-        return hasChanged;
+        return changedSinceReport;
     }
 
     /**
@@ -75,7 +75,7 @@ final class Refusals {
      */
     void sendWithReport(LiveFrame.Report report, PeerLink parent) {
         refresh();
-        hasChanged = false;
+        changedSinceReport = false;
         for (Refusal refusal : current) {
             if (parent.reportedRefusals.add(refusal)) {
                 state.send(parent, new RecoveryMessage.Refused(refusal.topic(), refusal.member(), true));
@@ -99,7 +99,7 @@ final class Refusals {
         if (next.size() > REFUSALS_MAX) {
             next = collect(true, REFUSALS_MAX);
         }
-        hasChanged |= !next.equals(current);
+        changedSinceReport |= !next.equals(current);
         current = next;
     }
 

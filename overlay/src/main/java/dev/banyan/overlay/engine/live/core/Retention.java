@@ -49,7 +49,7 @@ final class Retention {
         endDemotions(stream);
         release(stream);
         extendCredit(stream);
-        detectStall(stream);
+        beginOrEndStall(stream);
     }
 
     /** Ends the demotion of neighbours that have caught up. */
@@ -84,7 +84,7 @@ final class Retention {
             return;
         }
         if (stream.release(preferredStart, requiredStart)) {
-            state.memory.update(stream);
+            state.memory.recomputeUsage(stream);
             state.emit(new LiveEffect.Release(stream.id, stream.logStart));
             handleOverrunReaders(stream, GapReason.SLOW);
         }
@@ -103,7 +103,7 @@ final class Retention {
         }
         for (Cursor subscriber : stream.localCursors) {
             if (subscriber.open && subscriber.offset < stream.logStart) {
-                skip(subscriber, stream.firstBoundary, reason);
+                moveAndReportGap(subscriber, stream.firstBoundary, reason);
             }
         }
     }
@@ -112,12 +112,12 @@ final class Retention {
     void rewindSubscribers(StreamState stream) {
         for (Cursor subscriber : stream.localCursors) {
             if (subscriber.open && subscriber.offset > stream.logEnd) {
-                skip(subscriber, stream.firstBoundary, GapReason.RELEASED);
+                moveAndReportGap(subscriber, stream.firstBoundary, GapReason.RELEASED);
             }
         }
     }
 
-    private void skip(Cursor subscriber, StreamPosition to, GapReason reason) {
+    private void moveAndReportGap(Cursor subscriber, StreamPosition to, GapReason reason) {
         subscriber.offset = to.offset();
         SubscriptionState subscription = (SubscriptionState) subscriber.outlet;
         subscription.reportGap(state, new LiveEffect.GapFound(subscription.number, subscriber.stream.id, to, reason));
@@ -149,7 +149,7 @@ final class Retention {
             return false;
         }
         stream.creditEnd = newCreditEnd;
-        state.memory.update(stream);
+        state.memory.recomputeUsage(stream);
         return true;
     }
 
@@ -182,7 +182,7 @@ final class Retention {
                 && !stream.demotedByNeighbour
                 && stream.creditEnd - reducedCreditEnd >= stepBytes(stream)) {
             stream.creditEnd = reducedCreditEnd;
-            state.memory.update(stream);
+            state.memory.recomputeUsage(stream);
             state.send(upstream.link, new LiveFrame.Revoke(upstream.peerAlias));
             grant(upstream);
         }
@@ -211,7 +211,7 @@ final class Retention {
         state.send(parent.link, new LiveFrame.GrantAhead(parent.ownAlias, stream.logEnd, stream.creditEnd));
     }
 
-    private void detectStall(StreamState stream) {
+    private void beginOrEndStall(StreamState stream) {
         boolean stalled = stream.logEnd >= stream.creditEnd
                 && (!stream.isEnded() || (stream.upstream != null && !stream.isComplete()));
         if (stalled && !stream.isStalled()) {

@@ -163,7 +163,7 @@ final class RootTasks {
         if (channel.link == state.parent) {
             stream.frozen = received.frozen();
         }
-        receipts.floorChanged(stream);
+        receipts.lowWatermarkChanged(stream);
         announcer.floorChanged(stream);
         state.touch(stream);
     }
@@ -176,9 +176,9 @@ final class RootTasks {
         if (state.parent == null) {
             roster.dropRecordsToReport();
         }
-        if (roster.hasDepartures() || reports.hasDeparted()) {
+        if (roster.hasDepartures() || reports.hasPendingDepartures()) {
             List<Departed> gone = new ArrayList<>(roster.takeDeparted());
-            gone.addAll(reports.takeDeparted());
+            gone.addAll(reports.takePendingDepartures());
             absences.evictionsReceived(gone);
             recordDepartures(gone);
             if (frozen) {
@@ -250,7 +250,7 @@ final class RootTasks {
                 stream.subscriberCount = subscriberCount;
                 stream.frozen = isStreamFrozen;
                 announcer.floorChanged(stream);
-                receipts.floorChanged(stream);
+                receipts.lowWatermarkChanged(stream);
                 state.touch(stream);
             }
             endings.endIfLost(stream, lastFrozenNanos);

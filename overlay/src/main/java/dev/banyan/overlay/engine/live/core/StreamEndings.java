@@ -94,7 +94,7 @@ final class StreamEndings {
 
     private void end(StreamState stream, StreamPosition last, EndCause cause, @Nullable PeerLink from) {
         stream.endAt(last, cause);
-        stream.timeline.recordPublishedBy(last.number(), state.elapsedNanos());
+        stream.timeline.recordPublishedUpTo(last.number(), state.elapsedNanos());
         stream.channels.forEach(reports::excludeIfRefusing);
         state.touch(stream);
         for (Channel channel : stream.channels) {
@@ -301,7 +301,7 @@ final class StreamEndings {
             stream.recordFinalWatermark(
                     new RecoveryMessage.Acknowledged(stream.id, stream.rootFloor, stream.subscriberCount));
         }
-        receipts.forget(stream);
+        receipts.onStreamArchived(stream);
         if (stream.hasLog) {
             state.memory.logClosed(stream);
             state.emit(new LiveEffect.RetireLog(stream.id));
@@ -341,8 +341,9 @@ final class StreamEndings {
         }
         StreamState stream = known == null ? newStream(id, new TopicState(id.topic())) : known;
         stream.timeline.merge(retained.history(), state.elapsedNanos());
-        if (from.acknowledged != null && from.acknowledged.stream().equals(id)) {
-            stream.recordFinalWatermark(from.acknowledged);
+        if (from.pendingAcknowledged != null
+                && from.pendingAcknowledged.stream().equals(id)) {
+            stream.recordFinalWatermark(from.pendingAcknowledged);
         }
         boolean isNewSupplier = addSupplier(stream, from);
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
@@ -428,14 +429,14 @@ final class StreamEndings {
     void revive(StreamState stream, TopicState topic) {
         fetches.cancel(stream);
         if (!stream.pinned && !state.archive.hasRoomFor(stream, stream.logEnd - stream.logStart)) {
-            state.archive.discard(stream);
+            state.archive.discardLog(stream);
         }
         state.archive.remove(stream);
         stream.reopen(topic);
         state.add(stream);
         if (stream.hasLog) {
             state.memory.logOpened();
-            state.memory.update(stream);
+            state.memory.recomputeUsage(stream);
             subscribers.streamBegan(stream);
         }
     }
@@ -452,7 +453,7 @@ final class StreamEndings {
         state.send(link, new LiveFrame.Ended(id, stream == null ? announced.last() : stream.finalPosition, cause));
         if (link.isChild()) {
             if (stream != null) {
-                announcer.sendLastAcknowledgement(stream, link);
+                announcer.sendFinalWatermark(stream, link);
             }
             state.send(link, new LiveFrame.Forget(id, cause));
         }

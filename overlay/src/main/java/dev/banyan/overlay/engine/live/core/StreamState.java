@@ -210,7 +210,7 @@ final class StreamState {
     }
 
     RecoveryMessage.History history(long nowNanos) {
-        timeline.recordPublishedBy(lastNumber(), nowNanos);
+        timeline.recordPublishedUpTo(lastNumber(), nowNanos);
         return timeline.toHistoryMessage(id, nowNanos);
     }
 
@@ -281,11 +281,11 @@ final class StreamState {
         channels.forEach(channel -> channel.reannounced = false);
     }
 
-    void forEachAnnouncedChild(Consumer<PeerLink> then) {
+    void forEachAnnouncedChild(Consumer<PeerLink> action) {
         for (int i = 0; i < channels.size(); i++) {
             Channel channel = channels.get(i);
             if (channel.isAnnouncedToChild()) {
-                then.accept(channel.link);
+                action.accept(channel.link);
             }
         }
     }
@@ -339,9 +339,9 @@ final class StreamState {
             intervalStartNanos = nowNanos;
             intervalStartOffset = logEnd;
         }
-        long use = Math.max(logEnd - neededOffset, logEnd - intervalStartOffset);
-        peakWindowUsage = Math.max(peakWindowUsage, use);
-        return use;
+        long usageBytes = Math.max(logEnd - neededOffset, logEnd - intervalStartOffset);
+        peakWindowUsage = Math.max(peakWindowUsage, usageBytes);
+        return usageBytes;
     }
 
     /** Restarts the log, empty, at a message boundary. */

@@ -21,7 +21,7 @@ final class Subscribers {
     }
 
     void subscribe(
-            long subscriptionNumber, String name, StartAt start, SlowPolicy policy, Predicate<StreamId> refuses) {
+            long subscriptionNumber, String name, StartAt start, SlowPolicy policy, Predicate<StreamId> rejectsStream) {
         if (state.subscriptions.size() >= state.settings.subscriptionLimit()) {
             state.reportLimitReached("subscription to " + TopicFilter.display(name), "subscription-limit");
             fail(
@@ -39,7 +39,7 @@ final class Subscribers {
             return;
         }
         SubscriptionState subscription = new SubscriptionState(state, subscriptionNumber, topic, start, policy);
-        subscription.rejectsStream = refuses;
+        subscription.rejectsStream = rejectsStream;
         state.subscriptions.put(subscription.number, subscription);
         topic.subscriptions.put(subscription.number, subscription);
         state.touch(topic);

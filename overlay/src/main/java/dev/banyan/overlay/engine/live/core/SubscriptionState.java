@@ -27,7 +27,7 @@ final class SubscriptionState extends Outlet {
     Predicate<StreamId> rejectsStream = _ -> false;
 
     /** For each stream, the latest gap that has not been reported yet. */
-    private final LinkedHashMap<StreamId, LiveEffect.GapFound> gaps = new LinkedHashMap<>();
+    private final LinkedHashMap<StreamId, LiveEffect.GapFound> unreportedGaps = new LinkedHashMap<>();
 
     /** The last known message number of each unstarted stream at the time the subscription became ready. */
     private final LinkedHashMap<StreamId, Long> lastNumbersWhenReady = new LinkedHashMap<>();
@@ -266,14 +266,14 @@ final class SubscriptionState extends Outlet {
         if (!turns.isWaiting(cursor)) {
             return false;
         }
-        boolean idle =
+        boolean lacksRecentDelivery =
                 state.nowNanos - lastDeliveryNanos >= settings.slowGrace().toNanos() / 2;
-        if (idle && roomBytes() > 0) {
+        if (lacksRecentDelivery && roomBytes() > 0) {
             state.touch(turns.admitLowest().stream);
             lastDeliveryNanos = state.nowNanos;
             return true;
         }
-        return !idle;
+        return !lacksRecentDelivery;
     }
 
     // ---- notifications
@@ -306,14 +306,14 @@ final class SubscriptionState extends Outlet {
      * Reports a gap. While the subscription has no credit, the gaps of a stream are coalesced, so that they do not accumulate.
      */
     void reportGap(LiveState state, LiveEffect.GapFound gap) {
-        gaps.put(gap.stream(), gap);
+        unreportedGaps.put(gap.stream(), gap);
         flushNotifications(state);
     }
 
     private void flushNotifications(LiveState state) {
         if (roomBytes() > 0) {
-            gaps.values().forEach(state::emit);
-            gaps.clear();
+            unreportedGaps.values().forEach(state::emit);
+            unreportedGaps.clear();
             if (interruptionPending) {
                 interruptionPending = false;
                 state.emit(new LiveEffect.SubscriptionInterrupted(number));
@@ -356,7 +356,7 @@ final class SubscriptionState extends Outlet {
                 resumePositions.remove(resumePositions.keySet().iterator().next());
             }
         }
-        LiveEffect gap = gaps.remove(stream.id);
+        LiveEffect gap = unreportedGaps.remove(stream.id);
         if (gap != null) {
             state.emit(gap);
         }

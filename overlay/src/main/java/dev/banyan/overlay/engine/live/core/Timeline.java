@@ -42,7 +42,7 @@ final class Timeline {
         return points.isEmpty() ? 0 : points.getLast().number;
     }
 
-    void recordPublishedBy(long number, long nowNanos) {
+    void recordPublishedUpTo(long number, long nowNanos) {
         if (number <= lastNumber()) {
             return;
         }

@@ -204,7 +204,7 @@ final class Upstreams {
         // Credit that was granted before the log was restarted no longer applies.
         stream.creditEnd = stream.logEnd;
         state.memory.logOpened();
-        state.memory.update(stream);
+        state.memory.recomputeUsage(stream);
         state.emit(new LiveEffect.RestartLog(stream.id, at));
         subscribers.streamBegan(stream);
     }
@@ -212,7 +212,7 @@ final class Upstreams {
     private void restartLogAt(StreamState stream, StreamPosition to) {
         GapReason reason = stream.demotedByNeighbour ? GapReason.SLOW : GapReason.RELEASED;
         stream.restartLog(to);
-        state.memory.update(stream);
+        state.memory.recomputeUsage(stream);
         state.emit(new LiveEffect.RestartLog(stream.id, to));
         retention.handleOverrunReaders(stream, reason);
     }

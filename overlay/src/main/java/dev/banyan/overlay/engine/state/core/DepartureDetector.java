@@ -48,7 +48,7 @@ final class DepartureDetector {
     }
 
     /** Sets whether this node is short of CPU time. If so, the timeout is longer, because members take longer to find a new parent. */
-    void cpuStarved(boolean nowStarved) {
+    void setCpuStarved(boolean nowStarved) {
         cpuStarved = nowStarved;
     }
 

@@ -85,9 +85,9 @@ final class Departures {
     }
 
     private void announce(
-            long nowNanos, String owner, boolean gone, long retainedMillis, long upToLife, boolean isVoid) {
+            long nowNanos, String owner, boolean gone, long remainingGraceMillis, long upToLife, boolean isVoid) {
         long stamp = replica.presences.nextStamp();
-        Presence presence = new Presence(owner, stamp, tieBreaker, gone, retainedMillis, upToLife, isVoid);
+        Presence presence = new Presence(owner, stamp, tieBreaker, gone, remainingGraceMillis, upToLife, isVoid);
         apply(nowNanos, hasCertificates ? presence.canonical(stamp) : presence, null);
     }
 

@@ -27,9 +27,9 @@ final class EntryBudget {
         this.usedBytes = usedBytes;
     }
 
-    /** @param before the version that {@code entry} would replace, if any */
-    boolean hasRoomFor(Entry entry, @Nullable Entry before) {
-        long additionalBytes = (long) entry.bytes() - (before == null ? 0 : before.bytes());
+    /** @param replaced the version that {@code entry} would replace, if any */
+    boolean hasRoomFor(Entry entry, @Nullable Entry replaced) {
+        long additionalBytes = (long) entry.bytes() - (replaced == null ? 0 : replaced.bytes());
         return additionalBytes <= 0 || additionalBytes <= freeBytes();
     }
 

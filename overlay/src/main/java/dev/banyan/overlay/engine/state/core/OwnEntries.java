@@ -97,7 +97,7 @@ final class OwnEntries {
         }
     }
 
-    void tombstoneExpired(Entry own) {
+    void onTombstoneExpired(Entry own) {
         unsignedTables.remove(own.table());
     }
 

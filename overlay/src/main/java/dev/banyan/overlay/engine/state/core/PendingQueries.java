@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class PendingQueries {
     /** The pause after the first wave has ended. It doubles with each wave, because dead members never respond. */
-    private static final long PAUSE_NANOS = 50_000_000L;
+    private static final long FIRST_PAUSE_NANOS = 50_000_000L;
     /** After a new response to an unfinished wave, the next wave waits at least this long. */
-    private static final long PROGRESS_NANOS = 200_000_000L;
+    private static final long WAIT_AFTER_RESPONSE_NANOS = 200_000_000L;
     /** No wave starts with less time left than this. */
     private static final long RETRY_MARGIN_NANOS = 100_000_000L;
     /** If the total length of the missing members' names exceeds this, a wave addresses all original recipients again. */
@@ -94,10 +94,10 @@ final class PendingQueries {
         if (waveOver) {
             query.hasAnyWaveEnded = true;
             long pauseNanos =
-                    Math.max(Backoff.doubled(PAUSE_NANOS, query.waveCount - 1), nowNanos - query.waveStartNanos);
+                    Math.max(Backoff.doubled(FIRST_PAUSE_NANOS, query.waveCount - 1), nowNanos - query.waveStartNanos);
             query.retryNanos = Math.min(query.retryNanos, nowNanos + pauseNanos);
         } else if (!fresh.isEmpty()) {
-            query.retryNanos = Math.max(query.retryNanos, nowNanos + PROGRESS_NANOS);
+            query.retryNanos = Math.max(query.retryNanos, nowNanos + WAIT_AFTER_RESPONSE_NANOS);
         }
         reportAndRemoveIfOver(query, fresh, nowNanos);
     }

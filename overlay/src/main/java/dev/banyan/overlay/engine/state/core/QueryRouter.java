@@ -75,7 +75,7 @@ public final class QueryRouter {
     /** By query ID. Also detects a wave that arrives twice, as it can while the tree has a transient cycle. */
     private final LinkedHashMap<Long, SeenQuery> seenQueries = new LinkedHashMap<>();
 
-    private final LinkedHashSet<Long> ended = new LinkedHashSet<>();
+    private final LinkedHashSet<Long> endedQueryIds = new LinkedHashSet<>();
 
     QueryRouter(String self, Collection<Neighbour> neighbours, int messageBytesMax, StateActions actions) {
         this.self = self;
@@ -130,7 +130,7 @@ public final class QueryRouter {
             }
             return isOver;
         });
-        if (ended.contains(id)) {
+        if (endedQueryIds.contains(id)) {
             return null;
         }
         SeenQuery query = seenQueries.computeIfAbsent(id, _ -> new SeenQuery(endNanos));
@@ -143,9 +143,9 @@ public final class QueryRouter {
     }
 
     private void rememberEnded(long id) {
-        ended.add(id);
-        if (ended.size() > ENDED_MAX) {
-            ended.remove(ended.iterator().next());
+        endedQueryIds.add(id);
+        if (endedQueryIds.size() > ENDED_MAX) {
+            endedQueryIds.remove(endedQueryIds.iterator().next());
         }
     }
 

@@ -156,7 +156,7 @@ final class Replica {
 
     /** Drops the entries whose grace period has ended, and the tombstones that have expired. */
     @SuppressWarnings("ReferenceEquality") // an equal but newer object must not match
-    void expire(long nowNanos, Consumer<Entry> ownTombstoneExpired) {
+    void expire(long nowNanos, Consumer<Entry> onOwnTombstoneExpired) {
         for (Presence expired = presences.pollExpired(nowNanos);
                 expired != null;
                 expired = presences.pollExpired(nowNanos)) {
@@ -169,7 +169,7 @@ final class Replica {
             if (entries.get(tombstone.owner(), tombstone.table()) == tombstone) {
                 entries.remove(tombstone);
                 if (tombstone.owner().equals(self)) {
-                    ownTombstoneExpired.accept(tombstone);
+                    onOwnTombstoneExpired.accept(tombstone);
                 } else if (hasCertificates) {
                     floors.add(tombstone);
                 }
@@ -181,7 +181,7 @@ final class Replica {
         return Math.min(presences.nextWakeNanos(), tombstones.nextWakeNanos());
     }
 
-    Set<Author> authors() {
+    Set<Author> otherAuthors() {
         Set<Author> authors = new LinkedHashSet<>();
         Consumer<Entry> collect = entry ->
                 entry.author().filter(author -> !author.owner().equals(self)).ifPresent(authors::add);

@@ -51,7 +51,7 @@ public final class StateCore {
     /** Sets whether this node is short of CPU time. */
     public void cpuStarved(boolean starved) {
         sender.setCpuStarved(starved);
-        detector.cpuStarved(starved);
+        detector.setCpuStarved(starved);
     }
 
     /** Returns the router, through which the host sends this node's queries and responses. */
@@ -131,7 +131,7 @@ public final class StateCore {
 
     /** The other owners whose signatures this node relies on. Scans the entries of all tables. */
     public Set<Author> authors() {
-        return replica.authors();
+        return replica.otherAuthors();
     }
 
     /**
@@ -211,7 +211,7 @@ public final class StateCore {
 
     /** Runs the timers that are due. May be called early. */
     public void tick(long now) {
-        replica.expire(now, ownEntries::tombstoneExpired);
+        replica.expire(now, ownEntries::onTombstoneExpired);
         departures.refuteIfDue(now);
         reconciler.tick(now);
         replica.trimDiscarded(now);

@@ -153,7 +153,7 @@ public final class CacheSpace implements StorageArea {
         // Take a snapshot, so that a reservation that ends during the listing still counts in full.
         Map<String, Long> reserved = new HashMap<>(reservations);
         reserved.put(entryName, bytes);
-        List<StoredFile> others = contentFiles(reserved).stream()
+        List<StoredFile> others = listContentAndRemoveOrphans(reserved).stream()
                 .filter(file -> !reserved.containsKey(ContentCache.entryNameOf(file.path())))
                 .toList();
         long excess = others.stream().mapToLong(StoredFile::bytes).sum()
@@ -213,7 +213,7 @@ public final class CacheSpace implements StorageArea {
     }
 
     /** Lists the files that hold content, and deletes the metadata that failed downloads have left. */
-    private List<StoredFile> contentFiles(Map<String, Long> reserved) {
+    private List<StoredFile> listContentAndRemoveOrphans(Map<String, Long> reserved) {
         Map<Boolean, List<StoredFile>> byMetadata =
                 store.storedFiles().stream().collect(Collectors.partitioningBy(StoredFile::isMetadata));
         List<StoredFile> content = byMetadata.getOrDefault(false, List.of());

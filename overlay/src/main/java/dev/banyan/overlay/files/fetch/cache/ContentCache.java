@@ -253,9 +253,9 @@ public final class ContentCache {
     /** Evicts a damaged entry, unless its file has been replaced since it was opened. Several readers can find the same damage. */
     private void evictDamaged(Path path, @Nullable Object identity, StoreException failure, Runnable onEvicted) {
         // Entries are not synced, so a power loss can leave their files empty.
-        boolean isUnwritten = isEmpty(DigestFile.of(path)) || isEmpty(path);
+        boolean isLostInCrash = isEmpty(DigestFile.of(path)) || isEmpty(path);
         if (Files.exists(path) && Objects.equals(identity, fileIdentity(path)) && remove(path)) {
-            if (isUnwritten) {
+            if (isLostInCrash) {
                 LOG.info("evicted {} from the cache: it had not reached the disk when the machine stopped", path);
             } else {
                 LOG.warn("evicted {} from the cache: {}", path, failure.getMessage());

@@ -12,12 +12,12 @@ public sealed interface FetchEffect {
      *
      * @param preloads whether the transfer also serves this key's pending preload, and goes to the preload's recipients
      */
-    record StartDownload(String key, long grant, boolean preloads) implements FetchEffect {}
+    record StartDownload(String key, long leaseEpoch, boolean preloads) implements FetchEffect {}
 
     record StopDownload(String key) implements FetchEffect {}
 
     /** Announces a transfer of the cached copy under this lease, or gives the lease back if there is no copy. */
-    record ServeCached(String key, long grant) implements FetchEffect {}
+    record ServeCached(String key, long leaseEpoch) implements FetchEffect {}
 
     /** Fails the readers of this key's incomplete content. A {@link Forget} effect follows. */
     record Fail(String key, String reason, Fallback fallback) implements FetchEffect {}

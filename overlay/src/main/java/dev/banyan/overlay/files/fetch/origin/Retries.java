@@ -81,13 +81,13 @@ public final class Retries {
         recordProgress(bytes, nowNanos);
         Duration waited = Duration.ofNanos(nowNanos - sinceNanos);
         Duration backOff = Duration.ofNanos(BACKOFF.delayNanos(failures++));
-        boolean isEarly = failsFastBeforeFirstByte && bytes == 0;
+        boolean failsFast = failsFastBeforeFirstByte && bytes == 0;
         if (retryAfter.isPresent()) {
             Duration wait = retryAfter.get().compareTo(backOff) > 0 ? retryAfter.get() : backOff;
-            boolean fits = waited.plus(wait).compareTo(isEarly ? UNREACHABLE_RETRY_TIME : retryAfterMax) <= 0;
+            boolean fits = waited.plus(wait).compareTo(failsFast ? UNREACHABLE_RETRY_TIME : retryAfterMax) <= 0;
             return fits ? Optional.of(wait) : Optional.empty();
         }
-        Duration limit = answered && !isEarly ? OVERLOADED_RETRY_TIME : UNREACHABLE_RETRY_TIME;
+        Duration limit = answered && !failsFast ? OVERLOADED_RETRY_TIME : UNREACHABLE_RETRY_TIME;
         return waited.compareTo(bytes > 0 ? MID_DOWNLOAD_RETRY_TIME : limit) < 0
                 ? Optional.of(backOff)
                 : Optional.empty();

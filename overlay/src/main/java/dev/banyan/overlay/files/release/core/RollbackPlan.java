@@ -182,7 +182,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
      * @param isCatchUp whether no selected member has the directory, which shows that the user wants them to get it
      */
     private static RollbackTarget offer(
-            VersionSurvey survey, VersionId version, boolean isSelective, boolean isCatchUp) {
+            VersionSurvey survey, VersionId version, boolean hasSelection, boolean isCatchUp) {
         List<String> holders = filter(
                 survey.members(),
                 member -> survey.historyOf(member).find(version).isPresent());
@@ -193,6 +193,6 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                         !isCatchUp && survey.historyOf(sender).current().isEmpty())
                 .toList();
         return new RollbackTarget(
-                version.content(), holders, isSelective || survey.versions().anyMatch(VersionCopy::forAll), senders);
+                version.content(), holders, hasSelection || survey.versions().anyMatch(VersionCopy::forAll), senders);
     }
 }

@@ -74,9 +74,9 @@ public final class DirectoryContent implements SourceContent {
     }
 
     /** Sets where the files are, and whether a changed modification time fails a read. Call before the first read. */
-    public DirectoryContent withLocator(UnaryOperator<Path> files, boolean withTimes) {
+    public DirectoryContent withLocator(UnaryOperator<Path> files, boolean shouldCheckTimes) {
         locator = files;
-        checksTimes = withTimes;
+        checksTimes = shouldCheckTimes;
         return this;
     }
 

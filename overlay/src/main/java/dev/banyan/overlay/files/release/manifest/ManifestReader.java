@@ -36,7 +36,7 @@ public final class ManifestReader {
     private final Bytes bytes;
     private final long end;
     private final ByteBuf buffer = Unpooled.buffer(BUFFER_BYTES, BUFFER_BYTES);
-    private long filledTo;
+    private long bufferEndOffset;
     private long contentOffset;
     private long nextContentOffset;
     private String previousPath = "";
@@ -48,7 +48,7 @@ public final class ManifestReader {
      */
     public ManifestReader(Bytes bytes, long from, long end, long contentOffset) {
         this.bytes = bytes;
-        this.filledTo = from;
+        this.bufferEndOffset = from;
         this.end = end;
         this.nextContentOffset = contentOffset;
     }
@@ -64,7 +64,7 @@ public final class ManifestReader {
 
     /** The offset of the next entry in the manifest. */
     long position() {
-        return filledTo - buffer.readableBytes();
+        return bufferEndOffset - buffer.readableBytes();
     }
 
     /** Starts a block, whose first entry must have its full path instead of sharing a prefix with the previous entry. */
@@ -156,13 +156,13 @@ public final class ManifestReader {
         if (buffer.isReadable()) {
             return;
         }
-        int count = (int) Math.min(BUFFER_BYTES, end - filledTo);
+        int count = (int) Math.min(BUFFER_BYTES, end - bufferEndOffset);
         if (count <= 0) {
             throw corruptManifest("it ends in the middle of an entry");
         }
         buffer.clear();
-        bytes.read(filledTo, count, buffer);
-        filledTo += count;
+        bytes.read(bufferEndOffset, count, buffer);
+        bufferEndOffset += count;
     }
 
     public static StoreException corruptManifest(String reason) {

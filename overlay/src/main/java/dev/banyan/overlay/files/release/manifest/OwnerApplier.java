@@ -32,11 +32,13 @@ public final class OwnerApplier {
                 owners.setOwnerAndGroup(file, entry.owner(), entry.group());
             }
         } catch (FileOwners.UnknownOwnerException e) {
-            throw e.isGroup() ? unknown("group", entry.group(), entry, e) : unknown("user", entry.owner(), entry, e);
+            throw e.isGroup()
+                    ? unknownOwnerError("group", entry.group(), entry, e)
+                    : unknownOwnerError("user", entry.owner(), entry, e);
         }
     }
 
-    private static StoreException unknown(String kind, String name, ManifestEntry entry, IOException cause) {
+    private static StoreException unknownOwnerError(String kind, String name, ManifestEntry entry, IOException cause) {
         return new StoreException(
                 Kind.IO,
                 kind + " '" + name + "', the owner of " + entry.displayPath()

@@ -121,7 +121,7 @@ final class DirectoryFinisher {
             }
         }
         if (entryCount != directory.entryCount) {
-            requireFilesOf(directory.entry);
+            requireNoFileMissingIn(directory.entry);
             throw nameCollision(directory.entry.displayPath() + " has " + directory.entryCount + " entries, but "
                     + entryCount + " were created");
         }
@@ -129,7 +129,7 @@ final class DirectoryFinisher {
     }
 
     /** Throws if a non-empty file of the directory is missing, which {@link #finish} overlooks in a skipped file. */
-    private void requireFilesOf(ManifestEntry directory) throws IOException {
+    private void requireNoFileMissingIn(ManifestEntry directory) throws IOException {
         ManifestReader entries = index.newReader();
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();

@@ -71,7 +71,7 @@ record FileAdoption(
 
     /** Whether the content is a pushed image that this node has requested because a signed record names it. */
     private boolean isImage() {
-        return header.kind().isRequestedCopy()
+        return header.kind().isSupply()
                 && StoredImages.isRepositoryName(
                         String.valueOf(versions.target().getFileName()))
                 && !TransferKind.Directory.of(header).directory().withOwners();

@@ -127,10 +127,10 @@ final class IncomingDirectory implements DirectoryCopy {
             boolean ownersAllowed,
             Committer committer,
             FileOpener opener,
-            FileAdoption stored)
+            FileAdoption fileAdoption)
             throws IOException {
         this.header = header;
-        this.adoption = stored.mayFindFiles() ? Optional.of(stored) : Optional.empty();
+        this.adoption = fileAdoption.mayFindFiles() ? Optional.of(fileAdoption) : Optional.empty();
         this.directoryHeader = TransferKind.Directory.of(header).directory();
         this.holder = holder;
         this.root = Versions.filesIn(holder);
@@ -144,7 +144,7 @@ final class IncomingDirectory implements DirectoryCopy {
         this.contentHasher = new IncomingContentHasher(header, this::read);
         this.chunksInStreamFile = (BitSet) storedChunks.clone();
         this.stream = new SparseFile(streamFile, header.fileBytes());
-        if (streamFile.size() > 0 && isManifestVerified()) {
+        if (streamFile.size() > 0 && manifestMatchesDigest()) {
             ManifestIndex known = unpackStreamFile();
             index = known;
             RecursiveDelete.delete(holder.resolve(ADOPTION_STAGING_DIRECTORY));
@@ -286,7 +286,7 @@ final class IncomingDirectory implements DirectoryCopy {
     /** Once the manifest is verified, moves the contents that have arrived into their files. */
     private void unpackIfManifestVerified() throws IOException {
         requireNoMoveFailure();
-        if (index == null && hasWholeManifest() && isManifestVerified()) {
+        if (index == null && hasWholeManifest() && manifestMatchesDigest()) {
             try {
                 index = unpackStreamFile();
             } catch (IOException e) {
@@ -339,7 +339,7 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    private boolean isManifestVerified() throws IOException {
+    private boolean manifestMatchesDigest() throws IOException {
         ContentId digest = new ContentId();
         digest.add(stream::read, 0, directoryHeader.manifestBytes());
         return digest.finish().equals(directoryHeader.version());
@@ -453,7 +453,7 @@ final class IncomingDirectory implements DirectoryCopy {
         ManifestIndex known = index;
         lock.readLock().lock();
         try {
-            if (known == null || !isManifestVerified()) {
+            if (known == null || !manifestMatchesDigest()) {
                 return false;
             }
             for (ManifestReader entries = known.newReader(); entries.hasNext(); ) {

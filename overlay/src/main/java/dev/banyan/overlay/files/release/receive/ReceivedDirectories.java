@@ -136,7 +136,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     public Path unversionedPath(Path target, TransferHeader header) {
         String name = header.fileName();
         int end = name.length() - SUPPLY_DIGITS - 1;
-        return header.kind().isRequestedCopy() && end > 0 && name.charAt(end) == '@'
+        return header.kind().isSupply() && end > 0 && name.charAt(end) == '@'
                 ? target.resolveSibling(name.substring(0, end))
                 : target;
     }
@@ -144,21 +144,21 @@ public final class ReceivedDirectories implements DirectoryStore {
     @Override
     public String describe(TransferHeader header) {
         String name = header.fileName();
-        return header.kind().isRequestedCopy()
+        return header.kind().isSupply()
                 ? StoredImages.readableName(name.substring(0, Math.max(0, name.length() - SUPPLY_DIGITS - 1)))
                 : name;
     }
 
     private VersionActivator activator(Path target, TransferHeader header) throws StoreException {
         Path name = unversionedPath(target, header);
-        if (header.kind().isRequestedCopy() && name.equals(target)) {
+        if (header.kind().isSupply() && name.equals(target)) {
             throw StoreException.nameRefused(header.fileName() + " does not name a version of a directory");
         }
         return new VersionActivator(new Versions(name, opener), header, listener, pruning.clock());
     }
 
     private static boolean isRelease(TransferHeader header) {
-        return !header.kind().isRollback() && !header.kind().isRequestedCopy();
+        return !header.kind().isRollback() && !header.kind().isSupply();
     }
 
     @Override

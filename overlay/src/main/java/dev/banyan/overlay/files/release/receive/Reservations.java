@@ -16,7 +16,7 @@ public final class Reservations {
     @FunctionalInterface
     public interface Source {
         /** Whether the name is reserved in this receive directory, an absolute and normalized path. Must not block. */
-        boolean isDeployed(Path directory, String name);
+        boolean isReserved(Path directory, String name);
     }
 
     private final List<Source> sources = new CopyOnWriteArrayList<>();
@@ -36,7 +36,7 @@ public final class Reservations {
                 ? Stream.of(name, name.substring(0, name.length() - SharedStorage.SUFFIX.length()))
                 : Stream.of(name);
         return candidates
-                .filter(candidate -> sources.stream().anyMatch(source -> source.isDeployed(normalized, candidate)))
+                .filter(candidate -> sources.stream().anyMatch(source -> source.isReserved(normalized, candidate)))
                 .findFirst()
                 .map(candidate -> "refused: " + candidate
                         + " follows a deployment; use 'banyan deploy', or end it with 'banyan deployment remove'");

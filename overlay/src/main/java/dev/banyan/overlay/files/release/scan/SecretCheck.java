@@ -76,18 +76,19 @@ public final class SecretCheck {
     void check(Path file, String path, int mode) throws IOException {
         String name = path.substring(path.lastIndexOf('/') + 1);
         boolean isPrivate = mode == FileModes.NONE || (mode & OTHERS_READ) == 0;
-        boolean isCredential =
+        boolean hasCredentialName =
                 CREDENTIAL_NAME.matcher(name).matches() && !SAMPLE.matcher(name).matches();
         boolean isKeyName = KEY_NAME.matcher(name).matches();
-        boolean isTypical =
-                isCredential || isKeyName || BANYAN_SECRET_NAME.matcher(name).matches();
-        if (!isTypical && !isPrivate) {
+        boolean hasTypicalName = hasCredentialName
+                || isKeyName
+                || BANYAN_SECRET_NAME.matcher(name).matches();
+        if (!hasTypicalName && !isPrivate) {
             return;
         }
         String head;
         try (InputStream in = Files.newInputStream(file)) {
             head = new String(
-                    in.readNBytes(isTypical ? TYPICAL_NAME_READ_BYTES : OTHER_NAME_READ_BYTES),
+                    in.readNBytes(hasTypicalName ? TYPICAL_NAME_READ_BYTES : OTHER_NAME_READ_BYTES),
                     StandardCharsets.ISO_8859_1);
         }
         boolean isKey = isKeyName
@@ -95,7 +96,7 @@ public final class SecretCheck {
                 : PRIVATE_KEY_HEADER.matcher(head).lookingAt();
         if (BANYAN_SECRET.matcher(head).find()) {
             found.add(RawNames.printable(path) + " (a Banyan token or backup)");
-        } else if ((isCredential || isKey) && !DEPENDENCY.matcher(path).find()) {
+        } else if ((hasCredentialName || isKey) && !DEPENDENCY.matcher(path).find()) {
             if (isIgnoredByGit(file)) {
                 found.add(RawNames.printable(path) + " (ignored by Git)");
             } else if (isKey && isPrivate) {

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ReservedVersions {
     /** The reservations, by version directory. They expire after {@link VersionHistory#PRUNING_GRACE}. */
-    private static final Map<Path, Entry> ENTRIES = new ConcurrentHashMap<>();
+    private static final Map<Path, Entry> RESERVATIONS = new ConcurrentHashMap<>();
 
     private record Entry(long sinceNanos, boolean isJustStored) {
         boolean hasExpired() {
@@ -33,13 +33,13 @@ final class ReservedVersions {
     }
 
     private static void put(StoredVersion version, boolean isJustStored) {
-        ENTRIES.values().removeIf(Entry::hasExpired);
-        ENTRIES.put(version.directory(), new Entry(System.nanoTime(), isJustStored));
+        RESERVATIONS.values().removeIf(Entry::hasExpired);
+        RESERVATIONS.put(version.directory(), new Entry(System.nanoTime(), isJustStored));
     }
 
     /** Call once the history or a pin protects the version. */
     static void remove(StoredVersion version) {
-        ENTRIES.remove(version.directory());
+        RESERVATIONS.remove(version.directory());
     }
 
     static boolean contains(StoredVersion version) {
@@ -51,6 +51,6 @@ final class ReservedVersions {
     }
 
     private static Optional<Entry> entry(StoredVersion version) {
-        return Optional.ofNullable(ENTRIES.get(version.directory())).filter(entry -> !entry.hasExpired());
+        return Optional.ofNullable(RESERVATIONS.get(version.directory())).filter(entry -> !entry.hasExpired());
     }
 }

@@ -156,16 +156,16 @@ public final class UnsharedFiles {
                         || entry.path().isEmpty()) {
                     throw ManifestReader.corruptManifest(entry.displayPath() + " is out of order");
                 }
-                boolean isSent = open.element().isExamined() && isAsSent(entry, relative);
-                if (isSent) {
+                boolean isUnchanged = open.element().isExamined() && isAsSent(entry, relative);
+                if (isUnchanged) {
                     open.element().sentNames().add(relative.getFileName());
                 }
                 if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
                     open.push(
-                            isSent
+                            isUnchanged
                                     ? enter(entry.path(), relative)
                                     : new OpenDirectory(entry.path(), relative, false, Set.of()));
-                } else if (isSent) {
+                } else if (isUnchanged) {
                     deleteIfPruning(relative);
                 }
             }

@@ -203,7 +203,7 @@ public final class VersionLayout {
      * @param withState whether the name has no version left, so that its state file is deleted too, unless the name is
      *     deployed
      */
-    void deleteEmpty(boolean withState) throws IOException {
+    void deleteEmptyDirectories(boolean withState) throws IOException {
         for (Path directory : directories()) {
             for (Path link : list(directory, named(NEXT_LINK))) {
                 if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).startsWith(directory.getFileName())) {

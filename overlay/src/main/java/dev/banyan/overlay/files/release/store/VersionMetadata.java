@@ -70,7 +70,7 @@ public record VersionMetadata(
                 content,
                 "",
                 header.kind().sentMillis(),
-                header.isForAll() && !header.kind().isRequestedCopy());
+                header.isForAll() && !header.kind().isSupply());
     }
 
     static VersionMetadata read(Path file) throws IOException {

@@ -351,7 +351,7 @@ public final class Versions {
      */
     public boolean prune(Instant now, Pins pins, List<String> discardedNames) throws IOException {
         Lazy<OpenFiles> openFiles = new Lazy<>(Versions::scanOpenFiles);
-        boolean isDone = true;
+        boolean noneInUse = true;
         synchronized (lock()) {
             List<StoredVersion> all = all();
             resetFutureUses(all, now);
@@ -359,7 +359,7 @@ public final class Versions {
                 for (StoredVersion version :
                         unprotected(all, historyOf(all).prunableCopies(now.toEpochMilli()), pins)) {
                     if (openFiles.get().isInUse(version.files())) {
-                        isDone = false;
+                        noneInUse = false;
                         continue;
                     }
                     LOG.info(
@@ -371,9 +371,9 @@ public final class Versions {
         }
         deleteMarked(discardedNames);
         synchronized (lock()) {
-            layout.deleteEmpty(layout.entries(ANY_NUMBER).isEmpty());
+            layout.deleteEmptyDirectories(layout.entries(ANY_NUMBER).isEmpty());
         }
-        return isDone;
+        return noneInUse;
     }
 
     static OpenFiles scanOpenFiles() {

@@ -221,9 +221,9 @@ public final class MailPool<M> {
      * @return the number of the link; empty to refuse it as busy
      */
     public OptionalInt offered(long nowNanos, NodeId peer) {
-        Slot former = routes.get(Route.to(peer));
-        if (former != null && former.open && isEarlierIncarnation(former.peer, peer)) {
-            close(former, "the peer has restarted");
+        Slot existing = routes.get(Route.to(peer));
+        if (existing != null && existing.open && isEarlierIncarnation(existing.peer, peer)) {
+            close(existing, "the peer has restarted");
         }
         if (!makeRoom(nowNanos, Math.max(limit - OUTBOUND_RESERVE, (limit + 1) / 2), IN_REGULAR_USE_NANOS)) {
             return OptionalInt.empty();

@@ -6,7 +6,7 @@ package dev.banyan.overlay.group.membership.core;
  * @param address {@code host:port} of its control channel
  * @param status the name of its status in Pekko Cluster
  * @param active whether it is up or weakly up
- * @param leaves whether it is leaving or exiting
+ * @param leaving whether it is leaving or exiting
  * @param older whether it is active and has been a member for longer than this node
  * @param version its version of Banyan
  * @param outdated whether it runs a release that is too old for this node to accept
@@ -16,7 +16,7 @@ public record ClusterPeer(
         String address,
         String status,
         boolean active,
-        boolean leaves,
+        boolean leaving,
         boolean reachable,
         boolean older,
         String version,

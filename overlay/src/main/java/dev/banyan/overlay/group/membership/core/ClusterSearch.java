@@ -24,7 +24,7 @@ final class ClusterSearch {
     private static final int DIAGNOSES_MAX = 4;
 
     /** How long a node searches before it checks why the first candidates do not admit it (a diagnosis). */
-    private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(3);
+    private static final Duration FIRST_DIAGNOSIS_DELAY = Duration.ofSeconds(3);
 
     /**
      * Only this many seeds and former members have a founding turn of their own. The rest share a staggered last turn.
@@ -117,7 +117,7 @@ final class ClusterSearch {
         warnedNanos = nowNanos;
         warningIntervalNanos = settings.warningInterval().toNanos();
         diagnosedNanos = nowNanos
-                + FIRST_DIAGNOSIS.toNanos()
+                + FIRST_DIAGNOSIS_DELAY.toNanos()
                 - settings.warningInterval().toNanos();
         probes.reset(nowNanos);
         refreshCandidates();

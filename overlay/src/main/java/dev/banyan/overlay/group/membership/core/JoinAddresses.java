@@ -49,7 +49,7 @@ final class JoinAddresses {
     /** Records a member's address, or forgets it if the member is leaving gracefully. A downed member is kept, because it may return. */
     void remember(ClusterPeer peer) {
         remembered.remove(peer.name());
-        if (!peer.leaves()) {
+        if (!peer.leaving()) {
             remembered.put(peer.name(), peer.address());
             if (remembered.size() > rememberedMax) {
                 remembered.remove(remembered.keySet().iterator().next());

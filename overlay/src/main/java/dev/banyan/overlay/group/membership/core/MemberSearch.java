@@ -25,7 +25,7 @@ public final class MemberSearch {
     private final NodeId self;
     private final TreeSet<NodeId> namedInAnswers = new TreeSet<>();
     private List<NodeId> listed = List.of();
-    private boolean listingArrived;
+    private boolean listingHasNamedOthers;
     private int round = 1;
     private int questionCount;
     private int nextIndex;
@@ -36,7 +36,7 @@ public final class MemberSearch {
 
     /** Returns whether this cluster member may be asked in the current round; if so, counts the question. */
     public boolean tryReserveQuestion(String address) {
-        if (listingArrived
+        if (listingHasNamedOthers
                 || !namedInAnswers.isEmpty()
                 || questionCount >= QUESTIONS_PER_ROUND
                 || address.equals(self.address())) {
@@ -69,13 +69,13 @@ public final class MemberSearch {
 
     /** Returns whether no further round is needed. Late answers are still accepted. */
     public boolean isFinished() {
-        return listingArrived || round >= ROUNDS_MAX;
+        return listingHasNamedOthers || round >= ROUNDS_MAX;
     }
 
     /** Adds the members that another node has named. */
     public void answerReceived(List<NodeId> members) {
         for (NodeId member : members) {
-            if (!listingArrived && !member.equals(self) && namedInAnswers.size() < NAMED_IN_ANSWERS_MAX) {
+            if (!listingHasNamedOthers && !member.equals(self) && namedInAnswers.size() < NAMED_IN_ANSWERS_MAX) {
                 namedInAnswers.add(member);
             }
         }
@@ -93,14 +93,14 @@ public final class MemberSearch {
     public void listingReceived(List<NodeId> members) {
         listed = members.stream().filter(member -> !member.equals(self)).toList();
         if (!listed.isEmpty()) {
-            listingArrived = true;
+            listingHasNamedOthers = true;
             namedInAnswers.clear();
         }
     }
 
     /** Returns the known members of the group, including this node, in no particular order. */
     public List<NodeId> members() {
-        List<NodeId> members = new ArrayList<>(listingArrived ? listed : namedInAnswers);
+        List<NodeId> members = new ArrayList<>(listingHasNamedOthers ? listed : namedInAnswers);
         members.add(self);
         return members;
     }

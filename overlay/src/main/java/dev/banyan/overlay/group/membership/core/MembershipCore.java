@@ -57,7 +57,7 @@ public final class MembershipCore {
     /** The members that were downed while this ActorSystem has run, and have sent no probe or response since. */
     private final Set<String> downedPeers = new LinkedHashSet<>();
     /** For each downed member that does not respond, by address: when its port was first found open. */
-    private final TreeMap<String, Long> silentSince = new TreeMap<>();
+    private final TreeMap<String, Long> portOpenSinceNanos = new TreeMap<>();
 
     private final TreeSet<String> othersGroups = new TreeSet<>();
 
@@ -110,7 +110,7 @@ public final class MembershipCore {
         setPeers(List.of());
         downedPeers.clear();
         groupQueryRounds = 0;
-        silentSince.clear();
+        portOpenSinceNanos.clear();
         nameConflictSinceNanos = Long.MAX_VALUE;
         started = true;
         lastAdvanceNanos = nowNanos;
@@ -236,7 +236,7 @@ public final class MembershipCore {
     }
 
     /** The node is being stopped, so its removal from the cluster is expected. */
-    public void leaving() {
+    public void markLeaving() {
         leaving = true;
     }
 
@@ -311,9 +311,9 @@ public final class MembershipCore {
         if (isSearching()) {
             search.portChecked(nowNanos, address, state);
         } else if (state != PortState.OPEN || !downedPeers.contains(address)) {
-            silentSince.remove(address);
+            portOpenSinceNanos.remove(address);
         } else if (isStayingMember()) {
-            long since = silentSince.computeIfAbsent(address, _ -> nowNanos);
+            long since = portOpenSinceNanos.computeIfAbsent(address, _ -> nowNanos);
             // Wait first: a node that has merely restarted will join this cluster. The two sides wait for different
             // times, because they would miss each other if both moved at once.
             int intervals = self.address().compareTo(address) > 0 ? 2 : 6;
@@ -457,7 +457,7 @@ public final class MembershipCore {
         // Only the member with the highest address checks ports, so that only one member moves first.
         if (!downedPeers.isEmpty() && hasHighestAddress()) {
             // Addresses that were open are checked again first, until they close or respond.
-            List<String> addressesToCheck = Stream.concat(silentSince.keySet().stream(), probed.stream())
+            List<String> addressesToCheck = Stream.concat(portOpenSinceNanos.keySet().stream(), probed.stream())
                     .filter(downedPeers::contains)
                     .distinct()
                     .limit(PROBED_AT_ONCE)

@@ -19,7 +19,7 @@ class ProgressSumTest {
 
     private List<String> sentAt(long millis, NodeId towardsSource) {
         List<String> sent = new ArrayList<>();
-        sum.sendDue(
+        sum.sendIfDue(
                 Optional.of(towardsSource), millis * 1_000_000, (peer, bytes) -> sent.add(peer.name() + " " + bytes));
         return sent;
     }

@@ -33,7 +33,7 @@ class StreamedFileTest {
         file.end();
         file.attach(new StreamedFile.Listener() {
             @Override
-            public void chunk(int index, byte[] digest) {
+            public void chunkCompleted(int index, byte[] digest) {
                 digests.add(digest);
             }
 

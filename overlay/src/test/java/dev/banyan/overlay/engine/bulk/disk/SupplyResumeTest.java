@@ -29,7 +29,7 @@ class SupplyResumeTest {
     private boolean resumes(TransferHeader header) throws IOException {
         PartialCopyPaths name = PartialCopyPaths.all(directory, header).get(0);
         Files.write(name.part(), new byte[1]);
-        ResumeAttempt attempt = ResumeAttempt.of(name.state(), header, FileOpener.SYSTEM, name.wasThere() ? 1 : -1);
+        ResumeAttempt attempt = ResumeAttempt.of(name.state(), header, FileOpener.SYSTEM, name.partExisted() ? 1 : -1);
         attempt.close();
         return attempt.partialCopy().isPresent();
     }

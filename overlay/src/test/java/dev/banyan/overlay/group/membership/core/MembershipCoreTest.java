@@ -584,7 +584,7 @@ class MembershipCoreTest {
     void whatTheClusterDoesToALeavingNodeIsMeant() {
         core.started(0);
         changed(node("a", 1));
-        core.leaving();
+        core.markLeaving();
         assertThat(core.selfRemoved(nowNanos)).isEmpty();
         assertThat(pass(100)).isEmpty();
     }

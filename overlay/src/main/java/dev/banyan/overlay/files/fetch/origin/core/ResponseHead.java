@@ -124,20 +124,20 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
 
     /** The length of the whole representation in bytes; empty if the response does not state it. */
     OptionalLong totalLength() {
-        return status == PARTIAL_CONTENT ? contentRange("total") : contentLength();
+        return status == PARTIAL_CONTENT ? contentRangeField("total") : contentLength();
     }
 
     /** The offset of the body in the representation; empty for a partial response with a malformed range. */
     public OptionalLong firstByteOffset() {
-        return status == PARTIAL_CONTENT ? contentRange("first") : OptionalLong.of(0);
+        return status == PARTIAL_CONTENT ? contentRangeField("first") : OptionalLong.of(0);
     }
 
     /** The offset of the last byte of a partial response; empty if its range is malformed. */
     OptionalLong lastByteOffset() {
-        return contentRange("last");
+        return contentRangeField("last");
     }
 
-    private OptionalLong contentRange(String group) {
+    private OptionalLong contentRangeField(String group) {
         Matcher range = CONTENT_RANGE.matcher(header("Content-Range").orElse(""));
         return range.matches() && range.group(group) != null
                 ? OptionalLong.of(Long.parseLong(range.group(group)))
