@@ -101,7 +101,7 @@ public final class FaultInjector {
                         nodes.getFirst().host(),
                         duration,
                         SLOW_KILOBITS_PER_SECOND.get(random.nextInt(SLOW_KILOBITS_PER_SECOND.size())));
-            case DISK_FULL -> fillDisk(nodes.getFirst(), duration, random.nextBoolean());
+            case DISK_FULL -> fillDisk(nodes.getFirst(), duration, fault.mayRestart() && random.nextBoolean());
             case CLOCK_JUMP ->
                 jumpClock(
                         nodes.getFirst(),

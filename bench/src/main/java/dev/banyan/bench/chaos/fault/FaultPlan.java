@@ -41,7 +41,7 @@ public final class FaultPlan {
     private final int nodes;
     private final Duration duration;
     private final List<Integer> restartable;
-    /** The candidates for a kill or a power loss: the restartable nodes that are not spared. */
+    /** The candidates for a kill, a power loss or a restart on a full disk: the restartable nodes that are not spared. */
     private final List<Integer> killable;
 
     private FaultPlan(long seed, int nodes, int steadyCount, Duration duration) {
@@ -120,7 +120,10 @@ public final class FaultPlan {
                     continue;
                 }
                 Duration delay = randomDuration(DELAY_SECONDS_MAX).plusSeconds(2);
-                PlannedFault fault = new PlannedFault(kind, delay, length(kind), victims(kind), random.nextLong());
+                Duration length = length(kind);
+                List<Integer> victims = victims(kind);
+                PlannedFault fault = new PlannedFault(
+                        kind, delay, length, victims, killable.containsAll(victims), random.nextLong());
                 faults.add(fault);
                 elapsed = elapsed.plus(delay).plus(fault.length());
             }

@@ -45,6 +45,22 @@ class FaultPlanTest {
     }
 
     @Test
+    void aFullDiskMayHitAnyNodeButRestartsNoSteadyOrSparedOne() {
+        for (int steady = 0; steady < 4; steady++) {
+            List<PlannedFault> faults = FaultPlan.of(1, 4, steady, Duration.ofHours(1), Set.of(FaultKind.DISK_FULL))
+                    .getLast();
+
+            assertThat(faults).flatMap(PlannedFault::nodes).contains(0, 1, 2, 3);
+            assertThat(faults.stream()
+                            .filter(PlannedFault::mayRestart)
+                            .flatMap(fault -> fault.nodes().stream())
+                            .distinct())
+                    .hasSize(4 - Math.max(2, steady))
+                    .noneMatch(FaultPlan.steadyNodes(4, steady)::contains);
+        }
+    }
+
+    @Test
     void aShortRunHasAPowerLossAndANetworkFaultAmongItsFirstFaults() {
         for (int seed = 0; seed < 500; seed++) {
             assertThat(FaultPlan.of(seed, 4, 0, Duration.ofSeconds(45), ALL).stream()

@@ -63,7 +63,7 @@ final class HookLauncher {
         return variables;
     }
 
-    /** Terminates the running programs. Any program that is run later is terminated as soon as it has started. */
+    /** Terminates the running programs. Later calls of {@link #run} start no program. */
     void stop() {
         stopping = true;
         running.forEach(HookProcess::stop);

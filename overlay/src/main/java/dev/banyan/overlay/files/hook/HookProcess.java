@@ -91,6 +91,9 @@ final class HookProcess {
         if (cancelled.getAsBoolean()) {
             return Optional.of(HookRun.failed("cancelled", List.of()));
         }
+        if (stopped || abandoned) {
+            return Optional.empty();
+        }
         Process process;
         try {
             process = start();

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.MigrationDecision;
+import dev.banyan.server.access.Permissions;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.RemoveDeploymentRequest;
@@ -195,14 +196,14 @@ public final class DeploymentCommand {
 
     private DeploymentReport verifyOrRepairIfRequested(
             DeploymentClient client, DeploymentReport report, CheckOptions checks) {
+        // The default environment is named too, because a node refuses to choose among several for a repair.
+        DeploymentClient scoped = client.inEnvironment(
+                report.environment().isEmpty() ? Permissions.DEFAULT_ENVIRONMENT : report.environment());
         if (checks.repair) {
             return monitor()
-                    .await(client, client.command(report.name(), "repair", new EmptyRequest()), Optional.empty());
+                    .await(scoped, scoped.command(report.name(), "repair", new EmptyRequest()), Optional.empty());
         }
-        return checks.verify
-                ? client.inEnvironment(report.environment().isEmpty() ? null : report.environment())
-                        .command(report.name(), "verify", new EmptyRequest())
-                : report;
+        return checks.verify ? scoped.command(report.name(), "verify", new EmptyRequest()) : report;
     }
 
     private void requireIntact(DeploymentReport report, CheckOptions checks) {

@@ -159,6 +159,18 @@ class DeploySafetyTest {
     }
 
     @Test
+    void aRepairWithoutAnEnvironmentRepairsEachOne() throws IOException {
+        deploy("mended", "1", "live").succeeds();
+        deploy("mended", "2", "test", "--environment", "test").succeeds();
+        Files.delete(cluster.received("live-1", "mended"));
+        Files.delete(cluster.received("test-1", "mended"));
+
+        cluster.run("deployment", "status", "mended", "--repair").succeeds();
+
+        assertRuns("mended", "2", "1");
+    }
+
+    @Test
     void anOverlapIsRefusedOrReportedWithoutASwitch() throws IOException {
         relabel("none", "beta");
         cluster.deploy(cluster.build("twice", "beta"), "--where", "pool=beta", "--environment", "beta")

@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -43,6 +45,9 @@ public final class ReceivedFiles {
     // Guarded by the lock of this object, which is never held during disk work.
     private final FileOrder order;
     private final Map<FileOrder.Key, HookRun> hooks = new HashMap<>();
+    /** The superseded transfers whose outcome has not been written yet; a subset of those that have an outcome. */
+    private final Set<FileOrder.Key> unwritten = new HashSet<>();
+
     private long lastOutcomeNumber;
 
     /**
@@ -80,6 +85,7 @@ public final class ReceivedFiles {
         List<FileOrder.Key> superseded;
         synchronized (this) {
             superseded = order.recordAnnouncement(key, group, header.stamp().millis());
+            unwritten.addAll(superseded);
         }
         superseded.forEach(earlier -> disk.execute(() -> storeAndEvict(earlier)));
         return new Delivery(key);
@@ -100,14 +106,22 @@ public final class ReceivedFiles {
         synchronized (this) {
             evicted = order.evict();
             evicted.forEach(hooks::remove);
+            evicted.forEach(unwritten::remove);
         }
         outcomeStore.ifPresent(store -> evicted.forEach(store::delete));
     }
 
     private void write(FileOrder.Key key) {
         synchronized (lockOf(key)) {
+            synchronized (this) {
+                unwritten.remove(key);
+            }
             outcomeStore.ifPresent(store -> storedOutcome(key).ifPresent(store::write));
         }
+    }
+
+    private synchronized List<FileOrder.Key> unwrittenFor(String target) {
+        return unwritten.stream().filter(key -> key.target().equals(target)).toList();
     }
 
     private synchronized Optional<StoredOutcome> storedOutcome(FileOrder.Key key) {
@@ -161,6 +175,9 @@ public final class ReceivedFiles {
         public void commit(boolean keepsExisting, Step step) throws IOException {
             synchronized (lockOf(key)) {
                 requireCommittable(keepsExisting);
+                // The background write may be pending or dropped. Without it, a superseded transfer could replace this
+                // file after a restart.
+                unwrittenFor(key.target()).forEach(ReceivedFiles.this::write);
                 step.run();
                 Outcome finished = new Outcome("", fingerprint(key.target()));
                 synchronized (ReceivedFiles.this) {

@@ -92,6 +92,18 @@ class ReceivedFilesTest {
     }
 
     @Test
+    void aSupersededTransferCannotReplaceTheLaterFileAfterARestartThoughTheDiskQueueWasFull() throws IOException {
+        files = new ReceivedFiles(Optional.of(state), _ -> {}, RECEIPTS_MAX);
+        announce("a", 1);
+        finish(announce("b", 2), "later");
+
+        restart();
+
+        assertThatThrownBy(() -> finish(announce("a", 1), "earlier")).hasMessageContaining("superseded");
+        assertThat(in.resolve("f")).hasContent("later");
+    }
+
+    @Test
     void aTransferThatHasEndedSupersedesNothingHoweverFarItsClockWasAhead() throws IOException {
         Delivery ahead = announce("a", 1_000_000);
         finish(ahead, "ahead");
