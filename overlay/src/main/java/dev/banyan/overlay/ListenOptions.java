@@ -179,8 +179,8 @@ public final class ListenOptions {
     public ListenOptions withDurableName(String name) {
         if (!DURABLE_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "a durable name must have 1 to 128 letters, digits, '.', '_' or '-', such as billing, was '" + name
-                            + "'");
+                    "a durable name must have 1 to 128 letters, digits, '.', '_' or '-', and start with a letter or digit, such as billing, was '"
+                            + name + "'");
         }
         ListenOptions copy = copy();
         copy.durableName = Optional.of(name);

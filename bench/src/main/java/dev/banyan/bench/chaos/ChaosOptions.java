@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
                     + " once while it injects faults. Then checks what the clients saw against the documented"
                     + " guarantees, and prints the events that show each violation. Exits with 1 if there is one.",
             "Network, disk and clock faults require root, nftables, e2fsprogs, xfsprogs and libfaketime. They affect"
-                    + " only the run's own nodes. A fault that the machine cannot provide is reported as not run, or is an"
-                    + " error if --faults names it. With such faults, some edge nodes also form a site behind NAT."
+                    + " only the run's own nodes. With such faults, some edge nodes also form a site behind NAT. A fault"
+                    + " that the machine cannot provide is reported as not run, or is an error if --faults names it."
         },
         footer = {
             "banyan bench chaos --seed 7 --duration 5m --html chaos.html",

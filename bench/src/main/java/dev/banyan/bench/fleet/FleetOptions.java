@@ -21,9 +21,10 @@ import picocli.CommandLine.Option;
             "Run and verify a fleet of real nodes.",
             "Starts core and edge nodes with the default settings, each with its own actor system, sockets and"
                     + " directories. Measures the time to one tree, a member listing, a file, a topic, a state change"
-                    + " and the idle cost. Then lets half of the nodes catch up on a durable topic, kills a quarter of the nodes, the core nodes and all nodes, and"
-                    + " partitions the network. Exits with 1 if a phase fails.",
-            "The partition requires root, and is skipped otherwise."
+                    + " and the idle cost. Then, in separate phases, kills a quarter of the nodes, the core nodes and all"
+                    + " nodes, and partitions the network. With the phase durable, half of the nodes also catch up on a"
+                    + " durable topic. Exits with 1 if a phase fails.",
+            "The phase partition is skipped unless the command runs as the root user."
         },
         footer = {
             "banyan bench fleet --nodes 1000 --html fleet.html",
@@ -43,7 +44,7 @@ public record FleetOptions(
                 paramLabel = "N",
                 defaultValue = "3",
                 description =
-                        "Number of core nodes that are the seeds of the others, 1 to 20 (default: ${DEFAULT-VALUE}).")
+                        "Number of core nodes that are the seeds of the others, 1 to 20 and less than three quarters of --nodes, rounded down (default: ${DEFAULT-VALUE}).")
         int coreNodes,
 
         @Option(

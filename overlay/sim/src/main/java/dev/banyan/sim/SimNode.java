@@ -379,9 +379,9 @@ public final class SimNode implements SimProcess {
             transfers.received(event.link(), event.message());
         } else if (event.message() instanceof TreeMessage message) {
             group.received(shell.now(), treeLinkNumber, message);
-        } else if (event.message() instanceof SimWire.Coordination directory) {
-            shared.traffic().get().messageArrived(shell.id, directory.message());
-            group.received(shell.now(), treeLinkNumber, directory.message());
+        } else if (event.message() instanceof SimWire.Coordination coordination) {
+            shared.traffic().get().messageArrived(shell.id, coordination.message());
+            group.received(shell.now(), treeLinkNumber, coordination.message());
         } else if (event.message() instanceof SimWire.State state) {
             group.received(shell.now(), treeLinkNumber, state.message());
         } else {

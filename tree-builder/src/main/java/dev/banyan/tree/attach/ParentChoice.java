@@ -20,8 +20,9 @@ final class ParentChoice {
     /**
      * The maximum number of full peers that a joining node asks for their children after it has found a free slot. In
      * simulations with members in 242 cities and fan-outs 4 and 2, the 99th percentile of the join time is 3.6 to 5.3 s
-     * with a limit of 6, and 2.4 to 4.2 s with 3. The value is a compromise: with 3, orphans choose positions that
-     * suffer more from the next failure, and a message reaches 92.6 % instead of 93.8 % of 128 members under churn.
+     * with a limit of 6, and 2.4 to 4.2 s with 3. With 3, however, orphans choose positions that suffer more from the
+     * next failure, and a message reaches 92.6 % instead of 93.8 % of 128 members under churn. The value 5 is a
+     * compromise between these two measured limits.
      */
     private static final int JOIN_REDIRECTS_MAX = 5;
 

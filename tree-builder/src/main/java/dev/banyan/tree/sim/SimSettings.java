@@ -69,8 +69,8 @@ public record SimSettings(
                         "sendBytes and windowBytes must be positive, were " + sendBytes + " and " + windowBytes);
             }
             if (lowWaterBytes < 0 || lowWaterBytes >= sendBytes) {
-                throw new IllegalArgumentException("lowWaterBytes must be between 0 and sendBytes (" + sendBytes
-                        + ") exclusive, was " + lowWaterBytes);
+                throw new IllegalArgumentException("lowWaterBytes must be at least 0 and below sendBytes (" + sendBytes
+                        + "), was " + lowWaterBytes);
             }
             if (expressBytes < 0) {
                 throw new IllegalArgumentException("expressBytes must not be negative, was " + expressBytes);

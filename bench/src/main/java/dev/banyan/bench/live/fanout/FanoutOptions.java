@@ -125,8 +125,7 @@ public record FanoutOptions(
 
         @Option(
                 names = "--restart",
-                description =
-                        "Start new JVMs for every round, so that each round measures a start and the first minute.")
+                description = "Start new JVMs for every round, instead of reusing those of the first round.")
         boolean restart,
 
         @Option(

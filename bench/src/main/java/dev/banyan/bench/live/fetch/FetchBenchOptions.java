@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
         description = {
             "Measure downloads, sends and image pulls on a fast link.",
             "Runs standalone nodes and the real commands on loopback, each next to a baseline, after one warm-up."
-                    + " 'get' and 'ranges' need nginx, curl and openssl; 'image' needs docker-registry and skopeo."
+                    + " 'get' needs nginx, curl and openssl; 'ranges' needs nginx and curl; 'send' needs cmp;"
+                    + " 'image' needs docker-registry and skopeo."
                     + " A case whose programs are missing is skipped.",
             "Files are written to a memory file system if there is one, which needs room for five times SIZE."
         },

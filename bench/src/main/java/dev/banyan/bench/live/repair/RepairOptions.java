@@ -48,7 +48,8 @@ public record RepairOptions(
                 names = "--fan-out",
                 paramLabel = "F",
                 defaultValue = "2",
-                description = "Maximum number of children per node, 1 to 16 (default: ${DEFAULT-VALUE}).")
+                description =
+                        "Maximum number of children per node, 1 to 16 and at most --nodes minus 2 (default: ${DEFAULT-VALUE}).")
         int fanOut,
 
         @Option(

@@ -78,7 +78,7 @@ class ConfigFilesTest {
         assertThatThrownBy(() -> NodeConfig.load(node, List.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage(node + ": includes " + preset.getFileName()
-                        + ", which does not exist; copy it into the same directory");
+                        + ", which does not exist; create it, or correct the path");
     }
 
     @ParameterizedTest

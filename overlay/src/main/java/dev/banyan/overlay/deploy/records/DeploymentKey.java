@@ -27,8 +27,8 @@ public record DeploymentKey(String name, String environment) implements Comparab
         String environment = given.strip().toLowerCase(Locale.ROOT);
         if (!ENVIRONMENT.matcher(environment).matches()) {
             throw new IllegalArgumentException(
-                    "an environment must have 1 to 63 letters, digits, '.', '_' or '-', such as live, was '" + given
-                            + "'");
+                    "an environment must have 1 to 63 letters, digits, '.', '_' or '-', and start with a letter or digit, such as live, was '"
+                            + given + "'");
         }
         return environment.equals(Environments.DEFAULT_DISPLAY_NAME) ? "" : environment;
     }

@@ -140,7 +140,7 @@ abstract class InPlaceSource implements ChunkSource {
 
     final void logReuse(long candidateBytes) {
         LOG.info(
-                "transfer {} reused {} of the {} bytes in the partial copy of {}",
+                "transfer {} reused {} of the {} bytes already on disk for {}",
                 recovery.header().id(),
                 recovery.foundBytes(),
                 candidateBytes,

@@ -181,12 +181,12 @@ final class FrameReader {
     }
 
     private TopicInterest topicInterest() throws LiveFormatException {
-        return new TopicInterest(topic(), in.flag("wish"));
+        return new TopicInterest(topic(), in.flag("topic interest"));
     }
 
     private LiveMembershipRecord memberRecord() throws LiveFormatException {
         NodeId member = node();
-        long attachNumber = in.number("number of the parent", 1, OFFSET_MAX);
+        long attachNumber = in.number("number of the parent link", 1, OFFSET_MAX);
         int state = in.u8("state of a membership record");
         if (state > FrameKinds.GONE) {
             throw new LiveFormatException("the state of a membership record has the unknown value " + state);

@@ -41,7 +41,7 @@ record Segments(
         return evictedOffset < 0 ? Optional.empty() : Optional.of(keyAt(evictedOffset));
     }
 
-    /** After a digest mismatch, evicts all segments, as any may be wrong; later requests use the origin. Blocking. */
+    /** After a digest mismatch, evicts all segments, as any may be wrong. For a limited time, requests then use the origin. Blocking. */
     void reject() {
         requests.rejectSegments(this);
         for (long offset = 0; offset < whole.bytes(); offset += segmentBytes) {

@@ -58,7 +58,7 @@ public interface Link {
      * Sends one frame whose payload consists of several buffers, like {@link #send(int, ByteBuf)}. The link takes
      * ownership of the buffers, even if this method throws.
      *
-     * @param head the start of the payload, in a buffer from {@code Frame.begin}; may be empty, or hold the whole
+     * @param head the start of the payload, in a buffer from {@code Frame.allocateHead}; may be empty, or hold the whole
      *     payload
      * @param rest the remaining buffers, in order; not copied
      * @throws IllegalArgumentException also if there is no room for a header in front of {@code head}

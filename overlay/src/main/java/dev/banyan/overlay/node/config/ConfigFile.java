@@ -159,8 +159,7 @@ public final class ConfigFile {
         }
 
         private ConfigException missing(String name) {
-            return unreadable(
-                    including, "includes " + name + ", which does not exist; copy it into the same directory");
+            return unreadable(including, "includes " + name + ", which does not exist; create it, or correct the path");
         }
     }
 }

@@ -13,7 +13,7 @@ final class ApplicationArguments {
             names = "--image",
             paramLabel = "REF",
             description =
-                    "A pushed image that the version needs, such as shop:1.2; repeatable. Members receive it first, and it does not expire under the version.")
+                    "A pushed image that the version needs, such as shop:1.2; repeatable. Members receive it first, and it does not expire while a running or retained version needs it.")
     private List<String> images = List.of();
 
     @Option(

@@ -186,7 +186,9 @@ final class ContentTarget implements AutoCloseable {
         } catch (IOException e) {
             resumableVersion = null;
             throw new CommandFailedException(
-                    "cannot write " + (tempFile == null ? "to stdout" : tempFile) + ": " + e.getMessage(), e);
+                    "cannot write " + (tempFile != null ? tempFile : file != null ? file : "to stdout") + ": "
+                            + e.getMessage(),
+                    e);
         }
         if (expectedDigest.isPresent()) {
             hasher.update(content, 0, length);

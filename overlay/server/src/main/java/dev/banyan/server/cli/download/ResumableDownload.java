@@ -142,7 +142,7 @@ final class ResumableDownload {
                                 + (retryAfterText.isEmpty()
                                         ? ""
                                         : "; the origin requests a retry after " + retryAfterText
-                                                + ", which exceeds --timeout"),
+                                                + ", and the total wait would exceed --timeout"),
                         failure));
         if (!retryAfterText.isEmpty()) {
             console.note("banyan: retrying after " + retryAfterText + ", as the origin requests");

@@ -103,7 +103,7 @@ public final class StoreCommand {
             name = "backup",
             description = {
                 "Back up this node's messages of durable topics.",
-                "The running node writes and verifies the file, so its user needs access to the directory. Messages that were stored before the command are included, and the positions of durable names are not. To restore the file, see the guide to durable topics."
+                "The running node writes and verifies the file, so the user that runs the node needs write access to the directory. Messages that were stored before the command are included, and the positions of durable names are not. To restore the file, see the guide to durable topics."
             },
             footer = {"banyan store backup /var/lib/banyan/messages-monday.db"})
     void backup(

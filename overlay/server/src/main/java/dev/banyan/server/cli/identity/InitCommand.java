@@ -51,7 +51,7 @@ public final class InitCommand implements Runnable {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "The nodes whose deployments this node follows, and by default those that join (default: this node).")
+                    "The nodes whose deployments this node follows (default: this node). By default, machines that join follow the same nodes.")
     private List<String> deployers = List.of();
 
     @Mixin

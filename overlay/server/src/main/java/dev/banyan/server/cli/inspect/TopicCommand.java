@@ -58,7 +58,7 @@ public final class TopicCommand {
             name = "purge",
             description = {
                 "Delete a topic's stored messages on all stores.",
-                "Later messages are not affected, and durable names get a gap. The command fails if no store knows the topic, or if a store is pending, for example because it is offline. That store completes the purge when it can; 'banyan topic purges' shows its progress."
+                "Later messages are not affected. A durable subscriber gets a gap in place of the deleted messages that it had not read. The command fails if no store knows the topic, or if a store is pending, for example because it is offline. That store completes the purge when it can; 'banyan topic purges' shows its progress."
             },
             footer = {"banyan topic purge orders.eu", "banyan topic purge 'orders.>' --pattern"})
     void purge(

@@ -44,7 +44,7 @@ public final class RollbackCommand implements Runnable {
     @Parameters(
             paramLabel = "NAME",
             arity = "0..1",
-            description = "The name of the directory on the members (default: that in the project file).")
+            description = "The name of the directory or deployment on the members (default: that in the project file).")
     private @Nullable String nameArgument;
 
     @Option(
@@ -78,7 +78,7 @@ public final class RollbackCommand implements Runnable {
 
     @Option(
             names = "--allow-unreachable",
-            description = "Do not count the members of a sent directory that were down before the rollback.")
+            description = "For a sent directory, do not count the members that were down before the rollback.")
     private boolean allowUnreachable;
 
     @Option(names = "--json", description = "Print the final state as a JSON object.")

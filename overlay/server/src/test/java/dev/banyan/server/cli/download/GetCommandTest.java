@@ -277,7 +277,7 @@ class GetCommandTest {
         Path file = directory.resolve("busy");
         assertThat(get(config(), server.uri("/busy").toString(), "-o", file.toString()))
                 .isEqualTo(ExitCode.FAILED);
-        assertThat(console.err()).contains("status 429", "exceeds --timeout");
+        assertThat(console.err()).contains("status 429", "would exceed --timeout");
         assertThat(get(config(), server.uri("/busy").toString(), "-o", file.toString()))
                 .isEqualTo(ExitCode.OK);
         assertThat(file).hasBinaryContent(CONTENT);

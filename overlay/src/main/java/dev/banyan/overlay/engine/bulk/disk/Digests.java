@@ -74,7 +74,7 @@ public final class Digests {
         String found = Sha256.text(contentDigest.digest());
         if (!found.equalsIgnoreCase(key)) {
             throw new StoreException(
-                    StoreException.Kind.SOURCE_CHANGED, "what came has the digest " + found + ", not " + key);
+                    StoreException.Kind.SOURCE_CHANGED, "the content has the digest " + found + ", not " + key);
         }
     }
 }

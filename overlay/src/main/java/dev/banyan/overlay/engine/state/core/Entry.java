@@ -43,7 +43,7 @@ public record Entry(
     public static String requireValidTableName(String table) {
         if (table.isBlank() || table.length() > TABLE_CHARS_MAX || table.equals(".") || table.equals("..")) {
             throw new IllegalArgumentException("a table name must have 1 to " + TABLE_CHARS_MAX
-                    + " characters and must not be blank, was '" + table + "'");
+                    + " characters and must not be blank, '.' or '..', was '" + table + "'");
         }
         return table;
     }

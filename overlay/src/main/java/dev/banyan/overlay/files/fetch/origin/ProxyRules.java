@@ -55,7 +55,8 @@ public final class ProxyRules {
             return proxy.map(ProxyUrls::parse).or(() -> jvmProxyFor(url));
         } catch (IllegalArgumentException e) {
             throw OriginException.permanent(
-                    "the environment variable " + name + " does not name an HTTP or SOCKS5 proxy: " + e.getMessage()
+                    "the environment variable " + (variable(name).isPresent() ? name : "all_proxy")
+                            + " does not name an HTTP or SOCKS5 proxy: " + e.getMessage()
                             + "; correct it, or set banyan.origin.proxy",
                     e);
         }

@@ -136,7 +136,8 @@ final class RedirectChain {
                 throw OriginException.permanent("the header '" + name + "' cannot be set; omit it");
             }
             if (header.getValue().chars().anyMatch(character -> character < ' ' && character != '\t')) {
-                throw OriginException.permanent("the header '" + name + "' cannot be sent: its value has a line break");
+                throw OriginException.permanent("the header '" + name
+                        + "' cannot be sent: its value has a line break or another control character");
             }
         }
     }

@@ -84,7 +84,7 @@ class FetchCoreTest {
     void onlyTheCauseCodeSaysThatAPeersContentIsWrong() {
         TransferHeader first = receiving();
         assertThat(core.onTransferEnded(
-                        0, first, new CoordinatorEffect.End(first.id(), "what came has the digest x", false)))
+                        0, first, new CoordinatorEffect.End(first.id(), "the content has the digest x", false)))
                 .isEmpty();
 
         TransferHeader second = receiving();

@@ -164,6 +164,12 @@ class RoutesTest {
     }
 
     @Test
+    void aMalformedProxyIsReportedUnderTheVariableThatNamesIt() {
+        ProxyRules rules = new ProxyRules("", List.of(), Map.of("all_proxy", "http://proxy.test:port"));
+        assertThatThrownBy(() -> rules.proxyFor(url("public.test"))).hasMessageContaining("variable all_proxy");
+    }
+
+    @Test
     void everyCheckedAddressIsTriedAndTheNameIsNotResolvedAgain() {
         List<String> attempts = new ArrayList<>();
         HttpSettings settings = TestSettings.http("", Map.of());
