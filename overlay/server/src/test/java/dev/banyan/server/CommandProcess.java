@@ -3,6 +3,7 @@ package dev.banyan.server;
 import static dev.banyan.overlay.Patience.RUN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -39,8 +40,8 @@ public final class CommandProcess implements AutoCloseable {
 
     private CommandProcess(Process process) {
         this.process = process;
-        out = CompletableFuture.supplyAsync(() -> read(process.getInputStream()));
-        err = CompletableFuture.supplyAsync(() -> read(process.getErrorStream()));
+        out = CompletableFuture.supplyAsync(() -> read(process.getInputStream()), ListenerThreads.POOL);
+        err = CompletableFuture.supplyAsync(() -> read(process.getErrorStream()), ListenerThreads.POOL);
     }
 
     /** What runs the command from the class path of this JVM. */

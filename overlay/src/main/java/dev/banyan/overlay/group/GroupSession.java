@@ -1,6 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.TreeSnapshot;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.engine.live.LiveStreams;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.events.EventConverter;
@@ -162,7 +163,9 @@ public final class GroupSession<F extends GroupFeatures> {
         suspended = true;
         ActorRef<GroupCommand> streamingActor = streaming.startBuffering();
         ActorRef<TreeBuilder.Command> treeActor = tree.startBuffering();
-        return AskPattern.<GroupCommand, Done>ask(streamingActor, GroupCommand.HandOver::new, timeout, scheduler)
+        CompletionStage<Done> handedOver =
+                AskPattern.ask(streamingActor, GroupCommand.HandOver::new, timeout, scheduler);
+        return ListenerThreads.detach(handedOver)
                 .thenCompose(_ -> AskPattern.ask(treeActor, TreeBuilder.HandOver::new, timeout, scheduler));
     }
 

@@ -1,9 +1,12 @@
 package dev.banyan.overlay.base.threads;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The thread pool for the application's listeners and other tasks that may block. All nodes in a JVM share it. */
 public final class ListenerThreads {
@@ -19,4 +22,22 @@ public final class ListenerThreads {
             LibraryThreads.factory("banyan-listeners", true)));
 
     private ListenerThreads() {}
+
+    /**
+     * Returns a copy of a stage from Pekko that completes on {@link #POOL}. Pekko's stages run their dependent stages on the common
+     * pool, which has one thread on two processors, and which the application may be blocking.
+     */
+    public static <T extends @Nullable Object> CompletionStage<T> detach(CompletionStage<T> fromPekko) {
+        CompletableFuture<T> copy = new CompletableFuture<>();
+        fromPekko.whenCompleteAsync(
+                (value, failure) -> {
+                    if (failure == null) {
+                        copy.complete(value);
+                    } else {
+                        copy.completeExceptionally(failure);
+                    }
+                },
+                POOL);
+        return copy;
+    }
 }

@@ -7,6 +7,7 @@ import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
 import dev.banyan.overlay.base.storage.SpaceClaim;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.engine.bulk.disk.ScratchFile;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
 import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
@@ -106,7 +107,7 @@ final class Spool {
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
         }
-        return content.limitWeighted(bytesMax, bytes -> (long) bytes.size())
+        CompletionStage<SpooledInput> written = content.limitWeighted(bytesMax, bytes -> (long) bytes.size())
                 .concatLazy(Source.single(FLUSH))
                 .via(input.killSwitch.flow())
                 .runWith(
@@ -114,7 +115,8 @@ final class Spool {
                                 .withAttributes(ActorAttributes.dispatcher(
                                                 ActorAttributes.IODispatcher().dispatcher())
                                         .and(Attributes.inputBuffer(4, 4))),
-                        system.system())
+                        system.system());
+        return ListenerThreads.detach(written)
                 .handle((_, failure) ->
                         failure == null ? CompletableFuture.completedStage(input.end()) : input.fail(failure))
                 .thenCompose(sent -> sent);

@@ -2,6 +2,7 @@ package dev.banyan.overlay.group.survey;
 
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.TreeSurvey;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.group.membership.ControlSystem;
 import dev.banyan.overlay.group.membership.GroupAddress;
 import dev.banyan.tree.protocol.NodeId;
@@ -39,6 +40,6 @@ public record ControlSurvey(ControlSystem system, String group, Duration timeout
     private <R> CompletionStage<R> ask(NodeId member, Function<ActorRef<R>, SurveyMail> request) {
         ActorRef<SurveyMail> responder =
                 system.resolve(GroupAddress.describerPath(system.system().name(), group, member));
-        return AskPattern.ask(responder, request, timeout, system.scheduler());
+        return ListenerThreads.detach(AskPattern.ask(responder, request, timeout, system.scheduler()));
     }
 }

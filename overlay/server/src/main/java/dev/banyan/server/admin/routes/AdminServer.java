@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -40,6 +41,19 @@ import org.slf4j.LoggerFactory;
 public final class AdminServer {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
+
+    /**
+     * Pekko continues requests on the common pool, which by default has one thread on two processors. One request that waits for a disk
+     * would then delay all others.
+     */
+    private static final int COMMON_POOL_THREADS_MIN = 8;
+
+    static {
+        if (System.getProperty("java.util.concurrent.ForkJoinPool.common.parallelism") == null) {
+            ForkJoinPool pool = ForkJoinPool.commonPool();
+            pool.setParallelism(Math.max(pool.getParallelism(), COMMON_POOL_THREADS_MIN));
+        }
+    }
 
     private final PortGate gate;
     private final Supplier<AdminHttp> httpFactory;
