@@ -126,7 +126,7 @@ final class Verdict {
                         + Format.decimal(report.stretchP90(), 2) + " times (p90)");
         if (history.missedEvents() > 0) {
             screen.note(history.missedEvents()
-                    + " events were missed, so the counts of orphans and re-attachments are too low");
+                    + " events were missed, so the counts of orphans and re-attachments may be too low");
         }
         problems.forEach(problem -> screen.print(Screen.Tone.BAD, problem));
         boolean good = problems.isEmpty() && report.verified() == report.survivors();

@@ -20,10 +20,10 @@ import picocli.CommandLine.Option;
         description = {
             "Run and verify a fleet of real nodes.",
             "Starts core and edge nodes with the default settings, each with its own actor system, sockets and"
-                    + " directories. Measures the time to one tree, a member listing, a file, a topic, a state change"
-                    + " and the idle cost. Then, in separate phases, kills a quarter of the nodes, the core nodes and all"
-                    + " nodes, and partitions the network. With the phase durable, half of the nodes also catch up on a"
-                    + " durable topic. Exits with 1 if a phase fails.",
+                    + " directories. Measures the time to one tree, a member listing, a file, a topic, a state change,"
+                    + " a deployment and the idle cost. Then, in separate phases, kills a quarter of the nodes, the core"
+                    + " nodes and all nodes, and partitions the network. With the phase durable, up to half of the nodes"
+                    + " also catch up on a durable topic. Exits with 1 if a phase fails.",
             "The phase partition is skipped unless the command runs as the root user."
         },
         footer = {

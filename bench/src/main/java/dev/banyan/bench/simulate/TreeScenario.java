@@ -12,7 +12,6 @@ import dev.banyan.sim.SimNames;
 import dev.banyan.sim.SimNode;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.forest.CompactTree;
-import dev.banyan.tree.member.BuilderProtocol;
 import dev.banyan.tree.narada.MeshView;
 import dev.banyan.tree.nice.ClusterRoster;
 import dev.banyan.tree.protocol.Member;
@@ -189,9 +188,11 @@ public final class TreeScenario {
     }
 
     private Duration heartbeat() {
-        return plan.protocol() == BuilderProtocol.NARADA
-                ? settings.builder().narada().refreshInterval()
-                : settings.nice().heartbeatInterval();
+        return switch (plan.protocol()) {
+            case NICE -> settings.nice().heartbeatInterval();
+            case NARADA -> settings.builder().narada().refreshInterval();
+            case PLANNED -> settings.builder().planned().hereInterval();
+        };
     }
 
     /** Runs until the members form one tree and {@link #structureCheck} passes; on timeout, returns the violation. */

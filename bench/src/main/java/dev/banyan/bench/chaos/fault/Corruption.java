@@ -83,8 +83,16 @@ final class Corruption {
         for (Node node : nodes) {
             count += whileSuspended(node, () -> damage(node));
         }
-        return count + " files, and " + whileSuspended(store, () -> damageMessages(store)) + " messages on "
-                + store.name();
+        // Waiting for the lock would keep stopped victims down, and an upgrade that holds it may be waiting for them.
+        if (!store.processLock().tryLock()) {
+            return count + " files";
+        }
+        try {
+            return count + " files, and " + whileSuspended(store, () -> damageMessages(store)) + " messages on "
+                    + store.name();
+        } finally {
+            store.processLock().unlock();
+        }
     }
 
     /** Suspends the node during the damage. Otherwise it could move data between the choice of an offset and the write. */

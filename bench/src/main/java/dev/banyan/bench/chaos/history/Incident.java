@@ -57,7 +57,7 @@ public sealed interface Incident extends Fact {
     record Skewed() implements Incident {
         @Override
         public String text() {
-            return "the clocks of all nodes differ";
+            return "the nodes' clocks are skewed";
         }
     }
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         description = {
             "Measure downloads, sends and image pulls on a fast link.",
             "Runs standalone nodes and the real commands on loopback, each next to a baseline, after one warm-up."
-                    + " 'get' needs nginx, curl and openssl; 'ranges' needs nginx and curl; 'send' needs cmp;"
+                    + " 'get' needs nginx, curl, openssl and cmp; 'ranges' needs nginx, curl and cmp; 'send' needs cmp;"
                     + " 'image' needs docker-registry and skopeo."
                     + " A case whose programs are missing is skipped.",
             "Files are written to a memory file system if there is one, which needs room for five times SIZE."
@@ -59,9 +59,9 @@ public record FetchBenchOptions(
 
     /** A group of measurements that share their nodes. */
     public enum Case {
-        GET("nginx curl openssl"),
+        GET("nginx curl openssl cmp"),
         SEND("cmp"),
-        RANGES("nginx curl"),
+        RANGES("nginx curl cmp"),
         IMAGE("docker-registry skopeo");
 
         private final String programs;

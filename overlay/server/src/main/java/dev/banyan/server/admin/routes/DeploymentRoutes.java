@@ -68,10 +68,11 @@ final class DeploymentRoutes {
 
     static Route status(LocalRequest request) {
         Deployments deployments = deploymentsFor(request);
-        return okWhenDone(status(deployments, request).thenCompose(status -> detailedReport(deployments, status)));
+        return okWhenDone(
+                requestedStatus(deployments, request).thenCompose(status -> detailedReport(deployments, status)));
     }
 
-    static CompletionStage<DeploymentStatus> status(Deployments deployments, ApiRequest request) {
+    static CompletionStage<DeploymentStatus> requestedStatus(Deployments deployments, ApiRequest request) {
         return request.query()
                 .text(GENERATION)
                 .map(id -> deployments.status(request.name(), id))

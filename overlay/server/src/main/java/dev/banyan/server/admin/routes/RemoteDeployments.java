@@ -48,7 +48,7 @@ final class RemoteDeployments {
                 ? DeploymentRoutes.deploymentsFor(request)
                 : view(request, true);
         return onSuccess(
-                DeploymentRoutes.status(view, request).thenCompose(found -> {
+                DeploymentRoutes.requestedStatus(view, request).thenCompose(found -> {
                     caller.requireEnvironment(found.environment());
                     caller.requireCovered(name, found.generation().selector());
                     return DeploymentRoutes.detailedReport(view, found);

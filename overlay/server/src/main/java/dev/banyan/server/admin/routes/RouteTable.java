@@ -63,7 +63,7 @@ final class RouteTable {
         addDeploymentRoutes();
         addImageRoutes();
         addUploadRoutes();
-        registry();
+        addRegistryRoutes();
     }
 
     private RouteTable() {}
@@ -276,26 +276,28 @@ final class RouteTable {
     }
 
     /** The OCI distribution API. A repository name may contain {@code blobs} or {@code manifests}, so routes are matched by the end of the path. */
-    private static void registry() {
+    private static void addRegistryRoutes() {
         get("/v2/").acceptsAnyParameter().remote(can(READ), _ -> PushRegistry.ping());
         get("/v2").acceptsAnyParameter().remote(can(READ), _ -> PushRegistry.ping());
-        registry(POST, "blobs/uploads/", PUSH, Operation.START_UPLOAD);
-        registry(POST, "blobs/uploads", PUSH, Operation.START_UPLOAD);
-        registry(GET, "blobs/uploads/{reference}", PUSH, Operation.UPLOAD_STATUS);
-        registry(PATCH, "blobs/uploads/{reference}", PUSH, Operation.APPEND_TO_UPLOAD);
-        registry(PUT, "blobs/uploads/{reference}", PUSH, Operation.COMPLETE_UPLOAD);
-        registry(DELETE, "blobs/uploads/{reference}", PUSH, Operation.CANCEL_UPLOAD);
-        registry(GET, "blobs/{reference}", READ, Operation.PULL_BLOB);
-        registry(DELETE, "blobs/{reference}", REMOVE, Operation.DELETE_BLOB).audited("remove");
-        registry(GET, "manifests/{reference}", READ, Operation.PULL_MANIFEST);
-        registry(PUT, "manifests/{reference}", PUSH, Operation.PUSH_MANIFEST).audited("push");
-        registry(DELETE, "manifests/{reference}", REMOVE, Operation.DELETE_MANIFEST)
+        addRegistryRoute(POST, "blobs/uploads/", PUSH, Operation.START_UPLOAD);
+        addRegistryRoute(POST, "blobs/uploads", PUSH, Operation.START_UPLOAD);
+        addRegistryRoute(GET, "blobs/uploads/{reference}", PUSH, Operation.UPLOAD_STATUS);
+        addRegistryRoute(PATCH, "blobs/uploads/{reference}", PUSH, Operation.APPEND_TO_UPLOAD);
+        addRegistryRoute(PUT, "blobs/uploads/{reference}", PUSH, Operation.COMPLETE_UPLOAD);
+        addRegistryRoute(DELETE, "blobs/uploads/{reference}", PUSH, Operation.CANCEL_UPLOAD);
+        addRegistryRoute(GET, "blobs/{reference}", READ, Operation.PULL_BLOB);
+        addRegistryRoute(DELETE, "blobs/{reference}", REMOVE, Operation.DELETE_BLOB)
                 .audited("remove");
-        registry(GET, "tags/{reference}", READ, Operation.LIST_TAGS);
-        registry(GET, "referrers/{reference}", READ, Operation.LIST_REFERRERS);
+        addRegistryRoute(GET, "manifests/{reference}", READ, Operation.PULL_MANIFEST);
+        addRegistryRoute(PUT, "manifests/{reference}", PUSH, Operation.PUSH_MANIFEST)
+                .audited("push");
+        addRegistryRoute(DELETE, "manifests/{reference}", REMOVE, Operation.DELETE_MANIFEST)
+                .audited("remove");
+        addRegistryRoute(GET, "tags/{reference}", READ, Operation.LIST_TAGS);
+        addRegistryRoute(GET, "referrers/{reference}", READ, Operation.LIST_REFERRERS);
     }
 
-    private static ApiRoute registry(HttpMethod method, String pathEnd, Verb verb, Operation operation) {
+    private static ApiRoute addRegistryRoute(HttpMethod method, String pathEnd, Verb verb, Operation operation) {
         RemoteRule rule = named(verb, request -> PushedName.repositoryOf(request.name()));
         return route(method, "/v2/{name...}/" + pathEnd)
                 .acceptsAnyParameter()

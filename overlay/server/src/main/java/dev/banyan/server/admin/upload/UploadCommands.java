@@ -187,11 +187,11 @@ public final class UploadCommands {
         return sends.executeOnce(ownerOf(caller), requestKey, () -> {
             Upload upload = get(caller, id, Purpose.SEND);
             authorise.accept(upload.description().label());
-            return CompletableFuture.supplyAsync(() -> send(caller, upload, options), blocking);
+            return CompletableFuture.supplyAsync(() -> startTransfer(caller, upload, options), blocking);
         });
     }
 
-    private SendReport send(Caller caller, Upload upload, SendOptions options) {
+    private SendReport startTransfer(Caller caller, Upload upload, SendOptions options) {
         UploadDescription description = upload.description();
         Upload.Content content = upload.open();
         try {

@@ -142,7 +142,8 @@ public final class UploadStore implements AutoCloseable {
                                         ? "the grant " + grant + " has " + UploadLimits.PER_GRANT_MAX
                                         : "the node has " + UploadLimits.TOTAL_MAX)
                                 + " uploads, which is the limit; retry when one has finished, or has been idle for "
-                                + Durations.format(UploadLimits.IDLE_TIMEOUT))));
+                                + Durations.format(
+                                        isGrantFull ? UploadLimits.REPLACEABLE_AFTER : UploadLimits.IDLE_TIMEOUT))));
     }
 
     private Upload create(Upload.Owner owner, UploadDescription description) {

@@ -28,7 +28,7 @@ final class LinkReasonText {
         return switch (reason) {
             case "CLOSED_HERE" -> "closed by this node";
             case "CLOSED_BY_PEER" -> "closed by the peer";
-            case "NO_RESERVATION" -> "rejected (reservation expired)";
+            case "NO_RESERVATION" -> "rejected (no reservation or free slot)";
             case "UNKNOWN_TRANSFER" -> "rejected (unknown or finished transfer)";
             case "NO_SLOT" -> "rejected (no free slot)";
             case "BUSY" -> "rejected (node busy)";

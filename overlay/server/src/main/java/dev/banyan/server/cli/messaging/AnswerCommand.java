@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "Runs COMMAND once for each query on TOPIC, until interrupted. The program runs without a"
                     + " shell. It reads the query on stdin, and its stdout is the response. If it fails, 'banyan"
                     + " ask' shows the cause.",
-            "A response is limited to banyan.state.value-limit (16 KiB by default)."
+            "A response is limited to banyan.state.value-limit (16 KiB by default), and never exceeds 32 KiB."
         },
         footer = {
             "banyan answer uptime -- uptime",
@@ -133,8 +133,9 @@ public final class AnswerCommand implements Runnable {
             Threads.daemon("answer", () -> writeStdin(program, query)).start();
             byte[] response = output.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (response.length > RESPONSE_BYTES_MAX) {
-                throw new CommandFailedException("the response is too long: " + name + " printed more than "
-                        + RESPONSE_BYTES_MAX + " bytes; shorten it to banyan.state.value-limit (16 KiB by default)");
+                throw new CommandFailedException(
+                        "the response is too long: " + name + " printed more than " + RESPONSE_BYTES_MAX
+                                + " bytes; shorten it to that, or to banyan.state.value-limit (16 KiB by default) if that is lower");
             }
             if (!program.waitFor(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 throw new TimeoutException();

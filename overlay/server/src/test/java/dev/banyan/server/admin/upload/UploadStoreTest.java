@@ -316,7 +316,10 @@ class UploadStoreTest {
         for (int i = 0; i < UploadLimits.PER_GRANT_MAX; i++) {
             begin(CI, "app-" + i, new byte[1]);
         }
-        assertRefused(Reason.TOO_MANY, "the grant ci has 16", () -> begin(CI, "more", new byte[1]));
+        assertRefused(
+                Reason.TOO_MANY,
+                "the grant ci has 16 uploads, which is the limit; retry when one has finished, or has been idle for 3",
+                () -> begin(CI, "more", new byte[1]));
         begin(new Upload.Owner("other", "other"), "app", new byte[1]);
 
         advance(UploadLimits.REPLACEABLE_AFTER);

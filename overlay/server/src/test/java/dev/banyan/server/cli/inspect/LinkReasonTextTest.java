@@ -20,6 +20,6 @@ class LinkReasonTextTest {
     void theMostFrequentIsFirstAndTheSameWordsAreCountedTogether() {
         assertThat(LinkReasonText.of(new TreeMap<>(
                         Map.of("NO_RESERVATION", 1L, "CLOSED_BY_PEER", 5L, "EMPTY_FRAME", 2L, "MALFORMED_FRAME", 1L))))
-                .isEqualTo("5 closed by the peer, 3 closed (malformed data), 1 rejected (reservation expired)");
+                .isEqualTo("5 closed by the peer, 3 closed (malformed data), 1 rejected (no reservation or free slot)");
     }
 }
