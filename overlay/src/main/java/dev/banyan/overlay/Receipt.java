@@ -6,7 +6,8 @@ import java.util.List;
  * The acknowledgement of a published message.
  *
  * @param number the message's position in the sequence of its publisher's messages
- * @param ack the acknowledgement mode that was satisfied
+ * @param ack the acknowledgement mode. With {@link AckRequirement#members}, this is always {@link Ack#ALL}, although only the
+ *     required number of members must have the message; see {@code members} and {@code departed}
  * @param members the number of subscribing members whose node has received the message; their subscriptions may not have read it yet. A
  *     demoted member ({@link SlowPolicy#DEMOTE}) counts again once it resumes reading. A subtree that is changing its parent may
  *     briefly be counted twice. If recipients are selected, only they count. With {@link Ack#SENT} or {@link AckRequirement#stored},

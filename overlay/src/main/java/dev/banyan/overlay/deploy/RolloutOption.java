@@ -37,7 +37,7 @@ public enum RolloutOption {
             "min-healthy",
             "minHealthyMillis",
             Type.TIME,
-            "How long a member's banyan.receive.health-check must pass without interruption (default: 5s)."),
+            "How long the health check must pass without interruption (default: 5s)."),
     HEALTH_TIMEOUT(
             "health-timeout",
             "healthTimeoutMillis",

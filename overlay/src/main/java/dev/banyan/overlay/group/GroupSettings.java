@@ -50,8 +50,13 @@ public record GroupSettings(
         Duration surveyTimeout,
         int rebuildBufferMessages,
         int controlBytesMax) {
-    /** Maximum size of an announcement without inline content. */
+    /** Maximum size of an announcement without inline content and recipient names. */
     private static final int ANNOUNCEMENT_BYTES_MAX = 4096;
+
+    /** The size of the largest file that fits into an announcement whose recipient names take {@code recipientBytes}. */
+    public int inlineBytesMax(int recipientBytes) {
+        return Math.min(coordinator.inlineMax(), controlBytesMax - ANNOUNCEMENT_BYTES_MAX - recipientBytes);
+    }
 
     /** Reads the settings from the configuration section {@code banyan}. */
     public static GroupSettings from(Section banyan) {

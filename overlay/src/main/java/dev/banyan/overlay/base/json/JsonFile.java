@@ -2,6 +2,7 @@ package dev.banyan.overlay.base.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -55,7 +56,7 @@ public final class JsonFile {
 
     private static <T> T requireValue(@Nullable T value, Path file) throws IOException {
         if (value == null) {
-            throw new IOException(file + " does not contain a JSON object");
+            throw new JsonMappingException(null, file + " does not contain a JSON object");
         }
         return value;
     }

@@ -40,7 +40,7 @@ public final class NeededImages {
     public Inspection inspect(Application application, Inspection files, boolean verify) throws IOException {
         Inspection result = files;
         for (Application.Image image : application.images()) {
-            Optional<Inspection> obstacle = inspect(image, files, verify);
+            Optional<Inspection> obstacle = findObstacle(image, files, verify);
             if (obstacle.isPresent() && result.presence() != Inspection.Presence.BLOCKED) {
                 result = obstacle.get();
             }
@@ -48,7 +48,8 @@ public final class NeededImages {
         return result;
     }
 
-    private Optional<Inspection> inspect(Application.Image image, Inspection files, boolean verify) throws IOException {
+    private Optional<Inspection> findObstacle(Application.Image image, Inspection files, boolean verify)
+            throws IOException {
         String name = "the image " + image.repository() + "@sha256:"
                 + VersionId.abbreviate(image.digest().substring(image.digest().indexOf(':') + 1));
         if (followers.mirrorPort() == 0) {

@@ -126,7 +126,7 @@ final class StreamLog {
             add(new Segment(end, bytes, bytes.readerIndex(), length));
             end += length;
         } else {
-            copy(bytes);
+            appendToSlabs(bytes);
             bytes.release();
         }
     }
@@ -140,7 +140,7 @@ final class StreamLog {
                 && root.writerIndex() >= RETAINED_FILL_MIN * root.capacity();
     }
 
-    private void copy(ByteBuf bytes) {
+    private void appendToSlabs(ByteBuf bytes) {
         while (bytes.isReadable()) {
             Segment target = lastSlabSegment;
             if (target == null || !target.bytes.isWritable()) {

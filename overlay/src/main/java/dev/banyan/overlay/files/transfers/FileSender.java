@@ -282,7 +282,7 @@ public final class FileSender implements ReleaseSender {
         patches.offerForSupply(transfer.header(), version.content(), directory);
         return begin(
                 new GroupTransfers.Sending(version.content(), transfer),
-                inlineContent(version.content()),
+                inlineContent(version.content(), transfer.header()),
                 SendOptions.defaults().allowing(Allow.UNREACHABLE));
     }
 
@@ -438,7 +438,7 @@ public final class FileSender implements ReleaseSender {
         FileMetadata announced = kind.isDirectory() ? FileMetadata.UNKNOWN : withSecretMode(source, metadata);
         TransferHeader header = header(fileName, source, announced, kind, recipients, options);
 
-        Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inlineContent(source);
+        Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inlineContent(source, header);
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         patches.offerForSend(transfer, source, options.limitBitsPerSecond());
         return begin(new GroupTransfers.Sending(source, transfer), content, options);
@@ -474,9 +474,10 @@ public final class FileSender implements ReleaseSender {
     }
 
     /** The content of a file that is small enough to be part of its announcement. */
-    private Optional<InlineContent> inlineContent(SourceContent source) {
+    private Optional<InlineContent> inlineContent(SourceContent source, TransferHeader header) {
+        int recipientBytes = bytesOf(header.recipients().announced().names());
         long bytes = source.sizeBytes();
-        if (bytes == 0 || bytes > wiring.group().host().settings().coordinator().inlineMax()) {
+        if (bytes == 0 || bytes > wiring.group().host().settings().inlineBytesMax(recipientBytes)) {
             return Optional.empty();
         }
         try {

@@ -165,7 +165,7 @@ public final class Exposure {
                 && !settings.edge().seeds().isEmpty()
                 && settings.seeds().isEmpty()) {
             LOG.warn(
-                    "node {} is a core node and ignores banyan.edge-seeds; set banyan.role = edge to join through them",
+                    "node {} is a core node and does not join through banyan.edge-seeds; set banyan.role = edge to use them",
                     settings.name());
         }
         if (!settings.hook().command().isEmpty() && !settings.runsHook()) {

@@ -236,12 +236,7 @@ public final class StateDirectory implements AutoCloseable {
 
     /** Saves the addresses for {@link #members}. A failure is only logged. */
     void rememberMembers(List<String> members) {
-        Path file = directory.resolve("members");
-        try {
-            AtomicFile.at(file).write(String.join("\n", members));
-        } catch (IOException e) {
-            LOG.warn("cannot save the member list {}: {}", file, e.toString());
-        }
+        save("members", "the member list ", String.join("\n", members).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the link addresses saved by {@link #rememberContacts}; none if the file is missing or unreadable. */

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.GroupSettings;
+import dev.banyan.tree.config.Section;
 import dev.banyan.tree.config.UnavailableSettingException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -289,6 +291,15 @@ class NodeConfigTest {
                         + ": must not be set, because banyan.security configures the encryption of the control channel, was '"
                         + value + "'");
         assertThatCode(() -> check("banyan.pekko.remote.artery." + setting)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void recipientNamesReduceTheRoomForInlineContent() {
+        OverlaySettings settings = load("banyan.name = a", "banyan.link.control-frame-limit = 20 KiB");
+        GroupSettings group = GroupSettings.from(Section.at(settings.config(), "banyan"));
+
+        assertThat(group.inlineBytesMax(0)).isEqualTo(16_384);
+        assertThat(group.inlineBytesMax(5_000)).isEqualTo(11_384);
     }
 
     @Test

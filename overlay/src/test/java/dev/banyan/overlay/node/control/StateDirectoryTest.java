@@ -137,6 +137,16 @@ class StateDirectoryTest {
     }
 
     @Test
+    void savesNoMembersAfterReleasingTheDirectory() {
+        StateDirectory state = StateDirectory.acquire(directory, "n");
+        state.close();
+
+        state.rememberMembers(List.of("host1:1"));
+
+        assertThat(directory.resolve("members")).doesNotExist();
+    }
+
+    @Test
     void remembersMembersAndPassesOverWhatIsNoAddress() throws Exception {
         try (StateDirectory state = StateDirectory.acquire(directory, "n")) {
             state.rememberMembers(List.of("host1:1", "host2:2"));

@@ -91,13 +91,13 @@ final class AccessReports {
         boolean staysUnknown = reported.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
         if (!staysUnknown && !transfers.readOnlyView().isEmpty()) {
             reported = best;
-            report(neighbourhood.self, best, nowNanos);
+            reportRate(neighbourhood.self, best, nowNanos);
         }
     }
 
     /** Passes a dial's outcome toward the root. If this message is lost, later failed dials send it again. */
-    void report(TransferMessage.Reachability report) {
-        if (!roster.recordReport(report)) {
+    void reportReachability(TransferMessage.Reachability report) {
+        if (!roster.recordReachability(report)) {
             neighbourhood.sendToParent(report);
         }
     }
@@ -106,8 +106,8 @@ final class AccessReports {
      * Passes a member's rates toward the root. The report is dropped if this node has no parent and is not the root.
      * The member reports its rates again when its next transfer begins or when it gets a new parent.
      */
-    void report(NodeId member, AccessRate rate, long nowNanos) {
-        if (!roster.recordReport(member, rate)) {
+    void reportRate(NodeId member, AccessRate rate, long nowNanos) {
+        if (!roster.recordRate(member, rate)) {
             neighbourhood.sendToParent(new TransferMessage.AccessTold(member, rate));
         }
     }

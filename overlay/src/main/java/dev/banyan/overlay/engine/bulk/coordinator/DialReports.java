@@ -35,7 +35,7 @@ final class DialReports {
     void dialFailed(TransferRecord transfer, NodeId peer, long nowNanos) {
         int count = transfer.failedDials.merge(peer, 1, Integer::sum);
         if ((count == 1 && !transfer.reachedPeers.contains(peer)) || count % FAILURES_PER_REPORT == 0) {
-            accessReports.report(new TransferMessage.Reachability(
+            accessReports.reportReachability(new TransferMessage.Reachability(
                     neighbourhood.self, peer, false, Optional.of(isIsolated(transfer))));
             reportedNanos.remove(peer);
             reportedNanos.put(peer, nowNanos);
@@ -53,7 +53,8 @@ final class DialReports {
     void dialSucceeded(TransferRecord transfer, NodeId peer) {
         transfer.failedDials.remove(peer);
         if (reportedNanos.remove(peer) != null) {
-            accessReports.report(new TransferMessage.Reachability(neighbourhood.self, peer, true, Optional.empty()));
+            accessReports.reportReachability(
+                    new TransferMessage.Reachability(neighbourhood.self, peer, true, Optional.empty()));
         }
     }
 

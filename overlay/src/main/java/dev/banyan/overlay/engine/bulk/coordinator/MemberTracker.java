@@ -448,7 +448,7 @@ final class MemberTracker {
     }
 
     /** Records a member's report of whether it could connect to a peer, and returns whether this node is the root. */
-    boolean recordReport(TransferMessage.Reachability report) {
+    boolean recordReachability(TransferMessage.Reachability report) {
         RosterMember member = members == null ? null : members.get(report.member());
         RosterMember peer = members == null ? null : members.get(report.peer());
         boolean isolated = report.isolated().orElse(false);
@@ -464,16 +464,16 @@ final class MemberTracker {
     }
 
     /** Records the rates that a member has reported, and returns whether this node is the root. */
-    boolean recordReport(NodeId member, AccessRate rate) {
+    boolean recordRate(NodeId member, AccessRate rate) {
         NavigableMap<NodeId, RosterMember> roster = members;
         if (roster == null) {
             return false;
         }
-        work.enqueue(() -> recordReport(member, rate, roster));
+        work.enqueue(() -> recordRate(member, rate, roster));
         return true;
     }
 
-    private void recordReport(NodeId member, AccessRate rate, NavigableMap<NodeId, RosterMember> roster) {
+    private void recordRate(NodeId member, AccessRate rate, NavigableMap<NodeId, RosterMember> roster) {
         RosterMember before = roster.get(member);
         if (before != null) {
             roster.put(member, before.withAccess(rate));

@@ -181,7 +181,7 @@ final class NeighbourMessages {
 
         private void onAccessTold(TransferMessage.AccessTold message) {
             if (role == LinkRole.CHILD) {
-                accessReports.report(message.member(), message.rate(), nowNanos);
+                accessReports.reportRate(message.member(), message.rate(), nowNanos);
             }
         }
 
@@ -291,7 +291,7 @@ final class NeighbourMessages {
 
         private void onReachability(TransferMessage.Reachability message) {
             if (role == LinkRole.CHILD) {
-                accessReports.report(message);
+                accessReports.reportReachability(message);
             }
         }
 

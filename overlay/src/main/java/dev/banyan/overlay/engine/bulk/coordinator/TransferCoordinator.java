@@ -157,8 +157,10 @@ public final class TransferCoordinator {
                     .ifPresent(redial -> redial.onClosedOrDialFailed(
                             nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
             if (reason != BulkLinkCloseReason.UNREACHABLE) {
-                transfer.linkTimeout.linkClosed(peer);
                 transfer.openLinks.computeIfPresent(peer, (_, count) -> count > 1 ? count - 1 : null);
+                if (!transfer.openLinks.containsKey(peer)) {
+                    transfer.linkTimeout.linkClosed(peer);
+                }
             }
             switch (reason) {
                 case ORDERLY -> {}

@@ -336,7 +336,7 @@ final class TransferLifecycle {
         } else if (transfer.takesPart) {
             transfer.stopAfterEviction();
             effects.accept(
-                    new CoordinatorEffect.End(transfer.header.id(), "evicted from the cache of this node", false));
+                    new CoordinatorEffect.End(transfer.header.id(), "not stored in the cache of this node", false));
             onMembersLeft(transfer, List.of(neighbourhood.self));
         }
     }

@@ -91,7 +91,7 @@ final class ChunkTable {
     }
 
     /** Records that a chunk has arrived on the link and has yet to be verified. */
-    void received(int index, int link) {
+    void markReceived(int index, int link) {
         markReceived(index);
         linkOfUnverifiedChunk.put(index, link);
         requests.remove(index);
@@ -99,7 +99,7 @@ final class ChunkTable {
     }
 
     /** Records that a chunk passed verification, and returns the link that delivered it. */
-    int verified(int index) {
+    int markVerified(int index) {
         verified.set(index);
         verifiedBytes += header.chunkLength(index);
         return takeDeliveringLink(index);

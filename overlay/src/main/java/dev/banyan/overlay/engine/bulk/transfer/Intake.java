@@ -75,7 +75,7 @@ final class Intake {
         state.chunksToRetry.remove(index);
         repairs.arrived(index, linkNumber);
         state.puller.received(index);
-        state.chunks.received(index, linkNumber);
+        state.chunks.markReceived(index, linkNumber);
         state.emit(new TransferEffect.Verify(index, handle, !state.pureRelay));
         return true;
     }

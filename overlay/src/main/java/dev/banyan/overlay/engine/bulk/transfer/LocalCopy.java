@@ -111,7 +111,7 @@ final class LocalCopy {
     void verified(int index) {
         if (!state.over) {
             intake.onVerified(index);
-            int from = state.chunks.verified(index);
+            int from = state.chunks.markVerified(index);
             pusher.queueVerified(index, from);
             endGame.onChunkVerified(index);
         }

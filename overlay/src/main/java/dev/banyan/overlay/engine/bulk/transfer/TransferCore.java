@@ -365,7 +365,7 @@ public final class TransferCore {
     public List<TransferEffect> setPlannedParents(long nowNanos, List<Optional<NodeId>> parents) {
         state.nowNanos = nowNanos;
         state.parallel.setPlannedParents(parents);
-        upstreams.planned(state.parallel.parents());
+        upstreams.applyPlan(state.parallel.parents());
         return update();
     }
 
@@ -569,7 +569,7 @@ public final class TransferCore {
             repairs.expireRequests();
             relay.update();
             if (state.parallel.update()) {
-                upstreams.planned(state.parallel.parents());
+                upstreams.applyPlan(state.parallel.parents());
             }
             state.puller.chooseStripes(holdBack.isActive() || earlyPages.isWaiting());
             upstreams.update();

@@ -152,7 +152,7 @@ final class UpstreamChoice {
     }
 
     /** Applies a new plan, which names the parent of each stripe. */
-    void planned(List<Optional<NodeId>> parents) {
+    void applyPlan(List<Optional<NodeId>> parents) {
         state.plannedParents = List.copyOf(parents);
         state.setStripeCount(parents.size());
         histories = StripeHistory.forStripes(parents.size());
@@ -455,7 +455,7 @@ final class UpstreamChoice {
      * planned parent is the source and {@link #neighbourAhead} finds one.
      */
     private @Nullable BulkPeer upstreamFromPlan(int stripe, @Nullable BulkPeer current) {
-        BulkPeer planned = planned(stripe, current);
+        BulkPeer planned = plannedParentLinkOf(stripe, current);
         BulkPeer localPeer = planned != null && planned.remote
                 ? state.crossSite.localAlternative(stripe, current, current != null && isIdle(stripe, current))
                 : null;
@@ -550,7 +550,7 @@ final class UpstreamChoice {
     }
 
     /** Returns a usable link to the stripe's planned parent, or null. */
-    private @Nullable BulkPeer planned(int stripe, @Nullable BulkPeer current) {
+    private @Nullable BulkPeer plannedParentLinkOf(int stripe, @Nullable BulkPeer current) {
         Optional<NodeId> parent =
                 stripe < state.plannedParents.size() ? state.plannedParents.get(stripe) : Optional.empty();
         if (parent.isPresent()) {

@@ -13,7 +13,7 @@ public record SubscriberCount(String topic, int members, boolean blocking) {
 
     public SubscriberCount {
         if (members < 0 || members > MEMBERS_MAX) {
-            throw new IllegalArgumentException("an audience must have 0 to " + MEMBERS_MAX + " members: " + members);
+            throw new IllegalArgumentException("a subscriber count must be 0 to " + MEMBERS_MAX + ", was " + members);
         }
     }
 }

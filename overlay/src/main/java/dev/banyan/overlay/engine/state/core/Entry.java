@@ -31,7 +31,7 @@ public record Entry(
         requireValidTableName(table);
         if (owner.isBlank() || life < 0 || number < 1) {
             throw new IllegalArgumentException(
-                    "invalid entry: owner '" + owner + "', incarnation " + life + ", number " + number);
+                    "invalid entry: owner '" + owner + "', life " + life + ", number " + number);
         }
     }
 

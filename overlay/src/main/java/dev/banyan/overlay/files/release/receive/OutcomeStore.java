@@ -23,11 +23,11 @@ record OutcomeStore(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomeStore.class);
     private static final String SUFFIX = ".json";
 
-    /** How long a damaged outcome file is kept: far longer than a transfer is on offer. */
-    private static final Duration DAMAGED_FILE_RETENTION = Duration.ofDays(7);
+    /** How long an unreadable outcome file is kept: far longer than a transfer is on offer. */
+    private static final Duration UNREADABLE_FILE_RETENTION = Duration.ofDays(7);
 
     /**
-     * Returns all outcomes, oldest first. Deletes misnamed and unreadable files, but keeps recent damaged ones, so that
+     * Returns all outcomes, oldest first. Deletes misnamed and old unreadable files. Keeps recent unreadable ones, so that
      * {@link #has} still reports their transfers.
      */
     List<StoredOutcome> load() {
@@ -47,10 +47,9 @@ record OutcomeStore(Path directory) {
                     }
                 } catch (IOException e) {
                     LOG.warn("cannot read the transfer outcome {}: {}", file, e.toString());
-                    if (!JsonFile.isDamage(e)
-                            || !file.toString().endsWith(SUFFIX)
+                    if (!file.toString().endsWith(SUFFIX)
                             || System.currentTimeMillis() - file.toFile().lastModified()
-                                    > DAMAGED_FILE_RETENTION.toMillis()) {
+                                    > UNREADABLE_FILE_RETENTION.toMillis()) {
                         delete(file);
                     }
                 }
@@ -62,7 +61,7 @@ record OutcomeStore(Path directory) {
         return outcomes;
     }
 
-    /** Whether a transfer has a stored outcome. A damaged file counts too, because its name identifies the transfer. */
+    /** Whether a transfer has a stored outcome. An unreadable file counts too, because its name identifies the transfer. */
     boolean has(FileOrder.Key key) {
         return Files.exists(fileOf(key));
     }

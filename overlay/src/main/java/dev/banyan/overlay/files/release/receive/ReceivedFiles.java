@@ -196,7 +196,7 @@ public final class ReceivedFiles {
                 if (outcomeStore.isPresent() && outcomeStore.get().has(key)) {
                     throw StoreException.nameRefused(
                             key.target()
-                                    + " is left as it is, because the stored outcome of this transfer is damaged; check the disk, and send the file again");
+                                    + " is left as it is, because the stored outcome of this transfer is damaged or unreadable; check the disk, and send the file again");
                 }
                 return;
             }

@@ -365,6 +365,37 @@ class TransferCoordinatorTest extends OneDirectory {
     }
 
     @Test
+    void theLinkTimeoutStartsOnlyWhenTheLastLinkToARecipientCloses() {
+        TransferHeader header = new TransferHeader(
+                OWN.id(),
+                SELF,
+                OWN.fileName(),
+                OWN.fileBytes(),
+                OWN.metadata(),
+                OWN.chunkBytes(),
+                OWN.stripes(),
+                new RecipientSet(List.of(CHILD.name())),
+                OWN.kind());
+        ResultEntry cutOff = new ResultEntry(CHILD, 1, new MemberState.Receiving(0, Optional.of(true)));
+        membersAttached(members(SELF, CHILD)).neighbourUp(CHILD, LinkRole.CHILD).send(header);
+        localState(header.id(), new MemberState.Verified());
+        from(CHILD, announce(header, false)).from(CHILD, results(header.id(), true, cutOff));
+        bulkLinkOpened(header.id(), CHILD).bulkLinkOpened(header.id(), CHILD);
+
+        assertThat(failsAfterClosingOneLink(header.id())).isFalse();
+        assertThat(failsAfterClosingOneLink(header.id())).isTrue();
+    }
+
+    private boolean failsAfterClosingOneLink(TransferId id) {
+        bulkLinkClosed(id, CHILD, TransferCoordinator.BulkLinkCloseReason.ORDERLY);
+        for (int second = 0; second < 62; second++) {
+            after(1_000);
+        }
+        return directory.outcome(id).orElseThrow().unverified().stream()
+                .anyMatch(entry -> entry.state() instanceof MemberState.Failed);
+    }
+
+    @Test
     void endsACompletedTransferAfterItsTimeAndRemembersTheOutcome() {
         membersAttached(members(SELF, X));
         neighbours().send(OWN);

@@ -201,15 +201,16 @@ class ReceivedFilesTest {
     }
 
     @Test
-    void aReceiptOfAnotherFormatIsDiscarded() throws IOException {
+    void aReceiptOfAnotherFormatDoesNotLetItsSendBeAppliedAgain() throws IOException {
         finish(announce("a", 1), "sent");
         Path receipt = receipts().get(0);
         Files.writeString(receipt, Files.readAllLines(receipt).get(0).replace("\"format\":1,", "\"format\":2,"));
 
         restart();
 
-        assertThat(receipts()).isEmpty();
-        finish(announce("a", 1), "again");
+        assertThatThrownBy(announce("a", 1)::checkAllowed).hasMessageContaining("unreadable");
+        finish(announce("b", 2), "next");
+        assertThat(in.resolve("f")).hasContent("next");
     }
 
     @Test
