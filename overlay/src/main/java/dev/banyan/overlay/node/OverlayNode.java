@@ -529,7 +529,7 @@ public final class OverlayNode implements Overlay {
             });
         }
         // Created under the lock of the control plane, so that a replacement of the ActorSystem includes the group.
-        GroupMember member = control.start(system -> groups.compute(
+        GroupMember member = control.withCurrentSystem(system -> groups.compute(
                 group,
                 (name, known) -> known == null || known.lifecycle().isStopped()
                         ? newMember(name, known != null || hasLeftAnyGroup, system)

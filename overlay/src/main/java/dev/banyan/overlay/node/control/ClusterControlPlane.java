@@ -169,7 +169,7 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public synchronized <T> T start(Function<ControlSystem, T> task) {
+    public synchronized <T> T withCurrentSystem(Function<ControlSystem, T> task) {
         return task.apply(current);
     }
 

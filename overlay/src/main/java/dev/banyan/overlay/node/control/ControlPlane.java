@@ -67,9 +67,9 @@ public interface ControlPlane {
     ControlSystem current();
 
     /** Runs a task with the current ActorSystem, after any replacement that is in progress. Tasks do not overlap. */
-    <T> T start(Function<ControlSystem, T> task);
+    <T> T withCurrentSystem(Function<ControlSystem, T> task);
 
-    /** Like {@link #start(Function)}, but delayed, on another thread; skipped if the node stops. Does not block. */
+    /** Like {@link #withCurrentSystem(Function)}, but delayed, on another thread; skipped if the node stops. Does not block. */
     void runLater(Duration wait, Consumer<ControlSystem> task);
 
     /** Calls {@code follower} with the current ActorSystem and with each replacement, one call at a time, on any thread. */

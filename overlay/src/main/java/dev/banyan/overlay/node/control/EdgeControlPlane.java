@@ -97,7 +97,7 @@ final class EdgeControlPlane implements ControlPlane {
     }
 
     @Override
-    public synchronized <T> T start(Function<ControlSystem, T> task) {
+    public synchronized <T> T withCurrentSystem(Function<ControlSystem, T> task) {
         return task.apply(system);
     }
 
